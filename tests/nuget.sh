@@ -20,7 +20,7 @@ cat > "$work/nuget.config" << CONFIG
 CONFIG
 
 mkdir "$work/sample"
-awk '/^```csharp$/ { code = 1; next } /^```$/ { code = 0 } code' Client/Package/README.md > "$work/sample/Program.cs"
+awk '/^```csharp$/ { code = 1; next } /^```$/ { code = 0 } code' Sdk/Client/Package/README.md > "$work/sample/Program.cs"
 cat > "$work/sample/Sample.csproj" << PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>

@@ -9,7 +9,10 @@ namespace SwarmOrleans.Tests.Mutations;
 internal sealed record Mutation(string Name, string Specification, string File, string Old, string New)
 {
     /// <summary>The project that it is built with.</summary>
-    public string Project => File[..File.IndexOf('/', StringComparison.Ordinal)];
+    public string Project => Path.GetFileName(Folder);
+
+    /// <summary>The project's folder, from the root.</summary>
+    public string Folder => string.Join('/', File.Split('/').Take(File.StartsWith("Core/", StringComparison.Ordinal) ? 2 : 1));
 
     /// <summary>Reads the list. Each mutation has a line with its name and specification, one with its file, and lines that go (-) and come (+).</summary>
     public static IEnumerable<Mutation> Read(string path)

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Tests.Mutations;
 internal sealed class Workshop : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly string[] Sources = ["Agent", "Contracts", "Control", "Orchestration", "Raft", "Security", "Silo", "Store"];
+    private static readonly string[] Sources = ["Agent", "Core", "Silo"];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mutations-").FullName;
     private readonly HashSet<string> _built = [];
@@ -38,13 +38,13 @@ internal sealed class Workshop : IDisposable
         var unchanged = File.ReadAllBytes(assembly);
         if (_built.Add(mutation.Project))
         {
-            Build(mutation.Project, "");
+            Build(mutation.Folder, "");
         }
 
         File.WriteAllText(path, mutation.Apply(original));
         try
         {
-            Build(mutation.Project, "--no-dependencies --no-restore");
+            Build(mutation.Folder, "--no-dependencies --no-restore");
             File.Copy(Path.Combine(_folder, "artifacts", "bin", mutation.Project, "release", $"{mutation.Project}.dll"), assembly, overwrite: true);
             var (code, output) = Test($"-class *.{mutation.Specification} -stopOnFail");
             return code switch
@@ -68,7 +68,7 @@ internal sealed class Workshop : IDisposable
 
     private void Build(string project, string arguments)
     {
-        var (code, output) = Run("dotnet", $"build {project}/{project}.csproj -c Release -v q -m:1 -p:UseSharedCompilation=false -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false {arguments}");
+        var (code, output) = Run("dotnet", $"build {project} -c Release -v q -m:1 -p:UseSharedCompilation=false -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false {arguments}");
         if (code != 0)
         {
             throw new InvalidOperationException($"{project} does not build:\n{output}");

@@ -70,10 +70,9 @@ public sealed class ArchitectureTests
     [Fact]
     public void Every_TopLevelProject_HasItsRule()
     {
-        var projects = Directory.EnumerateDirectories(RepositoryRoot.Path)
-            .Where(folder => Directory.EnumerateFiles(folder, "*.csproj").Any())
-            .Select(folder => Path.GetFileName(folder)!)
-            .Where(name => name != "eng");
+        var projects = RepositoryFiles.All.Select(path => RepositoryFiles.FromProject(path).Split('/'))
+            .Where(parts => parts is [_, var file] && file.EndsWith(".csproj", StringComparison.Ordinal))
+            .Select(parts => parts[0]);
 
         Assert.Empty(projects.Except(Allowed.Keys));
     }
@@ -82,7 +81,7 @@ public sealed class ArchitectureTests
         [.. Document(project).Descendants(element).Select(item => item.Attribute("Include")?.Value.Replace('\\', '/')).OfType<string>()];
 
     private static XDocument Document(string project) =>
-        XDocument.Load(Path.Combine(RepositoryRoot.Path, project, $"{project}.csproj"));
+        XDocument.Parse(RepositoryFiles.Read(RepositoryFiles.All.Single(path => RepositoryFiles.FromProject(path) == $"{project}/{project}.csproj")));
 
     private static string? Value(XElement item, string name) => item.Attribute(name)?.Value ?? item.Element(name)?.Value;
 }

@@ -9,6 +9,7 @@ internal sealed partial class NamedInDocs
     private static readonly string[] Foreign = ["TimeProvider", "SslStream", "ConfigOnly"];
 
     private readonly HashSet<string> _paths = [];
+    private readonly HashSet<string> _projectPaths = [];
     private readonly ILookup<string, string> _sourcesOf;
     private readonly List<string> _members;
 
@@ -21,6 +22,7 @@ internal sealed partial class NamedInDocs
             for (var part = path; part.Length > 0; part = Path.GetDirectoryName(part)!.Replace('\\', '/'))
             {
                 _paths.Add(part);
+                _projectPaths.Add(RepositoryFiles.FromProject(part));
             }
         }
 
@@ -57,14 +59,14 @@ internal sealed partial class NamedInDocs
             return _paths.Contains(path) || _paths.Contains($"{path}.cs") || _paths.Any(p => p.EndsWith($"/{path}", StringComparison.Ordinal));
         }
 
-        return !TypeName().IsMatch(span) || _paths.Contains(span) || _paths.Contains($"tests/{span}")
+        return !TypeName().IsMatch(span) || _projectPaths.Contains(span) || _paths.Contains($"tests/{span}")
             || IsDeclared(span.TrimEnd('…').Split('.'), span.EndsWith('…'));
     }
 
     private bool IsDeclared(string[] parts, bool isBeginning)
     {
         var (type, member) = (parts[0], parts[^1]);
-        if (parts.Length > 1 && _paths.Contains(type))
+        if (parts.Length > 1 && _projectPaths.Contains(type))
         {
             // A folder stands for its namespace.
             (type, member) = (parts[1], parts[^1]);

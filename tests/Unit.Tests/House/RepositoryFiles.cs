@@ -19,6 +19,10 @@ internal static class RepositoryFiles
     /// <param name="path">From the root.</param>
     public static string Read(string path) => File.ReadAllText(Path.Combine(RepositoryRoot.Path, path));
 
+    /// <summary>A path without the folder that groups its project: <c>Core/Store/X.cs</c> becomes <c>Store/X.cs</c>.</summary>
+    /// <param name="path">From the root.</param>
+    public static string FromProject(string path) => path.Split('/', 2) is ["Core" or "Frontends" or "Sdk", var rest] ? rest : path;
+
     private static IEnumerable<string> Below(DirectoryInfo folder) => folder.EnumerateFileSystemInfos()
         .Where(entry => entry.Name[0] != '.' && !Made.Contains(entry.Name))
         .SelectMany(entry => entry is DirectoryInfo inner ? Below(inner) : [Path.GetRelativePath(RepositoryRoot.Path, entry.FullName).Replace('\\', '/')]);

@@ -6,7 +6,7 @@ public sealed class TestFoldersTests
     private const string Tests = "tests/Unit.Tests/";
 
     [Fact]
-    public void EveryFolder_HasItsSubjects() => Faults.MustBeNone(WithoutSubjects(RepositoryFiles.All));
+    public void EveryFolder_HasItsSubjects() => Faults.MustBeNone(WithoutSubjects([.. RepositoryFiles.All.Select(RepositoryFiles.FromProject)]));
 
     [Fact]
     public void FolderWithoutSubjects_IsAFault() => Assert.Equal(
