@@ -18,7 +18,7 @@ internal sealed class StartReport(
     private const int MaxTries = 10;
 
     // A node that never ran has no log that ends.
-    private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>A node ended before the swarm was ready.</summary>
     public bool HasFailed { get; private set; }
@@ -113,11 +113,11 @@ internal sealed class StartReport(
     private async Task<IReadOnlyCollection<string>> LastLinesAsync(SwarmNodeResource node, CancellationToken cancellationToken)
     {
         var last = new Queue<string>();
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(LogPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(LogTimeout);
         try
         {
-            await foreach (var lines in logs.WatchAsync(node).WithCancellation(patience.Token))
+            await foreach (var lines in logs.WatchAsync(node).WithCancellation(timeout.Token))
             {
                 foreach (var line in lines.SelectMany(l => l.Content.Split('\n')).Where(l => !l.StartsWith("   at ", StringComparison.Ordinal)))
                 {

@@ -17,7 +17,7 @@ namespace SwarmOrleans.Daemon;
 /// <summary>One node: always an agent, a manager while its role says so.</summary>
 internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, ILoggerFactory loggers)
 {
-    private static readonly TimeSpan ManagerPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ManagerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _logger = loggers.CreateLogger<NodeDaemon>();
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -56,7 +56,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var renewing = renewer.RunAsync(stopping.Token);
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
-        await Task.WhenAny(duty.Settled, manager, Task.Delay(ManagerPatience, cancellationToken));
+        await Task.WhenAny(duty.Settled, manager, Task.Delay(ManagerTimeout, cancellationToken));
         try
         {
             if (manager.IsCompleted)

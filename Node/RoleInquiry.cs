@@ -10,8 +10,8 @@ namespace SwarmOrleans.Daemon;
 internal static class RoleInquiry
 {
     // The first call of a process takes seconds on a busy machine.
-    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan DemotionPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DemotionTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>False when another manager says that the node has been demoted or removed; a demotion that is under way is waited for.</summary>
@@ -28,7 +28,7 @@ internal static class RoleInquiry
                 return false;
             }
 
-            if (!answers.Contains(Answer.Demoting) || time.GetElapsedTime(begin) > DemotionPatience)
+            if (!answers.Contains(Answer.Demoting) || time.GetElapsedTime(begin) > DemotionTimeout)
             {
                 return true;
             }
@@ -45,7 +45,7 @@ internal static class RoleInquiry
         {
             var answer = await new ControlRpc.ControlClient(channel).GetNodeAsync(
                 new GetNodeRequest { NodeId = security.Current.Self.NodeId },
-                deadline: time.GetUtcNow().UtcDateTime + CallPatience,
+                deadline: time.GetUtcNow().UtcDateTime + CallTimeout,
                 cancellationToken: cancellationToken);
             return answer.Node.Spec.DesiredRole == NodeRole.Worker ? Answer.Demoting : Answer.None;
         }

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Agent.Examining;
 /// <summary>Tries the ports of managers. A node that reaches only one of them is lost with that one.</summary>
 internal static class ManagerPorts
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The ways to them, and the largest packet of the network card that leads there; 0 when none does.</summary>
     public static async Task<(IReadOnlyList<Way> Ways, uint Mtu)> TryAsync(IEnumerable<Peer> managers, TimeProvider time, CancellationToken cancellationToken)
@@ -21,14 +21,14 @@ internal static class ManagerPorts
     private static async Task<(Way Way, IPAddress? Own)> TryAsync(Peer manager, TimeProvider time, CancellationToken cancellationToken)
     {
         var way = new Way { NodeId = manager.NodeId, Addr = manager.Addr };
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ConnectTimeout);
         try
         {
             var colon = manager.Addr.LastIndexOf(':');
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             var begin = time.GetTimestamp();
-            await socket.ConnectAsync(new DnsEndPoint(manager.Addr[..colon].Trim('[', ']'), HostPort(manager.Addr[(colon + 1)..])), patience.Token);
+            await socket.ConnectAsync(new DnsEndPoint(manager.Addr[..colon].Trim('[', ']'), HostPort(manager.Addr[(colon + 1)..])), timeout.Token);
             way.RoundTrip = Duration.FromTimeSpan(time.GetElapsedTime(begin));
             return (way, ((IPEndPoint)socket.LocalEndPoint!).Address);
         }
@@ -38,7 +38,7 @@ internal static class ManagerPorts
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            way.Problem = $"no answer within {Patience.TotalSeconds:0} s";
+            way.Problem = $"no answer within {ConnectTimeout.TotalSeconds:0} s";
         }
 
         return (way, null);

@@ -17,7 +17,7 @@ namespace SwarmOrleans.Agent.Examining;
 /// <param name="logger">Told of what goes wrong.</param>
 public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig security, string directory, NetworkCarrier? carrier, Random random, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
     private readonly AsyncSignal _ordered = new();
     private readonly DiskFlush _disk = new(directory, time);
@@ -52,7 +52,7 @@ public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig secu
             {
                 var examination = await ExamineAsync(order, message.Managers.Select(m => m.Peer), manager, cancellationToken);
                 await new Doctor.DoctorClient(manager).ReportAsync(
-                    new ReportRequest { OrderId = order.Id, Examination = examination }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + Patience, cancellationToken: cancellationToken);
+                    new ReportRequest { OrderId = order.Id, Examination = examination }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + CheckTimeout, cancellationToken: cancellationToken);
             }
 #pragma warning disable CA1031 // Whoever has asked is told that the node is silent. No task depends on it.
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -87,7 +87,7 @@ public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig secu
     {
         try
         {
-            examination.Engine = (await executor.DescribeAsync(cancellationToken).WaitAsync(Patience, time, cancellationToken)).Engine?.EngineVersion ?? "";
+            examination.Engine = (await executor.DescribeAsync(cancellationToken).WaitAsync(CheckTimeout, time, cancellationToken)).Engine?.EngineVersion ?? "";
         }
         catch (TaskException e)
         {
@@ -95,7 +95,7 @@ public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig secu
         }
         catch (TimeoutException)
         {
-            examination.EngineProblem = $"no answer within {Patience.TotalSeconds:0} s";
+            examination.EngineProblem = $"no answer within {CheckTimeout.TotalSeconds:0} s";
         }
     }
 
@@ -112,7 +112,7 @@ public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig secu
     {
         try
         {
-            examination.DiskFlush = Duration.FromTimeSpan(await _disk.MeasureAsync(Patience, cancellationToken));
+            examination.DiskFlush = Duration.FromTimeSpan(await _disk.MeasureAsync(CheckTimeout, cancellationToken));
         }
         catch (IOException e)
         {

@@ -10,8 +10,8 @@ internal sealed class ProcessController(
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MarkPeriod = TimeSpan.FromSeconds(1);
 
     private readonly ProcessFiles _files = new(directory);
@@ -54,7 +54,7 @@ internal sealed class ProcessController(
         var began = time.GetTimestamp();
         while (_files.ProcessId is null)
         {
-            if (time.GetElapsedTime(began) > StartPatience)
+            if (time.GetElapsedTime(began) > StartTimeout)
             {
                 throw new TaskException("the process could not be started");
             }
@@ -105,7 +105,7 @@ internal sealed class ProcessController(
         if (!await EndsWithinAsync(grace, cancellationToken))
         {
             Signal(UnixSignals.Kill);
-            if (!await EndsWithinAsync(KillPatience, cancellationToken))
+            if (!await EndsWithinAsync(KillTimeout, cancellationToken))
             {
                 throw new TaskException("the task's process does not end although it was killed", isTemporary: true);
             }

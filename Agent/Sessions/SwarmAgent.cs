@@ -15,7 +15,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     // A manager that is lost loses thousands of sessions at once, and the others have a leader to elect first.
     private static readonly TimeSpan LostSpread = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RootSpread = TimeSpan.FromSeconds(10);
 
     private readonly StatusReporter _reporter = new();
@@ -122,7 +122,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         var first = messages.MoveNextAsync().AsTask();
         try
         {
-            if (!await first.WaitAsync(AnswerPatience, options.TimeProvider, cancellationToken))
+            if (!await first.WaitAsync(AnswerTimeout, options.TimeProvider, cancellationToken))
             {
                 throw new IOException("the manager ended the session before it began");
             }
@@ -223,13 +223,13 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     private async Task HeartbeatAsync(IDispatcherClient dispatcher, CancellationToken cancellationToken)
     {
-        var patience = AnswerPatience;
+        var timeout = AnswerTimeout;
         while (true)
         {
             TimeSpan period;
             try
             {
-                period = await dispatcher.HeartbeatAsync(_sessionId, cancellationToken).WaitAsync(patience, options.TimeProvider, cancellationToken);
+                period = await dispatcher.HeartbeatAsync(_sessionId, cancellationToken).WaitAsync(timeout, options.TimeProvider, cancellationToken);
             }
             catch (TimeoutException)
             {
@@ -237,7 +237,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             }
 
             // A manager that is frozen or cut off closes no connection. The node counts as down after three periods: the third is for finding another.
-            patience = TimeSpan.FromSeconds(Math.Clamp(period.TotalSeconds, 1, AnswerPatience.TotalSeconds));
+            timeout = TimeSpan.FromSeconds(Math.Clamp(period.TotalSeconds, 1, AnswerTimeout.TotalSeconds));
             await Task.Delay(period, options.TimeProvider, cancellationToken);
         }
     }

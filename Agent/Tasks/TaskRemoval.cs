@@ -8,17 +8,17 @@ internal sealed class TaskRemoval(Func<ITaskController> open, TimeProvider time)
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    /// <param name="patience">Ends the attempts, but not one that is under way.</param>
+    /// <param name="timeout">Ends the attempts, but not one that is under way.</param>
     /// <param name="cancellationToken">Ends all.</param>
     /// <returns>Why something of the task may be left; null when nothing is.</returns>
-    public async Task<TaskException?> RunAsync(CancellationToken patience, CancellationToken cancellationToken)
+    public async Task<TaskException?> RunAsync(CancellationToken timeout, CancellationToken cancellationToken)
     {
         var pause = FirstPause;
         while (await TryAsync(cancellationToken) is { } failure)
         {
             try
             {
-                await Task.Delay(pause, time, patience);
+                await Task.Delay(pause, time, timeout);
             }
             catch (OperationCanceledException)
             {

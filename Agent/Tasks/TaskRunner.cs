@@ -100,15 +100,15 @@ internal sealed class TaskRunner
     }
 
     /// <summary>Stops the task and removes what it left.</summary>
-    /// <param name="patience">Ends the attempts, but not one that is under way.</param>
+    /// <param name="timeout">Ends the attempts, but not one that is under way.</param>
     /// <param name="cancellationToken">Ends all.</param>
     /// <returns>Why something of it may be left; null when nothing is.</returns>
-    public async Task<TaskException?> RemoveAsync(CancellationToken patience, CancellationToken cancellationToken)
+    public async Task<TaskException?> RemoveAsync(CancellationToken timeout, CancellationToken cancellationToken)
     {
         _stop.Cancel();
         await _running;
         var removal = new TaskRemoval(() => _controller ??= _executor.CreateController(_task, _inputs.FilesOf(_task)), _time);
-        var failure = await removal.RunAsync(patience, cancellationToken);
+        var failure = await removal.RunAsync(timeout, cancellationToken);
         _inputs.FilesOf(_task).Remove();
         if (_controller is not null)
         {

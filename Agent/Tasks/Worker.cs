@@ -7,13 +7,13 @@ namespace SwarmOrleans.Agent;
 /// <summary>The tasks of this node: follows the assignments, keeps the database, reports states (AGT-2).</summary>
 internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInputs inputs, TimeProvider time, StatusReporter reporter)
 {
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, TaskRunner> _runners = [];
     private readonly Dictionary<string, Task<TaskException?>> _removals = [];
 
     // With removals that have to be tried again. What is not removed when the agent stops is taken up by the next one.
-    private readonly CancellationTokenSource _patience = new(Timeout.InfiniteTimeSpan, time);
+    private readonly CancellationTokenSource _timeout = new(Timeout.InfiniteTimeSpan, time);
     private readonly Lock _lock = new();
     private TaskCompletionSource _nextTask = NewSignal();
 
@@ -120,12 +120,12 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
 
         if (stopTasks)
         {
-            _patience.CancelAfter(StopPatience);
-            removals.AddRange(runners.Select(r => r.RemoveAsync(_patience.Token, cancellationToken)));
+            _timeout.CancelAfter(StopTimeout);
+            removals.AddRange(runners.Select(r => r.RemoveAsync(_timeout.Token, cancellationToken)));
         }
         else
         {
-            _patience.Cancel();
+            _timeout.Cancel();
             await Task.WhenAll(runners.Select(r => r.StopAsync()));
         }
 
@@ -184,7 +184,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     // Forgotten only when it is gone: until then an agent that is started again knows what it has to remove.
     private async Task RemoveAsync(string taskId, TaskRunner runner, TaskCompletionSource<TaskException?> end)
     {
-        var failure = await runner.RemoveAsync(_patience.Token, CancellationToken.None);
+        var failure = await runner.RemoveAsync(_timeout.Token, CancellationToken.None);
         bool isForgotten;
         lock (_lock)
         {

@@ -13,7 +13,7 @@ internal sealed class FailureWatch(TimeProvider time)
     private const int MostFailures = 10;
 
     private static readonly TimeSpan DefaultRestart = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, SwarmTask> _failed = new(StringComparer.Ordinal);
     private ulong? _version;
@@ -47,6 +47,6 @@ internal sealed class FailureWatch(TimeProvider time)
         var isQuiet = _failed.Count > 0 && tasks.GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
             .Any(s => s.All(t => t.Status?.State > TaskState.Running) && s.All(t => t.Status.State != TaskState.Complete));
         _quietSince = isQuiet ? _quietSince ?? time.GetTimestamp() : null;
-        return _quietSince is { } since && time.GetElapsedTime(since) > (service.Spec.Task.Restart?.Delay?.ToTimeSpan() ?? DefaultRestart) + Patience;
+        return _quietSince is { } since && time.GetElapsedTime(since) > (service.Spec.Task.Restart?.Delay?.ToTimeSpan() ?? DefaultRestart) + RestartTimeout;
     }
 }

@@ -15,7 +15,7 @@ namespace SwarmOrleans.Cli.Tracing;
 internal sealed class CallTraces : Interceptor
 {
     private const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
-    private const string Patience = "OTEL_EXPORTER_OTLP_TIMEOUT";
+    private const string TimeoutVariable = "OTEL_EXPORTER_OTLP_TIMEOUT";
 
     private static readonly ActivitySource Source = new("SwarmOrleans.Cli");
     private static readonly Lazy<IDisposable> Exporter = new(Export);
@@ -74,7 +74,7 @@ internal sealed class CallTraces : Interceptor
             .AddOtlpExporter(o =>
             {
                 // The command has done its work: whoever typed it does not wait long for a collector that does not answer.
-                if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Patience)))
+                if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(TimeoutVariable)))
                 {
                     o.TimeoutMilliseconds = 2000;
                 }

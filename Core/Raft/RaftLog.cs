@@ -111,8 +111,8 @@ public sealed class RaftLog : IConsensusLog
         var wal = new JournaledLog(new WriteAheadLog.Options { Location = options.Paths.Log }, machine, journal, entries, committed)
         {
             AskTerm = (address, token) => peers.GetTermAsync(address.ToString()!, TimeSpan.FromMilliseconds(options.ElectionTimeoutMs), token),
-            DiskPatience = EngineConfiguration.HeartbeatPeriod(options),
-            RequestPatience = EngineConfiguration.RequestPatience(options),
+            DiskTimeout = EngineConfiguration.HeartbeatPeriod(options),
+            TargetRequestLatency = EngineConfiguration.TargetRequestLatency(options),
         };
         log = new RaftLog(options, peers, files, machine, members, guard, wal);
         try

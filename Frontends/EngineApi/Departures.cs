@@ -12,7 +12,7 @@ internal sealed class Departures(SwarmClients swarm, TimeProvider time)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     // As long as an engine takes for any request.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(20);
 
     public async Task<T> RetryAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {
@@ -25,7 +25,7 @@ internal sealed class Departures(SwarmClients swarm, TimeProvider time)
             }
             catch (RpcException e) when (e.Status.Detail.Contains("already", StringComparison.Ordinal) || e.Status.Detail.Contains("in use", StringComparison.Ordinal))
             {
-                if (time.GetElapsedTime(began) > Patience || !await IsAnyLeavingAsync(cancellationToken))
+                if (time.GetElapsedTime(began) > RemovalTimeout || !await IsAnyLeavingAsync(cancellationToken))
                 {
                     throw;
                 }

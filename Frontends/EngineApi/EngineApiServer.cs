@@ -24,7 +24,7 @@ public static class EngineApiServer
     // Of a long list, one part is sent while the next is written.
     private const int ResponseBuffer = 192 << 10;
 
-    private static readonly TimeSpan RegistryPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RegistryTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Builds the server; it listens when it is started.</summary>
     /// <param name="options">Where and how.</param>
@@ -85,7 +85,7 @@ public static class EngineApiServer
         var feed = new EventFeed(swarm, self, options.Time, loggers.CreateLogger<EventFeed>());
         builder.Services.AddHostedService(_ => feed);
         // A client waits for the answer before it creates a service.
-        var registries = new HttpClient { Timeout = RegistryPatience };
+        var registries = new HttpClient { Timeout = RegistryTimeout };
         var app = builder.Build();
         app.Lifetime.ApplicationStopped.Register(() =>
         {

@@ -11,7 +11,7 @@ namespace SwarmOrleans.Daemon.Standby;
 internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, ILoggerFactory loggers) : IMembership, IAsyncDisposable
 {
     // As long as an engine lets its clients wait.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -88,7 +88,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
                 JoinToken = entry.Token,
                 Availability = entry.Availability,
             },
-            Patience,
+            WaitTimeout,
             cancellationToken);
     });
 
@@ -132,7 +132,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     }
 
     // False when the node is not there yet and goes on trying.
-    private async Task<bool> EnterAsync(NodeOptions entered, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<bool> EnterAsync(NodeOptions entered, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (_stay is not null)
         {
@@ -148,7 +148,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
             first = await Task.WhenAny(stay.Settled, stay.Ended, Task.Delay(Pause, CancellationToken.None));
         }
         while (first != stay.Settled && first != stay.Ended && local.State != LocalNodeState.Locked
-            && !cancellationToken.IsCancellationRequested && TimeProvider.System.GetElapsedTime(began) < patience);
+            && !cancellationToken.IsCancellationRequested && TimeProvider.System.GetElapsedTime(began) < timeout);
         if (first == stay.Ended)
         {
             // It never was part of the swarm.

@@ -15,7 +15,7 @@ internal static class SwarmNodes
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
 
     // A swarm whose app host was killed needs this long to stop.
-    private static readonly TimeSpan PortPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PortTimeout = TimeSpan.FromSeconds(30);
 
     public static IResourceBuilder<SwarmNodeResource> AddNode(
         this IResourceBuilder<SwarmResource> swarm, SwarmNodeResource node, SwarmClient client, SwarmObserver observer)
@@ -80,7 +80,7 @@ internal static class SwarmNodes
         var address = IPEndPoint.Parse(node.Address);
         while (IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(l => l.Port == address.Port))
         {
-            if (TimeProvider.System.GetElapsedTime(began) > PortPatience)
+            if (TimeProvider.System.GetElapsedTime(began) > PortTimeout)
             {
                 throw new DistributedApplicationException($"{node.Name}: port {address.Port} is in use by another program");
             }

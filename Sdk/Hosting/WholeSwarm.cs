@@ -10,7 +10,7 @@ namespace SwarmOrleans.Hosting;
 /// <summary>The swarm as one resource: healthy when all of its nodes are ready and one of them leads.</summary>
 internal static class WholeSwarm
 {
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
     public static IResourceBuilder<SwarmResource> AddWhole(this IDistributedApplicationBuilder builder, SwarmResource swarm, SwarmPrograms programs)
     {
@@ -19,7 +19,7 @@ internal static class WholeSwarm
         builder.Services.AddHealthChecks().AddAsyncCheck(swarm.Name, async cancellationToken =>
         {
             // Aspire asks ever more rarely while a resource is unhealthy: a new swarm is waited for, else its users wait seconds too long.
-            await Task.WhenAny(observer.Whole, Task.Delay(StartPatience, cancellationToken));
+            await Task.WhenAny(observer.Whole, Task.Delay(StartTimeout, cancellationToken));
             var ready = observer.Nodes.Values.Count(n => n.IsReady);
             var told = $"{ready} of {swarm.Nodes.Count} nodes are ready, {(observer.Nodes.Values.Any(n => n.IsLeader) ? "a manager leads" : "no manager leads")}";
             return observer.IsWhole ? HealthCheckResult.Healthy(told) : HealthCheckResult.Unhealthy(told);

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Silo.Dispatching;
 /// <summary>Lets the nodes that have a session here examine themselves, and collects what they find. Whoever asks while they do gets the same answers.</summary>
 internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(10);
 
     // Each node costs the managers two to four milliseconds. More of them at once could keep a small machine from answering heartbeats.
     private static readonly TimeSpan SpreadPerNode = TimeSpan.FromMilliseconds(10);
@@ -18,7 +18,7 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
     public ExaminationOrder? Order => Volatile.Read(ref _round)?.Order;
 
     /// <summary>How long that many nodes have to answer.</summary>
-    public static TimeSpan PatienceWith(int nodes) => Patience + (nodes * SpreadPerNode);
+    public static TimeSpan TimeoutFor(int nodes) => ReportTimeout + (nodes * SpreadPerNode);
 
     /// <summary>Asks all nodes, and waits until they have answered or their time is over.</summary>
     /// <param name="sessions">The nodes.</param>
@@ -78,13 +78,13 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
         }
 
         sessions.ForEach(s => s.MarkMessage());
-        round.Result = EndAsync(round, PatienceWith(sessions.Count));
+        round.Result = EndAsync(round, TimeoutFor(sessions.Count));
         return round;
     }
 
-    private async Task<IReadOnlyList<NodeExamination>> EndAsync(Round round, TimeSpan patience)
+    private async Task<IReadOnlyList<NodeExamination>> EndAsync(Round round, TimeSpan timeout)
     {
-        await round.Complete.Task.WithinAsync(patience, time, CancellationToken.None);
+        await round.Complete.Task.WithinAsync(timeout, time, CancellationToken.None);
         lock (_lock)
         {
             Volatile.Write(ref _round, null);

@@ -213,7 +213,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         var begin = options.TimeProvider.GetTimestamp();
         for (var known = store.Leadership; SessionKeeper.IsLost(known); known = store.Leadership)
         {
-            var left = options.ElectionPatience - options.TimeProvider.GetElapsedTime(begin);
+            var left = options.ElectionWaitTimeout - options.TimeProvider.GetElapsedTime(begin);
             if (left <= TimeSpan.Zero)
             {
                 throw new DispatcherException(DispatcherError.Unavailable, "this manager knows no leader; try another");

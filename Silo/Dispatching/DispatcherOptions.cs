@@ -19,8 +19,8 @@ public sealed class DispatcherOptions
     public TimeSpan RegistrationWindow { get; init; } = TimeSpan.FromSeconds(8);
 
     /// <summary>Time that a new session waits for a leader before its agent is sent to another manager. Default 2 s: an election takes less.</summary>
-    public TimeSpan ElectionPatience { get; init; } = TimeSpan.FromSeconds(2);
+    public TimeSpan ElectionWaitTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Time without a known leader after which agents are sent to other managers. Default 2.6 s: an election timeout and 2 s.</summary>
-    public TimeSpan LeaderPatience { get; init; } = TimeSpan.FromMilliseconds(2600);
+    public TimeSpan LeaderTimeout { get; init; } = TimeSpan.FromMilliseconds(2600);
 }

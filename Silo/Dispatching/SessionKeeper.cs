@@ -115,7 +115,7 @@ internal sealed class SessionKeeper(ISwarmStore store, SessionTable sessions, Se
             var changed = store.WaitForLeadershipChangeAsync(seen, cancellationToken);
             if (IsLost(seen))
             {
-                await changed.WithinAsync(options.LeaderPatience, options.TimeProvider, cancellationToken);
+                await changed.WithinAsync(options.LeaderTimeout, options.TimeProvider, cancellationToken);
                 if (IsLost(store.Leadership))
                 {
                     EndAll("this manager has lost its leader");

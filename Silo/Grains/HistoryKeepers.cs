@@ -7,7 +7,7 @@ namespace SwarmOrleans.Silo.Grains;
 /// <summary>The copies of histories on all managers: as long as one of them runs, none is lost. One that does not answer is done without.</summary>
 internal sealed class HistoryKeepers(IGrainFactory grains, IClusterMembershipService members, ILocalSiloDetails self, HistoryBook book, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The copy that goes the farthest.</summary>
     public async Task<Decision[]> NewestAsync(string serviceId)
@@ -59,7 +59,7 @@ internal sealed class HistoryKeepers(IGrainFactory grains, IClusterMembershipSer
     {
         try
         {
-            return await call(grains.GetGrain<IHistoryKeeperGrain>(manager)).WaitAsync(Patience, time);
+            return await call(grains.GetGrain<IHistoryKeeperGrain>(manager)).WaitAsync(CallTimeout, time);
         }
 #pragma warning disable CA1031 // Whatever fails here costs a copy of histories, and nothing that makes tasks may end for it.
         catch (Exception)

@@ -14,8 +14,8 @@ internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels pe
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan RefusedPause = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LeaderPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskPause = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<GroupEntry>();
@@ -75,7 +75,7 @@ internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels pe
         {
             var seen = store.Leadership;
             var changed = store.WaitForLeadershipChangeAsync(seen, cancellationToken);
-            if (seen is { IsLeader: false, LeaderAddress: null } && !await changed.WithinAsync(LeaderPatience, options.TimeProvider, cancellationToken))
+            if (seen is { IsLeader: false, LeaderAddress: null } && !await changed.WithinAsync(LeaderTimeout, options.TimeProvider, cancellationToken))
             {
                 await RequireMembershipAsync(store.Current.All<Manager>().Select(m => m.Addr), seen.Term, cancellationToken);
                 await changed.WithinAsync(AskPause, options.TimeProvider, cancellationToken);
@@ -155,7 +155,7 @@ internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels pe
 
     private async Task<GetLeaderResponse> AskAsync(string address, CancellationToken cancellationToken) =>
         await new ManagerGroup.ManagerGroupClient(peers.To(address)).GetLeaderAsync(
-            new GetLeaderRequest { NodeId = options.Security.Current.Self.NodeId }, deadline: options.TimeProvider.GetUtcNow().UtcDateTime + CallPatience, cancellationToken: cancellationToken);
+            new GetLeaderRequest { NodeId = options.Security.Current.Self.NodeId }, deadline: options.TimeProvider.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken);
 
     [LoggerMessage(5020, LogLevel.Warning, "not yet a member of the group (asked {Manager}): {Reason}")]
     private partial void LogNotAdded(string manager, string reason);

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Silo.Group;
 /// <summary>One gRPC channel to each manager, made when first needed.</summary>
 public sealed class PeerChannels(SecurityConfig security) : IDisposable
 {
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<string, GrpcChannel> _channels = new();
 
@@ -23,7 +23,7 @@ public sealed class PeerChannels(SecurityConfig security) : IDisposable
         try
         {
             await new HealthRpc.HealthClient(To(address)).CheckAsync(
-                new HealthCheckRequest(), deadline: TimeProvider.System.GetUtcNow().UtcDateTime + AnswerPatience, cancellationToken: cancellationToken);
+                new HealthCheckRequest(), deadline: TimeProvider.System.GetUtcNow().UtcDateTime + AnswerTimeout, cancellationToken: cancellationToken);
             return true;
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)

@@ -15,7 +15,7 @@ namespace SwarmOrleans.Silo.Hosting;
 /// </summary>
 internal sealed class EarlierSilos(ISwarmStore store, SecurityConfig security, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The node id of a manager with such a silo; null when there is none.</summary>
     public async Task<string?> FindAsync(CancellationToken cancellationToken)
@@ -33,14 +33,14 @@ internal sealed class EarlierSilos(ISwarmStore store, SecurityConfig security, T
 
     private async Task<bool> TakesAsync(IPEndPoint address, SslApplicationProtocol protocol, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(Patience, time);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var limit = new CancellationTokenSource(CallTimeout, time);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(address, patience.Token);
+            await socket.ConnectAsync(address, timeout.Token);
             await using var tls = new SslStream(new NetworkStream(socket));
-            await tls.AuthenticateAsClientAsync(security.ClientOptions(protocol), patience.Token);
+            await tls.AuthenticateAsClientAsync(security.ClientOptions(protocol), timeout.Token);
             return tls.NegotiatedApplicationProtocol == protocol;
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException

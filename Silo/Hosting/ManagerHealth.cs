@@ -10,7 +10,7 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <summary>How the managers are, as the leader's log knows it: a follower has talked to the others only if it once asked for their votes.</summary>
 internal sealed class ManagerHealth(ISwarmStore store, Func<IConsensusLog?> log, PeerChannels peers, TimeProvider time) : IManagerHealth
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
     private static readonly HashSet<string> AllWell = [];
 
     /// <summary>True unless this manager has found that the other does not answer. To be asked on the leader.</summary>
@@ -28,7 +28,7 @@ internal sealed class ManagerHealth(ISwarmStore store, Func<IConsensusLog?> log,
         {
             var client = new ManagerGroup.ManagerGroupClient(peers.To(leadership.LeaderAddress));
             var answer = await client.GetLeaderAsync(
-                new GetLeaderRequest(), deadline: time.GetUtcNow().UtcDateTime + Patience, cancellationToken: cancellationToken);
+                new GetLeaderRequest(), deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken);
             return answer.Addr == leadership.LeaderAddress
                 ? new GroupHealth(answer.Addr, answer.Unreachable.ToHashSet())
                 : new GroupHealth(answer.Addr.Length > 0 ? answer.Addr : null, Own());

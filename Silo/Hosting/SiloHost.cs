@@ -30,10 +30,10 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     : IAsyncDisposable
 {
     private static readonly TimeSpan RebuildPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     // The first one of a process takes three seconds on a slow machine, and others may have to be declared dead first.
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
     private const string Silent = "its silo, which makes the tasks of services,";
 
@@ -102,9 +102,9 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         try
         {
             var starting = host.StartAsync(ending.Token);
-            if (!await Task.WhenAny(starting).WithinAsync(StartPatience, options.TimeProvider, ending.Token))
+            if (!await Task.WhenAny(starting).WithinAsync(StartTimeout, options.TimeProvider, ending.Token))
             {
-                await NoteAsync(null, $"{Silent} has not started within {StartPatience.TotalSeconds} seconds", ending.Token);
+                await NoteAsync(null, $"{Silent} has not started within {StartTimeout.TotalSeconds} seconds", ending.Token);
             }
 
             await starting;
@@ -237,9 +237,9 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         }
 
         // A silo that was declared dead has nobody left to say goodbye to, and without a leader nobody would hear it.
-        var patience = isDead || store.Leadership is { IsLeader: false, LeaderAddress: null } ? TimeSpan.Zero : StopPatience;
-        var stopped = StopAsync(silo, new CancellationTokenSource(patience));
-        if (!await stopped.WithinAsync(patience + RebuildPause, options.TimeProvider, CancellationToken.None))
+        var timeout = isDead || store.Leadership is { IsLeader: false, LeaderAddress: null } ? TimeSpan.Zero : StopTimeout;
+        var stopped = StopAsync(silo, new CancellationTokenSource(timeout));
+        if (!await stopped.WithinAsync(timeout + RebuildPause, options.TimeProvider, CancellationToken.None))
         {
             // Without a leader Orleans goes on for minutes trying to write its farewell. The others must find it dead meanwhile.
             await silo.Cut.CancelAsync();

@@ -11,7 +11,7 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <summary>Mutual TLS for dialling another silo: managers only, with the node's own certificate.</summary>
 internal static class SiloTls
 {
-    private static readonly TimeSpan HandshakePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Secures the connections that a silo opens. Those that come in have passed the remote API's listener.</summary>
     /// <param name="builder">The pipeline of the connections.</param>
@@ -32,8 +32,8 @@ internal static class SiloTls
         await using var tls = new SslStream(new PipeStream(original), leaveInnerStreamOpen: true);
         try
         {
-            using var patience = new CancellationTokenSource(HandshakePatience);
-            await tls.AuthenticateAsClientAsync(security.ClientOptions(new SslApplicationProtocol(SiloLink.Protocol)), patience.Token);
+            using var timeout = new CancellationTokenSource(HandshakeTimeout);
+            await tls.AuthenticateAsClientAsync(security.ClientOptions(new SslApplicationProtocol(SiloLink.Protocol)), timeout.Token);
         }
         catch (Exception e) when (e is IOException or System.Security.Authentication.AuthenticationException or OperationCanceledException)
         {

@@ -20,7 +20,7 @@ public sealed partial class RoleManagerLoop(
     ISwarmStore store, GroupMembers group, Func<CancellationToken, Task> handOver, TimeProvider time, ILogger<RoleManagerLoop> logger) : ILeaderLoop
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StepPatience = TimeSpan.FromSeconds(35);
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(35);
 
     private readonly ILogger _logger = logger;
 
@@ -134,11 +134,11 @@ public sealed partial class RoleManagerLoop(
 
     private async Task<bool> TryAsync(string nodeId, Func<CancellationToken, Task<bool>> step, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(StepPatience, time);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using var limit = new CancellationTokenSource(StepTimeout, time);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         try
         {
-            return await step(patience.Token);
+            return await step(timeout.Token);
         }
         catch (Exception e) when (e is MembershipChangeException or NotLeaderException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Silo.Restoring;
 /// <summary>Begins this process anew, with its arguments and its number. For what is on the disk it is as if the process had been killed.</summary>
 internal static partial class ProcessRestart
 {
-    private static readonly TimeSpan ClientPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Restarts when the client has the answer to a request: an answer that is complete here may still be on its way, so its connection is let end first.</summary>
     public static void After(HttpContext request)
@@ -18,7 +18,7 @@ internal static partial class ProcessRestart
         request.Response.OnCompleted(() =>
         {
             closing.RequestClose();
-            _ = Task.Delay(ClientPatience, TimeProvider.System, closed).ContinueWith(_ => Run(), TaskScheduler.Default);
+            _ = Task.Delay(ClientTimeout, TimeProvider.System, closed).ContinueWith(_ => Run(), TaskScheduler.Default);
             return Task.CompletedTask;
         });
     }

@@ -15,7 +15,7 @@ namespace SwarmOrleans.Silo.Rpc;
 public sealed class ClusterStatusService(ISwarmStore store, PeerChannels peers, TimeProvider time, Func<ManagerGroupService>? own = null)
     : ClusterStatusRpc.ClusterStatusBase
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc />
     public override async Task<GetClusterStatusResponse> GetClusterStatus(GetClusterStatusRequest request, ServerCallContext context)
@@ -51,7 +51,7 @@ public sealed class ClusterStatusService(ISwarmStore store, PeerChannels peers, 
             return own is not null && manager.Id == store.ManagerId
                 ? await own().GetLeader(request, context)
                 : await new ManagerGroup.ManagerGroupClient(peers.To(manager.Addr)).GetLeaderAsync(
-                    request, deadline: time.GetUtcNow().UtcDateTime + Patience, cancellationToken: context.CancellationToken);
+                    request, deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: context.CancellationToken);
         }
         catch (RpcException) when (!context.CancellationToken.IsCancellationRequested)
         {

@@ -12,8 +12,8 @@ namespace SwarmOrleans.Silo.Rpc;
 internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, DispatcherCore agents, ManagerOptions options) : Doctor.DoctorBase
 {
     // A manager that reaches no other waits for each of them, all at once, and for its nodes.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan DiskPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(5);
 
     private readonly TimeProvider _time = options.TimeProvider;
     private readonly DiskFlush _disk = new(options.State.Path, options.TimeProvider);
@@ -57,9 +57,9 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
 
         try
         {
-            var patience = AgentExaminations.PatienceWith(store.Current.Count<Node>()) + Patience;
+            var timeout = AgentExaminations.TimeoutFor(store.Current.Count<Node>()) + CallTimeout;
             return await new Doctor.DoctorClient(peers.To(manager.Addr)).ExamineAsync(
-                request, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + patience, cancellationToken: cancellationToken);
+                request, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + timeout, cancellationToken: cancellationToken);
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -69,7 +69,7 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
 
     private async Task<Examination> ExamineSelfAsync(ExamineRequest request, CancellationToken cancellationToken)
     {
-        var (view, flush, nodes) = (store.Current, _disk.MeasureAsync(DiskPatience, cancellationToken), agents.ExamineNodesAsync(request.Seed, cancellationToken));
+        var (view, flush, nodes) = (store.Current, _disk.MeasureAsync(DiskTimeout, cancellationToken), agents.ExamineNodesAsync(request.Seed, cancellationToken));
         var ways = await Task.WhenAll(view.All<Manager>().Where(m => m.Id != store.ManagerId).OrderBy(m => m.Id, StringComparer.Ordinal).Select(async manager =>
         {
             var way = new Way { NodeId = manager.Id, Hostname = view.Find<Node>(manager.Id)?.Description?.Hostname ?? "", Addr = manager.Addr };

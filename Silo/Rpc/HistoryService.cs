@@ -13,7 +13,7 @@ public sealed class HistoryService(ISwarmStore store, HistoryBook book, Decision
 {
     private const int MaxText = 1000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc />
     public override async Task<ListServiceEventsResponse> ListServiceEvents(ListServiceEventsRequest request, ServerCallContext context)
@@ -58,7 +58,7 @@ public sealed class HistoryService(ISwarmStore store, HistoryBook book, Decision
         {
             if (grains() is { } factory)
             {
-                return await factory.GetGrain<IServiceHistoryGrain>(serviceId).ListAsync().WaitAsync(Patience, time);
+                return await factory.GetGrain<IServiceHistoryGrain>(serviceId).ListAsync().WaitAsync(CallTimeout, time);
             }
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Silo.Rpc;
 /// <summary>What nodes use: known to the manager that a node has its session with, which the others ask.</summary>
 public sealed class UsageService(ISwarmStore store, UsageTable usages, PeerChannels peers, TimeProvider time) : Usages.UsagesBase
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc />
     public override async Task<GetNodeUsageResponse> GetNodeUsage(GetNodeUsageRequest request, ServerCallContext context)
@@ -26,6 +26,6 @@ public sealed class UsageService(ISwarmStore store, UsageTable usages, PeerChann
         }
 
         return await new Usages.UsagesClient(peers.To(manager.Addr)).GetNodeUsageAsync(
-            new GetNodeUsageRequest { NodeId = request.NodeId, FromManager = true }, deadline: time.GetUtcNow().UtcDateTime + Patience, cancellationToken: context.CancellationToken);
+            new GetNodeUsageRequest { NodeId = request.NodeId, FromManager = true }, deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: context.CancellationToken);
     }
 }

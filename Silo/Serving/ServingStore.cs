@@ -10,7 +10,7 @@ namespace SwarmOrleans.Silo.Serving;
 /// </summary>
 public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmStore
 {
-    private static readonly TimeSpan LeaderPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(3);
 
     private CancellationTokenSource _lost = new();
 
@@ -34,7 +34,7 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
             var changed = store.WaitForLeadershipChangeAsync(seen, cancellationToken);
             if (!IsLed(seen))
             {
-                await changed.WithinAsync(LeaderPatience, time, cancellationToken);
+                await changed.WithinAsync(LeaderTimeout, time, cancellationToken);
                 if (!IsLed(store.Leadership))
                 {
                     Volatile.Read(ref _lost).Cancel();

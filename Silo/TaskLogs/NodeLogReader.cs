@@ -13,7 +13,7 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
     // Agents that lose their manager are with another one within a second or two.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly LogPosition _position = new(time);
     private readonly LogSubscriptionOptions _options = subscription.Options ?? new LogSubscriptionOptions();
@@ -34,7 +34,7 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
                 return null;
             }
 
-            if (!_options.Follow && (manager is null || time.GetElapsedTime(_lastHeard) >= Patience))
+            if (!_options.Follow && (manager is null || time.GetElapsedTime(_lastHeard) >= WaitTimeout))
             {
                 return _wasConnected ? $"node {nodeId} disconnected unexpectedly" : $"node {nodeId} is not available";
             }

@@ -11,7 +11,7 @@ internal sealed partial class AppHostProcess : IDisposable
     public const int Kill = 9;
     public const int Terminate = 15;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
     private readonly Process _process;
     private readonly List<string> _lines = [];
@@ -58,7 +58,7 @@ internal sealed partial class AppHostProcess : IDisposable
         var began = TimeProvider.System.GetTimestamp();
         while (!Output.Contains(text, StringComparison.Ordinal))
         {
-            Assert.True(!_process.HasExited && TimeProvider.System.GetElapsedTime(began) < Patience, $"it does not write \"{text}\", but:\n{Output}");
+            Assert.True(!_process.HasExited && TimeProvider.System.GetElapsedTime(began) < WaitTimeout, $"it does not write \"{text}\", but:\n{Output}");
             await Task.Delay(100, TestContext.Current.CancellationToken);
         }
     }
@@ -67,9 +67,9 @@ internal sealed partial class AppHostProcess : IDisposable
 
     public async Task<int> EndsAsync()
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(Patience);
-        await _process.WaitForExitAsync(patience.Token);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        timeout.CancelAfter(WaitTimeout);
+        await _process.WaitForExitAsync(timeout.Token);
         return _process.ExitCode;
     }
 

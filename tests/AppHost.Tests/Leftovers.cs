@@ -5,7 +5,7 @@ namespace SwarmOrleans.Tests.AppHost;
 /// <summary>What a swarm can leave on the machine: processes that its directory is an argument or an output of, and the directory.</summary>
 internal static class Leftovers
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Waits until there is nothing; else fails with what is left.</summary>
     public static async Task AreGoneAsync(string stateDirectory, bool isKept = false)
@@ -20,8 +20,8 @@ internal static class Leftovers
             }
 
             Assert.True(
-                TimeProvider.System.GetElapsedTime(began) < Patience,
-                $"after {Patience.TotalSeconds} s {stateDirectory} is {(Directory.Exists(stateDirectory) ? "there" : "gone")}, and these run:\n{string.Join('\n', left)}");
+                TimeProvider.System.GetElapsedTime(began) < WaitTimeout,
+                $"after {WaitTimeout.TotalSeconds} s {stateDirectory} is {(Directory.Exists(stateDirectory) ? "there" : "gone")}, and these run:\n{string.Join('\n', left)}");
             await Task.Delay(100, TestContext.Current.CancellationToken);
         }
     }

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Tests.Mutations;
 /// <summary>A copy of the sources and of the built specifications, in which mutations are made one after the other.</summary>
 internal sealed class Workshop : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
     private static readonly string[] Sources = ["Agent", "Core", "Silo"];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mutations-").FullName;
@@ -81,7 +81,7 @@ internal sealed class Workshop : IDisposable
         process.ErrorDataReceived += (_, _) => { };
         process.BeginErrorReadLine();
         var output = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(Patience))
+        if (!process.WaitForExit(WaitTimeout))
         {
             process.Kill(entireProcessTree: true);
             return (null, "");

@@ -14,7 +14,7 @@ internal sealed class ApiRecorder : IAsyncDisposable
 {
     private const int LongestNote = 8 << 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly ConcurrentQueue<Exchange> _exchanges = new();
@@ -46,7 +46,7 @@ internal sealed class ApiRecorder : IAsyncDisposable
     public async Task<IReadOnlyList<Exchange>> TakeAsync()
     {
         var began = TimeProvider.System.GetTimestamp();
-        while (Volatile.Read(ref _underWay) > 0 && TimeProvider.System.GetElapsedTime(began) < Patience)
+        while (Volatile.Read(ref _underWay) > 0 && TimeProvider.System.GetElapsedTime(began) < WaitTimeout)
         {
             await Task.Delay(Pause);
         }

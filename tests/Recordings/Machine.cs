@@ -5,7 +5,7 @@ namespace SwarmOrleans.Recordings;
 /// <summary>A program that runs until it is stopped, on a machine with a network and a name of its own.</summary>
 internal sealed class Machine(string hostname, string networkNamespace, string log, string program, params IReadOnlyList<string> arguments) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
@@ -33,7 +33,7 @@ internal sealed class Machine(string hostname, string networkNamespace, string l
     private async Task RunAsync(CancellationToken stop)
     {
         using var kill = new CancellationTokenSource();
-        await using var patience = stop.Register(() => kill.CancelAfter(Patience));
+        await using var timeout = stop.Register(() => kill.CancelAfter(WaitTimeout));
         await using var output = new FileStream(log, FileMode.Append, FileAccess.Write, FileShare.ReadWrite);
         try
         {

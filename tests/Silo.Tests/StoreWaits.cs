@@ -7,13 +7,13 @@ namespace SwarmOrleans.Tests.Silo;
 /// <summary>Waits for what the store shows, not for time to pass.</summary>
 internal static class StoreWaits
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Cancelled when the test ends, or hangs.</summary>
     public static CancellationTokenSource Limit()
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(WaitTimeout);
         return limit;
     }
 

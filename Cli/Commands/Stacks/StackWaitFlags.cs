@@ -11,7 +11,7 @@ internal sealed class StackWaitFlags
 {
     private const int LogLines = 10;
 
-    private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Option<bool> _detach = new("--detach", "-d") { Description = "return at once" };
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "wait without showing how far it is" };
@@ -94,7 +94,7 @@ internal sealed class StackWaitFlags
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        stop.CancelAfter(LogPatience);
+        stop.CancelAfter(LogTimeout);
         try
         {
             // The last n lines are -n-1.

@@ -13,10 +13,10 @@ public sealed class DiskFlush(string directory, TimeProvider time)
     private Task<TimeSpan>? _running;
 
     /// <summary>The median of several times.</summary>
-    /// <param name="patience">How long to wait for it. A disk that does not answer keeps one thread, however often it is asked.</param>
+    /// <param name="timeout">How long to wait for it. A disk that does not answer keeps one thread, however often it is asked.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="IOException">The disk stores nothing, or not in time.</exception>
-    public async Task<TimeSpan> MeasureAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<TimeSpan> MeasureAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         Task<TimeSpan> running;
         lock (_lock)
@@ -26,11 +26,11 @@ public sealed class DiskFlush(string directory, TimeProvider time)
 
         try
         {
-            return await running.WaitAsync(patience, time, cancellationToken);
+            return await running.WaitAsync(timeout, time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            throw new IOException($"4 KiB are not stored within {patience.TotalSeconds:0} s");
+            throw new IOException($"4 KiB are not stored within {timeout.TotalSeconds:0} s");
         }
         catch (UnauthorizedAccessException e)
         {

@@ -9,7 +9,7 @@ public sealed class WayProbe(TimeProvider time)
 {
     private const int Tries = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
 
     // Some packets of the largest size that networks have.
     private static readonly ByteString LongContent = ByteString.CopyFrom(new byte[32 << 10]);
@@ -41,7 +41,7 @@ public sealed class WayProbe(TimeProvider time)
         catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
         {
             way.Problem = e.StatusCode == StatusCode.DeadlineExceeded
-                ? $"no answer within {Patience.TotalSeconds:0} s"
+                ? $"no answer within {ProbeTimeout.TotalSeconds:0} s"
                 : (e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail);
             return;
         }
@@ -57,5 +57,5 @@ public sealed class WayProbe(TimeProvider time)
     }
 
     private static async Task<ProbeResponse> AskAsync(Doctor.DoctorClient client, ByteString content, CancellationToken cancellationToken) =>
-        await client.ProbeAsync(new ProbeRequest { Content = content }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + Patience, cancellationToken: cancellationToken);
+        await client.ProbeAsync(new ProbeRequest { Content = content }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + ProbeTimeout, cancellationToken: cancellationToken);
 }

@@ -16,10 +16,10 @@ internal static class RebalanceStep
     private static readonly TimeSpan DefaultCoolDown = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a replacement may wait for its node before it goes anywhere.</summary>
-    private static readonly TimeSpan PlacementPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a replacement may take to run, when the update settings do not say, before the task that still runs stays.</summary>
-    private static readonly TimeSpan RunPatience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
 
     public static void Run(Workspace work)
     {
@@ -82,7 +82,7 @@ internal static class RebalanceStep
         }
 
         var isPlaced = task.Observed() >= TaskState.Assigned;
-        var due = move.StartedAt.ToDateTimeOffset() + (isPlaced ? RunPatienceOf(work) : PlacementPatience);
+        var due = move.StartedAt.ToDateTimeOffset() + (isPlaced ? RunTimeoutOf(work) : PlacementTimeout);
         if (due > work.Now)
         {
             work.Wake(due);
@@ -186,7 +186,7 @@ internal static class RebalanceStep
         var next = isStartFirst ? work.Create(key, work.Goal) : StartStep.Create(work, key);
         next.NodeId = move.To.Id;
         work.Moves.Put(new Move { Slot = key.Slot, TaskId = next.Id, LeavingId = leaving.Id, StartedAt = work.Timestamp });
-        work.Wake(work.Now + PlacementPatience);
+        work.Wake(work.Now + PlacementTimeout);
     }
 
     private static void Announce(Workspace work, bool isAsked)
@@ -217,6 +217,6 @@ internal static class RebalanceStep
     private static TimeSpan CoolDown(Workspace work) =>
         work.Service.Spec.Rebalance is { } policy ? policy.CoolDown.Or(DefaultCoolDown) : TimeSpan.Zero;
 
-    private static TimeSpan RunPatienceOf(Workspace work) =>
-        work.Service.Spec.Update?.ProgressDeadline.Or(TimeSpan.Zero) is { } deadline && deadline > TimeSpan.Zero ? deadline : RunPatience;
+    private static TimeSpan RunTimeoutOf(Workspace work) =>
+        work.Service.Spec.Update?.ProgressDeadline.Or(TimeSpan.Zero) is { } deadline && deadline > TimeSpan.Zero ? deadline : RunTimeout;
 }

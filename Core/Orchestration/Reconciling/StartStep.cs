@@ -9,7 +9,7 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class StartStep
 {
-    private static readonly TimeSpan MinPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan BeyondGrace = TimeSpan.FromSeconds(30);
 
     public static void Run(Workspace work)
@@ -50,7 +50,7 @@ internal static class StartStep
             return;
         }
 
-        if (RestOfPatience(work, work.KeyOf(task), start) is var rest && rest > TimeSpan.Zero)
+        if (RemainingTimeout(work, work.KeyOf(task), start) is var rest && rest > TimeSpan.Zero)
         {
             work.Wake(work.Now + rest);
             return;
@@ -61,12 +61,12 @@ internal static class StartStep
     }
 
     // A clock that jumps ahead does not make two tasks run in one slot: a manager gives up what it has itself waited for long enough.
-    private static TimeSpan RestOfPatience(Workspace work, SlotKey key, DelayedStart start)
+    private static TimeSpan RemainingTimeout(Workspace work, SlotKey key, DelayedStart start)
     {
         var rest = TimeSpan.Zero;
         foreach (var task in Stopping(work, key))
         {
-            var (byNote, byWaiting) = (start.GiveUpAt.ToDateTimeOffset() - work.Now, Patience(work, key) - work.AwaitStop(task));
+            var (byNote, byWaiting) = (start.GiveUpAt.ToDateTimeOffset() - work.Now, WaitTimeout(work, key) - work.AwaitStop(task));
             rest = new[] { rest, byNote, byWaiting }.Max();
         }
 
@@ -90,19 +90,19 @@ internal static class StartStep
     {
         TaskId = task.Id,
         NotBefore = Timestamp.FromDateTimeOffset(notBefore),
-        GiveUpAt = Timestamp.FromDateTimeOffset(work.Now + Patience(work, work.KeyOf(task))),
+        GiveUpAt = Timestamp.FromDateTimeOffset(work.Now + WaitTimeout(work, work.KeyOf(task))),
     });
 
     // A minute as in SwarmKit, but never less than what the predecessor was promised for stopping.
-    private static TimeSpan Patience(Workspace work, SlotKey key)
+    private static TimeSpan WaitTimeout(Workspace work, SlotKey key)
     {
-        var patience = MinPatience;
+        var timeout = MinTimeout;
         foreach (var task in Stopping(work, key))
         {
             var grace = task.Spec?.Container?.StopGracePeriod.Or(TaskFacts.DefaultStopGrace) ?? TaskFacts.DefaultStopGrace;
-            patience = grace + BeyondGrace > patience ? grace + BeyondGrace : patience;
+            timeout = grace + BeyondGrace > timeout ? grace + BeyondGrace : timeout;
         }
 
-        return patience;
+        return timeout;
     }
 }

@@ -36,5 +36,5 @@ internal static class EngineConfiguration
     public static TimeSpan RequestTimeout(RaftLogOptions options) => TimeSpan.FromMilliseconds(0.8 * options.ElectionTimeoutMs);
 
     /// <summary>How long an answer should take at most: less than until a member is asked beside the log whether it still follows, and then some.</summary>
-    public static TimeSpan RequestPatience(RaftLogOptions options) => RequestTimeout(options) / 2;
+    public static TimeSpan TargetRequestLatency(RaftLogOptions options) => RequestTimeout(options) / 2;
 }

@@ -13,8 +13,8 @@ namespace SwarmOrleans.Raft.Engine;
 /// began after it (<see cref="ReadIndex"/>). A leader suspended before it uses the one is no worse off than with the other still in its socket.
 /// </remarks>
 /// <param name="isFollowing">Asks a member whether it is in no later term than this leader.</param>
-/// <param name="patience">After how long a member is late.</param>
-internal sealed class LateMembers(Func<EndPoint, CancellationToken, Task<bool>> isFollowing, TimeSpan patience)
+/// <param name="timeout">After how long a member is late.</param>
+internal sealed class LateMembers(Func<EndPoint, CancellationToken, Task<bool>> isFollowing, TimeSpan timeout)
 {
     /// <summary>Where the engine's sender keeps whom it sends to; it tells only when that has failed.</summary>
     public const string MemberField = "member";
@@ -26,7 +26,7 @@ internal sealed class LateMembers(Func<EndPoint, CancellationToken, Task<bool>> 
     /// <returns>Null when it was not asked.</returns>
     public async Task<bool?> AskAsync(object sender, Task request, CancellationToken cancellationToken)
     {
-        await request.WaitAsync(patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await request.WaitAsync(timeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return !request.IsCompleted && ReceiverOf(sender) is { } member ? await isFollowing(member, cancellationToken).ConfigureAwait(false) : null;
     }
 

@@ -12,9 +12,9 @@ namespace SwarmOrleans.Raft.Engine;
 /// </summary>
 internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leadership, GroupClient peers, Func<long> appliedIndex)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan HandOverPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly SemaphoreSlim _one = new(1);
@@ -63,11 +63,11 @@ internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leade
 
         // Whoever is in standby votes and follows, but does not stand for election: it would often win again.
         await cluster.EnableStandbyModeAsync(cancellationToken);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(HandOverPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(HandOverTimeout);
         try
         {
-            for (var state = leadership.State; ; state = await leadership.WaitForChangeAsync(state, patience.Token))
+            for (var state = leadership.State; ; state = await leadership.WaitForChangeAsync(state, timeout.Token))
             {
                 if (state.LeaderAddress is { } leader && leader != led.LeaderAddress)
                 {
@@ -97,11 +97,11 @@ internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leade
         await _one.WaitAsync(cancellationToken);
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            patience.CancelAfter(Patience);
-            while (!await change(patience.Token))
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(ChangeTimeout);
+            while (!await change(timeout.Token))
             {
-                await Task.Delay(Pause, patience.Token);
+                await Task.Delay(Pause, timeout.Token);
             }
 
             await Task.WhenAll(Members.Where(m => m.IsReachable).Select(m => SettleAsync(m.Address, appliedIndex(), cancellationToken)));
@@ -129,13 +129,13 @@ internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leade
 
     private async Task SettleAsync(string address, long index, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(SettlePatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(SettleTimeout);
         try
         {
-            while ((await peers.GetLeaderAsync(address, patience.Token)).AppliedIndex < index)
+            while ((await peers.GetLeaderAsync(address, timeout.Token)).AppliedIndex < index)
             {
-                await Task.Delay(Pause, patience.Token);
+                await Task.Delay(Pause, timeout.Token);
             }
         }
         catch (Exception e) when (e is NotLeaderException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

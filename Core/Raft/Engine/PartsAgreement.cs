@@ -7,7 +7,7 @@ namespace SwarmOrleans.Raft.Engine;
 /// Finds out whether all members read entries in parts: one of an earlier version would stop at the first part. They are asked before the first long entry of a
 /// leadership, and again when the group has changed.
 /// </summary>
-internal sealed class PartsAgreement(Func<IReadOnlyList<LogMember>> members, GroupClient peers, string self, TimeSpan patience)
+internal sealed class PartsAgreement(Func<IReadOnlyList<LogMember>> members, GroupClient peers, string self, TimeSpan timeout)
 {
     private (string Group, bool IsAgreed) _known = ("", false);
 
@@ -18,7 +18,7 @@ internal sealed class PartsAgreement(Func<IReadOnlyList<LogMember>> members, Gro
         var group = $"{term} {string.Join(' ', others)}";
         if (_known.Group != group)
         {
-            var answers = await Task.WhenAll(others.Select(a => peers.ReadsPartsAsync(a, patience, cancellationToken)));
+            var answers = await Task.WhenAll(others.Select(a => peers.ReadsPartsAsync(a, timeout, cancellationToken)));
             _known = (group, answers.All(reads => reads));
         }
 

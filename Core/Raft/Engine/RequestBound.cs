@@ -4,8 +4,8 @@ namespace SwarmOrleans.Raft.Engine;
 /// How many bytes of entries one request carries, unless one entry alone is longer. It follows the time that answers take, and is halved when a request fails:
 /// what a follower on a slow link, with a slow disk or on a busy machine cannot take in within the request's timeout it would be sent for ever.
 /// </summary>
-/// <param name="patience">How long an answer should take at most: well below the timeout, so that a link that gets slower fails no request.</param>
-internal sealed class RequestBound(TimeSpan patience)
+/// <param name="targetLatency">How long an answer should take at most: well below the timeout, so that a link that gets slower fails no request.</param>
+internal sealed class RequestBound(TimeSpan targetLatency)
 {
     /// <summary>To begin with, while nothing is known of the links.</summary>
     public const long FirstBytes = 128 << 10;
@@ -27,9 +27,9 @@ internal sealed class RequestBound(TimeSpan patience)
     public void Observe(long length, TimeSpan took)
     {
         var bytes = Bytes;
-        if (patience > TimeSpan.Zero && took > patience)
+        if (targetLatency > TimeSpan.Zero && took > targetLatency)
         {
-            Set(Math.Min(bytes, (long)(length * (patience / took))));
+            Set(Math.Min(bytes, (long)(length * (targetLatency / took))));
         }
         else if (2 * length >= bytes)
         {

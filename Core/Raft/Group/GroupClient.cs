@@ -10,7 +10,7 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
 {
     // A slow link's. What is long takes its time.
     private const double BytesPerSecond = 1 << 20;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     public async Task ForwardAsync(string address, IReadOnlyList<ReadOnlyMemory<byte>> commands, CancellationToken cancellationToken)
     {
@@ -30,10 +30,10 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
     public async Task<long> ReadIndexAsync(string address, CancellationToken cancellationToken) =>
         (await CallAsync(address, c => c.ReadIndexAsync(new ReadIndexRequest(), Options(cancellationToken)))).Index;
 
-    /// <summary>The term that the manager's log is in; null when it does not answer within <paramref name="patience"/>.</summary>
-    public async Task<long?> GetTermAsync(string address, TimeSpan patience, CancellationToken cancellationToken)
+    /// <summary>The term that the manager's log is in; null when it does not answer within <paramref name="timeout"/>.</summary>
+    public async Task<long?> GetTermAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + patience;
+        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + timeout;
         try
         {
             return (await CallAsync(address, c => c.GetTermAsync(new GetTermRequest(), deadline: deadline, cancellationToken: cancellationToken))).Term;
@@ -44,10 +44,10 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
         }
     }
 
-    /// <summary>False when the manager says that it does not read entries in parts; true also when it says nothing within <paramref name="patience"/>.</summary>
-    public async Task<bool> ReadsPartsAsync(string address, TimeSpan patience, CancellationToken cancellationToken)
+    /// <summary>False when the manager says that it does not read entries in parts; true also when it says nothing within <paramref name="timeout"/>.</summary>
+    public async Task<bool> ReadsPartsAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + patience;
+        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + timeout;
         try
         {
             return (await CallAsync(
@@ -75,7 +75,7 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
     }
 
     private static CallOptions Options(CancellationToken cancellationToken, int bytes = 0) => new(
-        deadline: TimeProvider.System.GetUtcNow().UtcDateTime + Patience + TimeSpan.FromSeconds(bytes / BytesPerSecond), cancellationToken: cancellationToken);
+        deadline: TimeProvider.System.GetUtcNow().UtcDateTime + CallTimeout + TimeSpan.FromSeconds(bytes / BytesPerSecond), cancellationToken: cancellationToken);
 
     private async Task<T> CallAsync<T>(string address, Func<ManagerGroup.ManagerGroupClient, AsyncUnaryCall<T>> call)
     {

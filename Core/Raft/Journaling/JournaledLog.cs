@@ -47,10 +47,10 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// How long a leader waits for a disk: for its own, then the round goes on without a commit, which the next one tries again; for another member's, then that
     /// is asked for its term.
     /// </summary>
-    public TimeSpan DiskPatience { get; init; } = Timeout.InfiniteTimeSpan;
+    public TimeSpan DiskTimeout { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>How long an answer should take at most; longer requests are followed by smaller ones.</summary>
-    public TimeSpan RequestPatience
+    public TimeSpan TargetRequestLatency
     {
         get;
         init
@@ -78,7 +78,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// <summary>Index of the last entry known to be committed.</summary>
     public long CommittedIndex => _applier.Committed.Value;
 
-    private LateMembers Late => field ??= new LateMembers(IsFollowingAsync, DiskPatience);
+    private LateMembers Late => field ??= new LateMembers(IsFollowingAsync, DiskTimeout);
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
@@ -246,7 +246,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
         {
             try
             {
-                await FlushAsync(ticket, CancellationToken.None).AsTask().WaitAsync(DiskPatience, token).ConfigureAwait(false);
+                await FlushAsync(ticket, CancellationToken.None).AsTask().WaitAsync(DiskTimeout, token).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {

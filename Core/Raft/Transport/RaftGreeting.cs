@@ -10,7 +10,7 @@ namespace SwarmOrleans.Raft.Transport;
 /// </summary>
 public static class RaftGreeting
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Writes it: a byte with the length, then host:port.</summary>
     public static async Task WriteAsync(PipeWriter output, string address, CancellationToken cancellationToken)
@@ -25,13 +25,13 @@ public static class RaftGreeting
     public static async Task<string?> ReadAsync(PipeReader input, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(input);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(HandshakeTimeout);
         try
         {
             while (true)
             {
-                var read = await input.ReadAsync(patience.Token);
+                var read = await input.ReadAsync(timeout.Token);
                 if (read.Buffer.Length > 0 && read.Buffer.Length > read.Buffer.FirstSpan[0])
                 {
                     var text = read.Buffer.Slice(1, read.Buffer.FirstSpan[0]);

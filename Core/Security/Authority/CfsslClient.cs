@@ -17,7 +17,7 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
 
     private const int MaxReplyLength = 256 << 10;
     private const int DefaultPort = 443;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc />
     public Task<byte[]> SignAsync(IReadOnlyList<string> urls, byte[] rootPem, byte[] csrPem, PeerIdentity subject, CancellationToken cancellationToken)
@@ -62,7 +62,7 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
             return "its URL must begin with https://";
         }
 
-        using var limit = new CancellationTokenSource(Patience, time);
+        using var limit = new CancellationTokenSource(CallTimeout, time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         try
         {
@@ -91,7 +91,7 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
         };
         foreach (var url in urls)
         {
-            using var limit = new CancellationTokenSource(Patience, time);
+            using var limit = new CancellationTokenSource(CallTimeout, time);
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
             try
             {

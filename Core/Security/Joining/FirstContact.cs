@@ -17,7 +17,7 @@ internal sealed class FirstContact : IDisposable
     private readonly TimeProvider _time;
     private X509Certificate2Collection? _roots;
 
-    public FirstContact(string address, TimeSpan patience, TimeProvider time)
+    public FirstContact(string address, TimeSpan timeout, TimeProvider time)
     {
         _time = time;
         var tls = new SslClientAuthenticationOptions
@@ -29,7 +29,7 @@ internal sealed class FirstContact : IDisposable
         };
         Channel = GrpcChannel.ForAddress($"https://{address}", new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler { SslOptions = tls, ConnectTimeout = patience, UseProxy = false },
+            HttpHandler = new SocketsHttpHandler { SslOptions = tls, ConnectTimeout = timeout, UseProxy = false },
             DisposeHttpClient = true,
         });
     }

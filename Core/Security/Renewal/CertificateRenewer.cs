@@ -14,7 +14,7 @@ public sealed partial class CertificateRenewer(
 {
     // The change that asked for it may have more parts: a role is wished for before it is given.
     private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromMinutes(2);
 
     // Timers cannot wait for as long as a certificate lasts.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
@@ -141,7 +141,7 @@ public sealed partial class CertificateRenewer(
 
         try
         {
-            using var limit = new CancellationTokenSource(Patience, time);
+            using var limit = new CancellationTokenSource(RenewalTimeout, time);
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
             var request = CertificateSigningRequest.Create();
             identity.Renew(await _client.RequestAsync(request, "", NodeSpec.Types.Availability.Active, remoteOnly, ending.Token), request.KeyPem);

@@ -147,7 +147,7 @@ internal sealed class PendingCommands(SwarmStoreOptions options)
 /// <summary>A command under way.</summary>
 internal sealed class PendingCommand(ulong sequence, byte[] bytes)
 {
-    public static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan FirstTimeout = TimeSpan.FromMilliseconds(500);
 
     // A slow link's.
     private const double BytesPerSecond = 1 << 20;
@@ -179,12 +179,12 @@ internal sealed class PendingCommand(ulong sequence, byte[] bytes)
     /// <summary>When it was handed on last, and how long to wait before doing so again.</summary>
     public long SentAt { get; set; }
 
-    public TimeSpan Patience { get; set; } = FirstPatience;
+    public TimeSpan ResendTimeout { get; set; } = FirstTimeout;
 
     /// <summary>How long it may take on its way, beside what every command takes: sent again meanwhile, a long one would only get in its own way.</summary>
     public TimeSpan Crossing { get; } = TimeSpan.FromSeconds(bytes.Length / BytesPerSecond);
 
     /// <summary>It is time to send it again. At once when it is known that sending failed.</summary>
     public bool IsOverdue(TimeProvider time) =>
-        time.GetElapsedTime(SentAt) > (Patience > TimeSpan.Zero ? Patience + Crossing : TimeSpan.Zero);
+        time.GetElapsedTime(SentAt) > (ResendTimeout > TimeSpan.Zero ? ResendTimeout + Crossing : TimeSpan.Zero);
 }

@@ -15,7 +15,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     private const int MaxBytes = 1 << 20;
     private const int MaxForwarded = 16_384;
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Channel<Outgoing> _queue = Channel.CreateBounded<Outgoing>(new BoundedChannelOptions(MaxForwarded) { SingleReader = true });
     private readonly Pace _pace = new(options.TimeProvider);
@@ -179,7 +179,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
             // proposed any more.
             foreach (var outgoing in batch)
             {
-                outgoing.Own?.Patience = TimeSpan.Zero;
+                outgoing.Own?.ResendTimeout = TimeSpan.Zero;
             }
         }
     }
@@ -230,7 +230,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
         {
             if (!command.IsQueued && (all || command.IsOverdue(options.TimeProvider)))
             {
-                command.Patience = TimeSpan.FromTicks(Math.Clamp(command.Patience.Ticks * 2, PendingCommand.FirstPatience.Ticks, MaxPatience.Ticks));
+                command.ResendTimeout = TimeSpan.FromTicks(Math.Clamp(command.ResendTimeout.Ticks * 2, PendingCommand.FirstTimeout.Ticks, MaxTimeout.Ticks));
                 Send(command);
             }
         }

@@ -19,7 +19,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
     private const string Overlay = "overlay";
     private const string Bridge = "bridge";
 
-    private static readonly TimeSpan MatchPatience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -176,7 +176,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
 
         try
         {
-            return Regex.IsMatch(name, pattern, RegexOptions.NonBacktracking, MatchPatience);
+            return Regex.IsMatch(name, pattern, RegexOptions.NonBacktracking, MatchTimeout);
         }
         catch (Exception e) when (e is ArgumentException or NotSupportedException or RegexMatchTimeoutException)
         {

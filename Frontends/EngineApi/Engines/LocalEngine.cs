@@ -9,7 +9,7 @@ namespace SwarmOrleans.EngineApi.Engines;
 /// <param name="socket">Path of its socket.</param>
 internal sealed class LocalEngine(string socket) : IDisposable
 {
-    private static readonly TimeSpan VersionPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HttpClient _http = new(UnixSocketHandler.To(socket)) { BaseAddress = new Uri("http://docker"), Timeout = Timeout.InfiniteTimeSpan };
     private (DateTime Started, ApiVersion Newest)? _known;
@@ -86,13 +86,13 @@ internal sealed class LocalEngine(string socket) : IDisposable
 
     private async Task<ApiVersion> AskVersionAsync(CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(VersionPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(VersionTimeout);
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, "/version");
-            using var response = await SendAsync(request, patience.Token);
-            using var json = await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(patience.Token), cancellationToken: patience.Token);
+            using var response = await SendAsync(request, timeout.Token);
+            using var json = await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(timeout.Token), cancellationToken: timeout.Token);
             if (json.RootElement.TryGetProperty("Platform", out var platform) && platform.TryGetProperty("Name", out var name) && name.ValueEquals(Product.Name))
             {
                 throw ApiException.Unavailable($"--docker-socket: {socket} leads to a swarmd, not to a Docker engine");

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Web.Live;
 internal sealed class LiveSocket
 {
     // A browser that takes nothing for so long is gone.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SocketTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(5);
 
     // A script reads it as JSON alone: signs of HTML, of which it is full, need no escapes.
@@ -56,7 +56,7 @@ internal sealed class LiveSocket
     public async Task WriteAsync<T>(T message, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(SocketTimeout);
         await _socket.SendAsync(JsonSerializer.SerializeToUtf8Bytes(message, Json), WebSocketMessageType.Text, endOfMessage: true, limit.Token);
     }
 

@@ -20,10 +20,10 @@ internal static class KeeperScript
 
         # A node is a process with an argument that is its directory. It may be asked more than once.
         end_nodes() {
-          patience=200
+          timeout=200
           while pids=$(grep -lszx -- "$state/$1-[0-9]*" /proc/[0-9]*/cmdline | tr -dc '0-9\n'); [ -n "$pids" ]; do
-            [ $patience -gt 0 ] && kill -TERM $pids || kill -KILL $pids
-            patience=$((patience - 1)); sleep 0.2
+            [ $timeout -gt 0 ] && kill -TERM $pids || kill -KILL $pids
+            timeout=$((timeout - 1)); sleep 0.2
           done
         }
         end_nodes worker; end_nodes manager
@@ -36,8 +36,8 @@ internal static class KeeperScript
           done
         }
         signal_tasks TERM
-        patience=50
-        while [ -n "$left" ] && [ $patience -gt 0 ]; do patience=$((patience - 1)); sleep 0.2; signal_tasks 0; done
+        timeout=50
+        while [ -n "$left" ] && [ $timeout -gt 0 ]; do timeout=$((timeout - 1)); sleep 0.2; signal_tasks 0; done
         signal_tasks KILL
 
         [ "$kind" = temporary ] || exit 0

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Hosting.Client;
 /// <summary>Asks whichever manager answers, and keeps the swarm's own socket pointing to it.</summary>
 internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, GrpcChannel> _channels = [];
     private readonly Lock _lock = new();
@@ -81,7 +81,7 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
         {
             try
             {
-                var options = new CallOptions(deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
+                var options = new CallOptions(deadline: DateTime.UtcNow + CallTimeout, cancellationToken: cancellationToken);
                 var answer = await ask(new ControlRpc.ControlClient(ChannelTo(manager.Socket)), options);
                 PointTo(manager);
                 return answer;

@@ -10,7 +10,7 @@ internal static class DemoService
     private const string Script = "trap 'exit 0' TERM; while :; do echo \"$TASK runs on $NODE\"; sleep 1 & wait $!; done";
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Creates it, unless it is there, and waits until its tasks run.</summary>
     public static async Task<ExecuteCommandResult> RunAsync(Swarmctl swarmctl, SwarmClient client, CancellationToken cancellationToken)
@@ -41,10 +41,10 @@ internal static class DemoService
                 return CommandResults.Success($"The service {Name} runs with {t.Running} tasks.");
             }
 
-            if (TimeProvider.System.GetElapsedTime(began) > Patience)
+            if (TimeProvider.System.GetElapsedTime(began) > CallTimeout)
             {
                 return CommandResults.Failure(
-                    $"Only {tasks?.Running ?? 0} of {tasks?.Desired ?? 0} tasks of the service {Name} run after {Patience.TotalSeconds} s; \"swarmctl service explain {Name}\" says why.");
+                    $"Only {tasks?.Running ?? 0} of {tasks?.Desired ?? 0} tasks of the service {Name} run after {CallTimeout.TotalSeconds} s; \"swarmctl service explain {Name}\" says why.");
             }
 
             await Task.Delay(Poll, cancellationToken);

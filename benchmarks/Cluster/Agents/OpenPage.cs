@@ -6,7 +6,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Agents;
 /// <summary>An open page, which is told what changes in it.</summary>
 internal sealed class OpenPage : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly ClientWebSocket _socket;
     private readonly Task _reading;
@@ -32,7 +32,7 @@ internal sealed class OpenPage : IAsyncDisposable
                 return TimeProvider.System.GetTimestamp();
             }
 
-            await changed.WaitAsync(Patience);
+            await changed.WaitAsync(WaitTimeout);
         }
     }
 

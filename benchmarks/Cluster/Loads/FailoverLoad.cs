@@ -11,7 +11,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 /// <summary>The leader is killed; when is a write accepted again, and did any task or node suffer.</summary>
 internal static class FailoverLoad
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(5);
 
     public static async Task RunAsync(int managerCount, int agentCount, int tasks, int rounds, string disk, Report report)
@@ -64,7 +64,7 @@ internal static class FailoverLoad
     private static async Task<double> ConnectedAsync(AgentFleet fleet, string dead)
     {
         var watch = Stopwatch.StartNew();
-        await fleet.ConnectedWithoutAsync(dead).WaitAsync(Patience);
+        await fleet.ConnectedWithoutAsync(dead).WaitAsync(WaitTimeout);
         return watch.Elapsed.TotalSeconds;
     }
 
@@ -74,12 +74,12 @@ internal static class FailoverLoad
         var watch = Stopwatch.StartNew();
         var survivor = (killed + 1) % managers.Addresses.Count;
         using var channel = managers.Open(managers.Addresses[survivor]);
-        while (watch.Elapsed < Patience)
+        while (watch.Elapsed < WaitTimeout)
         {
             try
             {
                 await new ControlClient(channel).CreateServiceAsync(
-                    new CreateServiceRequest { Spec = LoadServices.Spec(name, 0) }, deadline: DateTime.UtcNow + Patience);
+                    new CreateServiceRequest { Spec = LoadServices.Spec(name, 0) }, deadline: DateTime.UtcNow + WaitTimeout);
                 return watch.Elapsed.TotalSeconds;
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.AlreadyExists)
@@ -92,7 +92,7 @@ internal static class FailoverLoad
             }
         }
 
-        throw new TimeoutException($"no write was accepted within {Patience}");
+        throw new TimeoutException($"no write was accepted within {WaitTimeout}");
     }
 
     private static async Task<HashSet<string>> RunningAsync(ManagerProcesses managers, int dead)

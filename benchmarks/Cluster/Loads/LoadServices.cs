@@ -8,7 +8,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 /// <summary>What the loads do with services, through the control API as any user would.</summary>
 internal static class LoadServices
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private const int Many = 100;
 
@@ -106,7 +106,7 @@ internal static class LoadServices
     }
 
     // To look costs the managers what the service has of tasks: the driver must not be the load.
-    private static Task PauseAsync(int tasks, Stopwatch watch, string state) => watch.Elapsed < Patience
+    private static Task PauseAsync(int tasks, Stopwatch watch, string state) => watch.Elapsed < WaitTimeout
         ? Task.Delay(tasks > 10 * Many ? 30 : tasks > Many ? 10 : 1)
-        : throw new TimeoutException($"{state} after {Patience}");
+        : throw new TimeoutException($"{state} after {WaitTimeout}");
 }

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 /// <summary>A manager with a large state is started again: when does it answer reads with all of it, and what does that take.</summary>
 internal static class RestartLoad
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(20);
 
     public static async Task RunAsync(int tasks, int nodes, int rounds, string disk, Report report)
@@ -80,7 +80,7 @@ internal static class RestartLoad
             {
                 return (await control.ListServicesAsync(new ListServicesRequest())).Services;
             }
-            catch (RpcException) when (!managers[0].HasExited && watch.Elapsed < Patience)
+            catch (RpcException) when (!managers[0].HasExited && watch.Elapsed < WaitTimeout)
             {
                 await Task.Delay(10);
             }

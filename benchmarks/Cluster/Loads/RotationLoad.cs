@@ -14,7 +14,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 /// </summary>
 internal static class RotationLoad
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
 
     public static async Task RunAsync(int managerCount, int agentCount, int tasks, string disk, Report report)
@@ -67,9 +67,9 @@ internal static class RotationLoad
                 return isRight ? (watch.Elapsed.TotalSeconds, least, writes, failed) : throw new InvalidOperationException("another root has won than the last");
             }
 
-            if (watch.Elapsed > Patience)
+            if (watch.Elapsed > WaitTimeout)
             {
-                throw new TimeoutException($"the rotation is not over after {Patience}");
+                throw new TimeoutException($"the rotation is not over after {WaitTimeout}");
             }
         }
     }

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 /// <summary>A daemon that serves the Docker API and manages a swarm of its own: ours, or Docker's, each on a network of its own.</summary>
 internal sealed class ApiProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly string _directory;
 
@@ -81,7 +81,7 @@ internal sealed class ApiProcess : IAsyncDisposable
         var watch = Stopwatch.StartNew();
         while (!File.Exists(Socket))
         {
-            if (Process.HasExited || watch.Elapsed > Patience)
+            if (Process.HasExited || watch.Elapsed > WaitTimeout)
             {
                 throw new InvalidOperationException($"{Name} does not serve its API:\n{Process.Log}");
             }

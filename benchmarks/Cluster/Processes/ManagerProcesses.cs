@@ -11,7 +11,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 /// <summary>Managers as <c>swarmd</c> processes on loopback, their logs on the disk of the given directory.</summary>
 internal sealed class ManagerProcesses : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly string _directory;
     private readonly List<Member> _members = [];
@@ -203,7 +203,7 @@ internal sealed class ManagerProcesses : IAsyncDisposable
 
     private void Check(long begin)
     {
-        if (TimeProvider.System.GetElapsedTime(begin) > Patience || _members.Any(m => m.Process.HasExited))
+        if (TimeProvider.System.GetElapsedTime(begin) > WaitTimeout || _members.Any(m => m.Process.HasExited))
         {
             throw new InvalidOperationException($"the managers did not come up:\n{string.Join('\n', _members.Select(m => m.Process.Log))}");
         }

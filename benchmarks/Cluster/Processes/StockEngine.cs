@@ -3,7 +3,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 /// <summary>A stock Docker engine that is the manager of a swarm of its own, in a network namespace of its own. It runs no tasks. Needs root.</summary>
 internal sealed class StockEngine : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly string _directory;
     private readonly ChildProcess _process;
@@ -29,7 +29,7 @@ internal sealed class StockEngine : IAsyncDisposable
             var begin = TimeProvider.System.GetTimestamp();
             while (!(await Command.RunAsync("docker", "-H", engine.Socket, "version")).IsSuccess)
             {
-                if (engine._process.HasExited || TimeProvider.System.GetElapsedTime(begin) > Patience)
+                if (engine._process.HasExited || TimeProvider.System.GetElapsedTime(begin) > WaitTimeout)
                 {
                     throw new InvalidOperationException($"dockerd did not come up:\n{engine._process.Log}");
                 }

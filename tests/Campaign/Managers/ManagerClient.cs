@@ -7,7 +7,7 @@ namespace SwarmOrleans.Campaign.Managers;
 /// <summary>Calls to one manager over its control socket, which no fault of the network cuts: a manager that is cut off is asked, too.</summary>
 internal sealed class ManagerClient : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
     private readonly GrpcChannel _channel;
 
@@ -25,7 +25,7 @@ internal sealed class ManagerClient : IDisposable
     }
 
     /// <summary>Until when a call that begins now is waited for.</summary>
-    public static DateTime Deadline => TimeProvider.System.GetUtcNow().UtcDateTime + Patience;
+    public static DateTime Deadline => TimeProvider.System.GetUtcNow().UtcDateTime + CallTimeout;
 
     public Machine Machine { get; }
 

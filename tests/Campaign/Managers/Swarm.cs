@@ -7,7 +7,7 @@ namespace SwarmOrleans.Campaign.Managers;
 /// <summary>A cluster of managers, each on a machine of its own.</summary>
 internal sealed class Swarm : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly List<SmallDisk> _disks = [];
@@ -69,7 +69,7 @@ internal sealed class Swarm : IAsyncDisposable
     }
 
     /// <summary>Waits until every manager finds all the others.</summary>
-    public async Task ReadyAsync(TimeSpan patience)
+    public async Task ReadyAsync(TimeSpan timeout)
     {
         var begin = TimeProvider.System.GetTimestamp();
         while (true)
@@ -80,9 +80,9 @@ internal sealed class Swarm : IAsyncDisposable
                 return;
             }
 
-            if (TimeProvider.System.GetElapsedTime(begin) > patience)
+            if (TimeProvider.System.GetElapsedTime(begin) > timeout)
             {
-                throw new CampaignException($"after {patience} without a fault the managers find {string.Join(", ", seen)} of {_machines.Count}");
+                throw new CampaignException($"after {timeout} without a fault the managers find {string.Join(", ", seen)} of {_machines.Count}");
             }
 
             await Task.Delay(Pause);
@@ -123,7 +123,7 @@ internal sealed class Swarm : IAsyncDisposable
             Add(i, "--join-addr", _machines[0].Address, "--join-token", token);
         }
 
-        await ReadyAsync(Patience);
+        await ReadyAsync(WaitTimeout);
     }
 
     private void Add(int number, params IEnumerable<string> join)
@@ -159,7 +159,7 @@ internal sealed class Swarm : IAsyncDisposable
                     return clusters.Clusters[0].RootCa.JoinTokens.Manager;
                 }
             }
-            catch (RpcException) when (TimeProvider.System.GetElapsedTime(begin) < Patience)
+            catch (RpcException) when (TimeProvider.System.GetElapsedTime(begin) < WaitTimeout)
             {
                 // Not yet.
             }

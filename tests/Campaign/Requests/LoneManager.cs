@@ -9,7 +9,7 @@ namespace SwarmOrleans.Campaign.Requests;
 /// <summary>A manager that serves the Docker API to this program alone: its network leads nowhere, so that whatever it is asked reaches nobody else.</summary>
 internal sealed class LoneManager : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(2);
 
     private readonly string _socket;
@@ -77,19 +77,19 @@ internal sealed class LoneManager : IAsyncDisposable
     public async Task<string> AskAsync(ReadOnlyMemory<byte> request)
     {
         using var client = await ConnectAsync();
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
         var answer = new MemoryStream();
         try
         {
-            await client.SendAsync(request, patience.Token);
+            await client.SendAsync(request, timeout.Token);
             client.Shutdown(SocketShutdown.Send);
             var buffer = new byte[16 << 10];
-            while (await client.ReceiveAsync(buffer, patience.Token) is > 0 and var length)
+            while (await client.ReceiveAsync(buffer, timeout.Token) is > 0 and var length)
             {
                 answer.Write(buffer, 0, length);
 
                 // Some ask for a stream that has no end.
-                patience.CancelAfter(Silence);
+                timeout.CancelAfter(Silence);
             }
         }
         catch (OperationCanceledException) when (answer.Length > 0)
@@ -98,7 +98,7 @@ internal sealed class LoneManager : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            throw new CampaignException($"no answer within {Patience}");
+            throw new CampaignException($"no answer within {WaitTimeout}");
         }
         catch (SocketException)
         {
@@ -137,7 +137,7 @@ internal sealed class LoneManager : IAsyncDisposable
         _process.BeginErrorReadLine();
         for (var watch = Stopwatch.StartNew(); !File.Exists(_socket);)
         {
-            if (_process.HasExited || watch.Elapsed > Patience)
+            if (_process.HasExited || watch.Elapsed > WaitTimeout)
             {
                 throw new CampaignException("swarmd does not serve the Docker API; its log says why");
             }

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// <param name="pictures">Where pictures are made; null for none.</param>
 internal sealed class Visit(IBrowserContext context, IPage page, string? pictures) : IAsyncDisposable
 {
-    private static readonly WaitForFunctionOptions Patience = new() { Timeout = 60_000 };
+    private static readonly WaitForFunctionOptions WaitOptions = new() { Timeout = 60_000 };
 
     public IPage Page => page;
 
@@ -20,7 +20,7 @@ internal sealed class Visit(IBrowserContext context, IPage page, string? picture
     {
         try
         {
-            await page.WaitForFunctionAsync("text => document.body?.innerText.includes(text)", Patience, text);
+            await page.WaitForFunctionAsync("text => document.body?.innerText.includes(text)", WaitOptions, text);
         }
         catch (WaitTaskTimeoutException)
         {
@@ -29,12 +29,12 @@ internal sealed class Visit(IBrowserContext context, IPage page, string? picture
     }
 
     /// <summary>Waits until the page no longer shows that text.</summary>
-    public Task HidesAsync(string text) => page.WaitForFunctionAsync("text => document.body && !document.body.innerText.includes(text)", Patience, text);
+    public Task HidesAsync(string text) => page.WaitForFunctionAsync("text => document.body && !document.body.innerText.includes(text)", WaitOptions, text);
 
     /// <summary>Follows the link with that text, once it is there.</summary>
     public async Task FollowAsync(string link)
     {
-        await page.WaitForFunctionAsync("text => [...document.querySelectorAll('a')].some(a => a.textContent === text)", Patience, link);
+        await page.WaitForFunctionAsync("text => [...document.querySelectorAll('a')].some(a => a.textContent === text)", WaitOptions, link);
         await Task.WhenAll(
             page.WaitForNavigationAsync(),
             page.EvaluateFunctionAsync("text => [...document.querySelectorAll('a')].find(a => a.textContent === text).click()", link));

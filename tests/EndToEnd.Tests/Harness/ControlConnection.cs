@@ -23,13 +23,13 @@ internal sealed class ControlConnection : IDisposable
 
     /// <summary>Creates a config of 300 bytes.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="patience">Fails with DEADLINE_EXCEEDED after this time; null to wait for as long as the manager does.</param>
-    public async Task WriteAsync(string name, TimeSpan? patience = null) => await Client.CreateConfigAsync(
+    /// <param name="timeout">Fails with DEADLINE_EXCEEDED after this time; null to wait for as long as the manager does.</param>
+    public async Task WriteAsync(string name, TimeSpan? timeout = null) => await Client.CreateConfigAsync(
         new CreateConfigRequest
         {
             Spec = new ConfigSpec { Annotations = new Annotations { Name = name }, Data = Google.Protobuf.ByteString.CopyFrom(new byte[300]) },
         },
-        deadline: patience is { } limit ? DateTime.UtcNow + limit : null);
+        deadline: timeout is { } limit ? DateTime.UtcNow + limit : null);
 
     public void Dispose() => _channel.Dispose();
 }

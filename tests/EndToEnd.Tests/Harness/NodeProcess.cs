@@ -74,8 +74,8 @@ internal sealed partial class NodeProcess : IDisposable
 
     public async Task<int> WaitAsync(TimeSpan limit)
     {
-        using var patience = new CancellationTokenSource(limit);
-        await _process.WaitForExitAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(limit);
+        await _process.WaitForExitAsync(timeout.Token);
         return ExitCode;
     }
 

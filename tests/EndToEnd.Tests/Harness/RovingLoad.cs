@@ -7,7 +7,7 @@ namespace SwarmOrleans.Tests.EndToEnd.Harness;
 /// <summary>A client that writes one object after the other, through another manager whenever one does not answer.</summary>
 internal sealed class RovingLoad : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMilliseconds(700);
 
     private readonly ControlConnection[] _managers;
     private readonly CancellationTokenSource _stop = new();
@@ -45,7 +45,7 @@ internal sealed class RovingLoad : IAsyncDisposable
         {
             try
             {
-                await _managers[at].WriteAsync(string.Create(CultureInfo.InvariantCulture, $"r{i}"), Patience);
+                await _managers[at].WriteAsync(string.Create(CultureInfo.InvariantCulture, $"r{i}"), CallTimeout);
                 _longest = Math.Max(_longest, Stopwatch.GetElapsedTime(last).Ticks);
                 last = Stopwatch.GetTimestamp();
             }

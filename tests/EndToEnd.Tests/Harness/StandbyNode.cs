@@ -47,11 +47,11 @@ internal sealed class StandbyNode : IAsyncDisposable
     /// <summary>Runs a docker command with a text that it reads, and with more variables in its environment.</summary>
     public async Task<BufferedCommandResult> RunAsync(string client, string input, Dictionary<string, string?> environment, params string[] arguments)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         return await Cli.Wrap(client).WithArguments(arguments).WithStandardInputPipe(PipeSource.FromString(input))
             .WithEnvironmentVariables(new Dictionary<string, string?>(environment) { ["DOCKER_HOST"] = environment.GetValueOrDefault("DOCKER_HOST", Socket) })
             .WithValidation(CommandResultValidation.None)
-            .ExecuteBufferedAsync(patience.Token);
+            .ExecuteBufferedAsync(timeout.Token);
     }
 
     /// <summary>Runs a docker command until its output has that text; <c>_</c> for any.</summary>

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Tests.EndToEnd.Harness;
 /// <summary>Several clients that write one object after the other through one manager.</summary>
 internal sealed class WriteLoad : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
     private readonly ControlConnection _connection;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
@@ -75,7 +75,7 @@ internal sealed class WriteLoad : IAsyncDisposable
             {
                 return;
             }
-            catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && Stopwatch.GetElapsedTime(begin) < Patience)
+            catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && Stopwatch.GetElapsedTime(begin) < WaitTimeout)
             {
                 await Task.Delay(100);
             }

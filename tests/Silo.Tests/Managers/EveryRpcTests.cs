@@ -11,7 +11,7 @@ namespace SwarmOrleans.Tests.Silo.Managers;
 /// <summary>Every RPC of every service is called on a real listener by everybody who might, and answers only those that the role table names (CA-10).</summary>
 public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManager>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create<byte[]>(b => b, b => b);
 
     // An empty request to these would change the group of managers.
@@ -113,7 +113,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     {
         var type = Types[(descriptor.IsClientStreaming, descriptor.IsServerStreaming)];
         var method = new Method<byte[], byte[]>(type, descriptor.Service.FullName, descriptor.Name, Bytes, Bytes);
-        var options = new CallOptions(deadline: (TimeProvider.System.GetUtcNow() + Patience).UtcDateTime, cancellationToken: TestContext.Current.CancellationToken);
+        var options = new CallOptions(deadline: (TimeProvider.System.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: TestContext.Current.CancellationToken);
         try
         {
             switch (type)

@@ -155,7 +155,7 @@ public sealed class StoreMembershipTableTests : IAsyncLifetime
 
         _test.Log.Lead(2);
 
-        // No time passes: what runs on other threads must not lose its patience meanwhile.
+        // No time passes: what runs on other threads must not time out meanwhile.
         var limit = TimeSpan.FromSeconds(30);
         Assert.True(await insert.WaitAsync(limit, TestContext.Current.CancellationToken));
         Assert.True((await read.WaitAsync(limit, TestContext.Current.CancellationToken)).Version.Version <= 1);

@@ -4,12 +4,12 @@ namespace SwarmOrleans.Tests.Simulation.Checkers;
 
 /// <summary>
 /// In services that stop a task before they start its successor, none is allowed to run beside another of its slot that still runs on a node that can be heard
-/// of (UPD-7, RST-4). A predecessor that does not stop is given up after <see cref="Patience"/> of true time, whatever the managers' clocks say.
+/// of (UPD-7, RST-4). A predecessor that does not stop is given up after <see cref="WaitTimeout"/> of true time, whatever the managers' clocks say.
 /// </summary>
 internal sealed class SlotChecker : IChecker
 {
     /// <summary>What a predecessor is promised at least.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(55);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(55);
 
     private readonly Dictionary<string, TimeSpan> _stoppedAt = [];
 
@@ -43,5 +43,5 @@ internal sealed class SlotChecker : IChecker
     // What never got a node does not run.
     private bool IsInTheWay(ClusterState state, SwarmTask task, SwarmTask other) =>
         Equals(other.JobIteration, task.JobIteration) && other.Status.State is >= TaskState.Assigned and <= TaskState.Running && !state.IsDown(other.NodeId)
-        && !(_stoppedAt.TryGetValue(other.Id, out var at) && state.Elapsed - at >= Patience);
+        && !(_stoppedAt.TryGetValue(other.Id, out var at) && state.Elapsed - at >= WaitTimeout);
 }

@@ -7,9 +7,9 @@ namespace SwarmOrleans.Tests.Simulation.Consensus;
 internal sealed class SimElections(SimGroup group, SimLog log, SimDisk disk)
 {
     private TimeSpan _heardAt = group.Time.Elapsed;
-    private TimeSpan _patience = TimeSpan.FromMilliseconds(300 + group.Random.Next(300));
+    private TimeSpan _timeout = TimeSpan.FromMilliseconds(300 + group.Random.Next(300));
 
-    private bool IsImpatient => group.Time.Elapsed - _heardAt > _patience;
+    private bool HasTimedOut => group.Time.Elapsed - _heardAt > _timeout;
 
     /// <summary>Called ten times a second.</summary>
     public void Look()
@@ -24,7 +24,7 @@ internal sealed class SimElections(SimGroup group, SimLog log, SimDisk disk)
             _heardAt = group.Time.Elapsed;
             log.Remind();
         }
-        else if (IsImpatient)
+        else if (HasTimedOut)
         {
             log.StepDown();
             Campaign();
@@ -35,7 +35,7 @@ internal sealed class SimElections(SimGroup group, SimLog log, SimDisk disk)
     private void Rest()
     {
         _heardAt = group.Time.Elapsed;
-        _patience = TimeSpan.FromMilliseconds(300 + group.Random.Next(300));
+        _timeout = TimeSpan.FromMilliseconds(300 + group.Random.Next(300));
     }
 
     private bool Hears() => group.Members.Any(m => m.LeadsTerm > 0 && m.LeadsTerm >= disk.Term && group.Connected(m, log) && !group.IsLost());

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Tests.Simulation.World;
 /// <summary>Declares silos dead that cannot be reached, in the place of Orleans.</summary>
 internal sealed class SimMembership(SwarmStore store, SimWorld world, Func<string, bool> isReachable) : ILeaderLoop
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(1500);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMilliseconds(1500);
 
     public static SiloMember? ActiveRow(StoreView view, string managerId) =>
         view.All<SiloMember>().FirstOrDefault(s => s.SiloName == managerId && s.Status == (int)SiloStatus.Active);
@@ -31,7 +31,7 @@ internal sealed class SimMembership(SwarmStore store, SimWorld world, Func<strin
     {
         while (true)
         {
-            await Task.Delay(Patience, world.Time, cancellationToken);
+            await Task.Delay(WaitTimeout, world.Time, cancellationToken);
             foreach (var row in store.Current.All<SiloMember>().Where(s => s.Status == (int)SiloStatus.Active && !isReachable(s.SiloName)))
             {
                 await store.CommitAsync(new StoreTransaction().UnderTerm(term).Update(Dead(row)), cancellationToken);

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Tests.Simulation.World;
 /// </summary>
 internal sealed class SimRouter : IRouterMail
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Channel<(byte[] Message, string Node)> _received = Channel.CreateUnbounded<(byte[] Message, string Node)>();
     private readonly SimWorld _world;
@@ -47,7 +47,7 @@ internal sealed class SimRouter : IRouterMail
     public async Task CloseAsync(string taskId, CancellationToken cancellationToken)
     {
         var begin = _world.Time.Elapsed;
-        while (_state.IsOpen(taskId) && _world.Time.Elapsed - begin < Patience)
+        while (_state.IsOpen(taskId) && _world.Time.Elapsed - begin < WaitTimeout)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(50), _world.Time, cancellationToken);
         }

@@ -77,7 +77,7 @@ internal sealed partial class JobSpecification
             return state;
         }
 
-        state = state with { Tasks = state.Tasks.Add(New(state, place, TaskState.Ready, new StartHold(state.IsMisplaced(task) ? 0 : Delay, StartHold.FullPatience))) };
+        state = state with { Tasks = state.Tasks.Add(New(state, place, TaskState.Ready, new StartHold(state.IsMisplaced(task) ? 0 : Delay, StartHold.FullTimeout))) };
         if (settings.Attempts > 0 && row.HasEndedItself)
         {
             var before = state.Restarts.TryGetValue(place, out var r) && r.Iteration == state.Iteration ? r.Count : 0;
@@ -143,7 +143,7 @@ internal sealed partial class JobSpecification
     private JobState Fill(JobState state, int place)
     {
         var mustWait = state.Tasks.Exists(t => t.PlaceIn(_isGlobal) == place && IsStopping(state, t));
-        return state with { Tasks = state.Tasks.Add(mustWait ? New(state, place, TaskState.Ready, new StartHold(0, StartHold.FullPatience)) : New(state, place, TaskState.Complete, null)) };
+        return state with { Tasks = state.Tasks.Add(mustWait ? New(state, place, TaskState.Ready, new StartHold(0, StartHold.FullTimeout)) : New(state, place, TaskState.Complete, null)) };
     }
 
     private JobTask Start(JobState state, JobTask task)
@@ -153,7 +153,7 @@ internal sealed partial class JobSpecification
             return task;
         }
 
-        return hold.Delay > 0 || (hold.Patience > 0 && state.Tasks.Exists(t => t.PlaceIn(_isGlobal) == task.PlaceIn(_isGlobal) && IsStopping(state, t)))
+        return hold.Delay > 0 || (hold.StopTimeout > 0 && state.Tasks.Exists(t => t.PlaceIn(_isGlobal) == task.PlaceIn(_isGlobal) && IsStopping(state, t)))
             ? task
             : task with { Row = task.Row with { Desired = TaskState.Complete }, Hold = null };
     }

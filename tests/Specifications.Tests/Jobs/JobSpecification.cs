@@ -113,7 +113,7 @@ internal sealed partial class JobSpecification(JobSettings settings) : IServiceS
                 .Append(Canonical.Digit(task.Age));
             if (task.Hold is { } hold)
             {
-                text.Append(Canonical.Digit(hold.Delay)).Append(Canonical.Digit(hold.Patience));
+                text.Append(Canonical.Digit(hold.Delay)).Append(Canonical.Digit(hold.StopTimeout));
             }
         }
 

@@ -17,7 +17,7 @@ internal sealed record JobTask(TaskRow Row, int Age, StartHold? Hold = null)
 
     public JobTask Stop(TaskState desired) => Row.Desired < desired ? this with { Row = Row with { Desired = desired }, Hold = null } : this;
 
-    public override string ToString() => $"{Row}{(Age > 0 ? $" for {Age}" : "")}{(Hold is { } h ? $" held {h.Delay},{h.Patience}" : "")}";
+    public override string ToString() => $"{Row}{(Age > 0 ? $" for {Age}" : "")}{(Hold is { } h ? $" held {h.Delay},{h.StopTimeout}" : "")}";
 }
 
 /// <summary>A job's tasks, its iteration, and for each place how often it was restarted in which iteration.</summary>

@@ -118,7 +118,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
                 .Append(task.IsLast ? 'l' : '.');
             if (task.Hold is { } hold)
             {
-                text.Append(Canonical.Digit(hold.Delay)).Append(Canonical.Digit(hold.Patience));
+                text.Append(Canonical.Digit(hold.Delay)).Append(Canonical.Digit(hold.StopTimeout));
             }
         }
 
@@ -151,7 +151,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         // RST-2, and our difference: nothing is gained by waiting when it is the node that cannot run it.
-        var hold = new StartHold(state.IsMisplaced(task) ? 0 : Delay, StartHold.FullPatience);
+        var hold = new StartHold(state.IsMisplaced(task) ? 0 : Delay, StartHold.FullTimeout);
         state = state with { Tasks = state.Tasks.Add(New(state, TaskState.Ready, hold)) };
         return policy.Attempts == 0 || !row.HasEndedItself ? state : Record(state);
     }
@@ -195,7 +195,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         var mustWait = state.Tasks.Exists(t => IsStopping(state, t));
-        return state with { Tasks = state.Tasks.Add(mustWait ? New(state, TaskState.Ready, new StartHold(0, StartHold.FullPatience)) : New(state, TaskState.Running, null)) };
+        return state with { Tasks = state.Tasks.Add(mustWait ? New(state, TaskState.Ready, new StartHold(0, StartHold.FullTimeout)) : New(state, TaskState.Running, null)) };
     }
 
     // RST-3, RST-4.
@@ -207,7 +207,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         var hold = task.Hold!.Value;
-        return hold.Delay > 0 || (hold.Patience > 0 && state.Tasks.Exists(t => IsStopping(state, t)))
+        return hold.Delay > 0 || (hold.StopTimeout > 0 && state.Tasks.Exists(t => IsStopping(state, t)))
             ? task
             : task with { Row = task.Row with { Desired = TaskState.Running }, Hold = null };
     }

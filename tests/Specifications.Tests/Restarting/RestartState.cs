@@ -10,7 +10,7 @@ namespace SwarmOrleans.Tests.Specifications.Restarting;
 /// <param name="IsLast">It ended, and it was decided that nothing follows.</param>
 internal sealed record RestartTask(TaskRow Row, int Age, StartHold? Hold = null, bool IsLast = false)
 {
-    public override string ToString() => $"{Row}{(Age > 0 ? $" for {Age}" : "")}{(Hold is { } h ? $" held {h.Delay},{h.Patience}" : "")}{(IsLast ? " last" : "")}";
+    public override string ToString() => $"{Row}{(Age > 0 ? $" for {Age}" : "")}{(Hold is { } h ? $" held {h.Delay},{h.StopTimeout}" : "")}{(IsLast ? " last" : "")}";
 }
 
 /// <summary>One slot of a service, the nodes, and how often it was restarted: ages of the restarts that are remembered.</summary>

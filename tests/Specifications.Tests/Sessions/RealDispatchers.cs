@@ -30,7 +30,7 @@ internal sealed class RealDispatchers : IDisposable
             TimeProvider = _thread.Time,
             Random = new Middle(),
             MaxRegistrations = int.MaxValue,
-            ElectionPatience = TimeSpan.Zero,
+            ElectionWaitTimeout = TimeSpan.Zero,
         };
         _cores = [.. Enumerable.Range(0, 2).Select(_ => new DispatcherCore(_test.Store, ids, options))];
         _ = _test.CreateAsync(

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control;
 /// </summary>
 internal static class StackDepartures
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RemovalTimeout = TimeSpan.FromMinutes(2);
 
     /// <returns>A view in which nothing that the request needs is being removed.</returns>
     /// <exception cref="UseCaseException">It takes too long.</exception>
@@ -21,8 +21,8 @@ internal static class StackDepartures
             return view;
         }
 
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
+        using var timeout = new CancellationTokenSource(RemovalTimeout, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             await foreach (var batch in store.WatchAsync(view.Version, stop.Token))
@@ -39,7 +39,7 @@ internal static class StackDepartures
             // Said below.
         }
 
-        throw UseCaseException.Precondition($"{Leaving(view, request)} is being removed, and its tasks have not stopped within {Patience.TotalMinutes} minutes; try again later");
+        throw UseCaseException.Precondition($"{Leaving(view, request)} is being removed, and its tasks have not stopped within {RemovalTimeout.TotalMinutes} minutes; try again later");
     }
 
     private static string? Leaving(StoreView view, DeployStackRequest request)

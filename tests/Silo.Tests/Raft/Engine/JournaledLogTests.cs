@@ -119,12 +119,12 @@ public sealed class JournaledLogTests : IAsyncDisposable
     // No payload: nothing is applied to the store, which could not read it.
     private static BinaryLogEntry Entry(long term) => new() { Term = term, Content = ReadOnlyMemory<byte>.Empty };
 
-    private JournaledLog Open(string prefix, TimeSpan patience)
+    private JournaledLog Open(string prefix, TimeSpan timeout)
     {
         var machine = new ReplicaStateMachine(
             _store, _members, new SnapshotFiles(_directory.Sub(prefix + "snapshots")), _ => Task.CompletedTask, (_, _) => Task.CompletedTask, new SnapshotSchedule(16 << 20, new IPEndPoint(IPAddress.Loopback, 1)), NullLogger.Instance);
         var journal = Journal.Open(_directory.Sub(prefix + "journal"), 0, 0, 0, out var entries);
-        return new JournaledLog(new WriteAheadLog.Options { Location = _directory.Sub(prefix + "log") }, machine, journal, entries, 0) { DiskPatience = patience };
+        return new JournaledLog(new WriteAheadLog.Options { Location = _directory.Sub(prefix + "log") }, machine, journal, entries, 0) { DiskTimeout = timeout };
     }
 
     private ValueTask FollowAsync(long start, params long[] terms) =>

@@ -4,7 +4,7 @@ namespace SwarmOrleans.Tests.Silo.Raft.Engine;
 
 public sealed class RequestBoundTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TargetLatency = TimeSpan.FromMilliseconds(100);
 
     [Theory]
     [InlineData(1_000_000_000, RequestBound.MaxBytes, RequestBound.MaxBytes)]
@@ -13,7 +13,7 @@ public sealed class RequestBoundTests
     [InlineData(100_000, RequestBound.MinBytes, RequestBound.MinBytes)]
     public void Requests_AreAsLongAsTheLinkAllows(double bytesPerSecond, long least, long most)
     {
-        var bound = new RequestBound(Patience);
+        var bound = new RequestBound(TargetLatency);
         for (var i = 0; i < 20; i++)
         {
             bound.Observe(bound.Bytes, TimeSpan.FromSeconds(bound.Bytes / bytesPerSecond));
@@ -25,7 +25,7 @@ public sealed class RequestBoundTests
     [Fact]
     public void ShortRequests_SayNothingOfTheLink()
     {
-        var bound = new RequestBound(Patience);
+        var bound = new RequestBound(TargetLatency);
         bound.Observe(100, TimeSpan.Zero);
         Assert.Equal(RequestBound.FirstBytes, bound.Bytes);
     }

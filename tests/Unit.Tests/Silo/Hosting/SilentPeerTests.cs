@@ -15,7 +15,7 @@ namespace SwarmOrleans.Tests.Unit.Silo;
 /// <summary>A machine that is gone says no goodbye: the system gives its connection up after a quarter of an hour.</summary>
 public sealed class SilentPeerTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private readonly RootCa _root;
     private readonly SecurityConfig _manager;
@@ -48,7 +48,7 @@ public sealed class SilentPeerTests : IDisposable
             await ended.Task;
         });
 
-        // A tenth of the product's patience. What is off stays off.
+        // A tenth of the product's timeout. What is off stays off.
         var limits = LimitsOf(host);
         (limits.KeepAlivePingDelay, limits.KeepAlivePingTimeout) = (limits.KeepAlivePingDelay / 10, limits.KeepAlivePingTimeout / 10);
         await host.StartAsync(TestContext.Current.CancellationToken);
@@ -59,7 +59,7 @@ public sealed class SilentPeerTests : IDisposable
         Assert.Equal(HttpStatusCode.OK, session.StatusCode);
 
         await wire.FallSilentAsync();
-        await ended.Task.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await ended.Task.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
     }
 
     private static Http2Limits LimitsOf(WebApplication host) => host.Services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.Http2;

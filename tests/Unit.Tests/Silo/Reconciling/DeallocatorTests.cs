@@ -195,9 +195,9 @@ public sealed class DeallocatorTests
                 return;
             }
 
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(Token);
-            patience.CancelAfter(TimeSpan.FromSeconds(10));
-            await foreach (var batch in _test.Store.WatchAsync(view.Version, patience.Token))
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(Token);
+            timeout.CancelAfter(TimeSpan.FromSeconds(10));
+            await foreach (var batch in _test.Store.WatchAsync(view.Version, timeout.Token))
             {
                 if (condition(batch.View))
                 {
