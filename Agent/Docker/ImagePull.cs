@@ -1,8 +1,8 @@
-using System.Text.RegularExpressions;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Microsoft.Extensions.Logging;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
+using ImageReference = SwarmOrleans.Contracts.ImageReference;
 
 namespace SwarmOrleans.Agent.Docker;
 
@@ -40,18 +40,15 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     }
 
     /// <summary>True for an image's id or digest: whatever is here under that name is the right one.</summary>
-    public static bool IsFixed(string image) => Digest().IsMatch(image);
-
-    [GeneratedRegex("^sha256:[0-9a-f]{64}$|@[a-z0-9+._-]+:[0-9a-f]{32,}$")]
-    private static partial Regex Digest();
+    public static bool IsFixed(string image) => ImageReference.TryParse(image)?.IsPinned == true;
 
     private async Task PullAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
         var parameters = new ImagesCreateParameters { FromImage = spec.Image };
-        if (!spec.Image.Contains('@', StringComparison.Ordinal) && spec.Image.LastIndexOf(':') <= spec.Image.LastIndexOf('/'))
+        if (ImageReference.TryParse(spec.Image) is { Tag: null, Digest: null })
         {
             // Without a tag the engine would pull all of them.
-            parameters.Tag = "latest";
+            parameters.Tag = ImageReference.DefaultTag;
         }
 
         // The engine has answered with success before it begins: what goes wrong is in the text that follows.

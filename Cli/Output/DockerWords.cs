@@ -13,7 +13,7 @@ internal static class DockerWords
 
     /// <summary>An image by its tag alone. One that has none keeps its digest.</summary>
     public static string WithoutDigest(string image) =>
-        image.IndexOf('@', StringComparison.Ordinal) is > 0 and var at && image.AsSpan(image.LastIndexOf('/', at) + 1, at - image.LastIndexOf('/', at) - 1).Contains(':') ? image[..at] : image;
+        ImageReference.TryParse(image) is { Tag: not null } tagged ? tagged.WithoutDigest : image;
 
     public static string Shorten(string error) => error.Length > ErrorLength ? $"{error[..(ErrorLength - 1)]}…" : error;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Registries;
 
@@ -19,13 +20,7 @@ internal sealed class RegistryCredentials(string directory, Func<string, string,
         CredentialHelper.AskAsync);
 
     /// <summary>The key of an image's registry in Docker's configuration: a host, or the address that stands for Docker Hub.</summary>
-    public static string RegistryOf(string image)
-    {
-        var slash = image.IndexOf('/', StringComparison.Ordinal);
-        var host = slash < 0 ? "" : image[..slash];
-        var isHost = host == "localhost" || host.Contains('.', StringComparison.Ordinal) || host.Contains(':', StringComparison.Ordinal);
-        return isHost && host is not ("docker.io" or "index.docker.io") ? host : DockerHub;
-    }
+    public static string RegistryOf(string image) => ImageReference.TryParse(image) is { Registry: not ImageReference.DockerHub and var host } ? host : DockerHub;
 
     /// <summary>Finds the credentials for an image's registry.</summary>
     /// <returns>JSON in base64url; null when there are none.</returns>

@@ -17,7 +17,7 @@ internal sealed class ContainerReader(string stack, DeclaredObjects declared, St
     {
         var container = new ContainerSpec
         {
-            Image = ImageNames.Familiar(image),
+            Image = ImageReference.TryParse(image)?.Familiar ?? image,
             Hostname = service.Text("hostname") ?? "",
             Dir = service.Text("working_dir") ?? "",
             User = service.Text("user") ?? "",

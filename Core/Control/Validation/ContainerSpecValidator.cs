@@ -23,7 +23,7 @@ internal static class ContainerSpecValidator
             throw UseCaseException.Invalid("ContainerSpec: image reference must be provided");
         }
 
-        if (!ImageReference.IsValid(container.Image))
+        if (ImageReference.TryParse(container.Image) is null)
         {
             throw UseCaseException.Invalid($"ContainerSpec: \"{container.Image}\" is not a valid repository/tag");
         }

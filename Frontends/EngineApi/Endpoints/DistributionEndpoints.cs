@@ -19,7 +19,7 @@ internal sealed class DistributionEndpoints(RegistryClient registries)
             throw ApiException.NotFound("page not found");
         }
 
-        var facts = await registries.InspectAsync(ImageName.Parse(path[..^End.Length]), RegistryLogin.Parse(context.RegistryAuth()), context.RequestAborted);
+        var facts = await registries.InspectAsync(RegistryClient.ParseImage(path[..^End.Length]), RegistryLogin.Parse(context.RegistryAuth()), context.RequestAborted);
         await context.WriteAsync(facts.Write);
     });
 

@@ -19,7 +19,7 @@ public static class ImageDigests
     {
         try
         {
-            var facts = await new RegistryClient(Http, plainRegistries).InspectAsync(ImageName.Parse(image), RegistryLogin.Parse(login), cancellationToken);
+            var facts = await new RegistryClient(Http, plainRegistries).InspectAsync(RegistryClient.ParseImage(image), RegistryLogin.Parse(login), cancellationToken);
 
             // Engines name variants of ARM in ways of their own: docker's client leaves that field out too.
             return (facts.Digest, [.. facts.Platforms.Select(p => new Platform { Architecture = p.Architecture == "arm" ? "" : p.Architecture, Os = p.System })]);

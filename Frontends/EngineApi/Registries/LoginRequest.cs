@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Registries;
@@ -28,7 +29,7 @@ internal sealed class LoginRequest
         get
         {
             var from = Server.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? Server[(scheme + 3)..] : Server;
-            return from.Split('/')[0] is var host and not ("" or "docker.io" or "index.docker.io") ? host : ImageName.DockerHubServer;
+            return from.Split('/')[0] is var host and not ("" or "docker.io" or "index.docker.io") ? host : ImageReference.DockerHubApiHost;
         }
     }
 }

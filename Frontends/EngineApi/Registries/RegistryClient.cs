@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text.Json;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Registries;
@@ -17,11 +18,14 @@ internal sealed class RegistryClient(HttpClient http, IReadOnlyCollection<string
         "application/vnd.oci.image.manifest.v1+json", "application/vnd.docker.distribution.manifest.v2+json",
     ];
 
+    /// <exception cref="ApiException">The reference is invalid.</exception>
+    public static ImageReference ParseImage(string text) => ImageReference.TryParse(text) ?? throw ApiException.BadRequest("invalid reference format");
+
     /// <exception cref="ApiException">The registry has no such image, refuses, or does not answer.</exception>
-    public Task<ImageFacts> InspectAsync(ImageName image, RegistryLogin login, CancellationToken cancellationToken) =>
-        AskAsync(image.Host, $"repository:{image.Repository}:pull", login, async session =>
+    public Task<ImageFacts> InspectAsync(ImageReference image, RegistryLogin login, CancellationToken cancellationToken) =>
+        AskAsync(image.ApiHost, $"repository:{image.Repository}:pull", login, async session =>
         {
-            var (manifest, type) = await session.GetAsync($"{image.Repository}/manifests/{image.Reference}", ManifestTypes, cancellationToken);
+            var (manifest, type) = await session.GetAsync($"{image.Repository}/manifests/{image.Manifest}", ManifestTypes, cancellationToken);
             using var json = JsonDocument.Parse(manifest);
             var digest = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(manifest));
             return new ImageFacts(type, digest, manifest.Length, await PlatformsAsync(session, image.Repository, json.RootElement, cancellationToken));

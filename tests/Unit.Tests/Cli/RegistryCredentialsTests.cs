@@ -15,7 +15,7 @@ public sealed class RegistryCredentialsTests : IDisposable
     [InlineData("nginx", "https://index.docker.io/v1/")]
     [InlineData("library/nginx:1", "https://index.docker.io/v1/")]
     [InlineData("docker.io/library/nginx", "https://index.docker.io/v1/")]
-    [InlineData("registry.example:5000/a/b@sha256:0", "registry.example:5000")]
+    [InlineData("registry.example:5000/a/b@sha256:0123456789abcdef0123456789abcdef", "registry.example:5000")]
     [InlineData("localhost/a", "localhost")]
     public void Registry_IsTheImagesFirstPart(string image, string registry) => Assert.Equal(registry, RegistryCredentials.RegistryOf(image));
 

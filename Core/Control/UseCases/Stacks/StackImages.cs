@@ -61,10 +61,10 @@ internal static class StackImages
         }
     }
 
-    private static bool MustAsk(When when, StoreView view, ServiceSpec spec) => !spec.Task.Container.Image.Contains('@', StringComparison.Ordinal) && when switch
+    private static bool MustAsk(When when, StoreView view, ServiceSpec spec) => ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && when switch
     {
         When.Always => true,
-        When.Changed => view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container?.Image.Split('@')[0] != spec.Task.Container.Image,
+        When.Changed => ImageReference.TryParse(view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
         _ => false,
     };
 }
