@@ -162,6 +162,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
 
         description.TlsInfo = options.TlsInfo?.Invoke() ?? description.TlsInfo;
+        description.Capabilities.Clear();
+        description.Capabilities.AddRange(NodeCapabilities.All.Select(c => c.Name));
         return description;
     }
 

@@ -71,6 +71,7 @@ internal static class ClusterCommands
         var summary = new Summary().Add("ID", cluster.Id).Add("Name", spec.Annotations.Name)
             .Head("Orchestration settings")
             .Add("  Task history entries", (spec.Orchestration?.TaskHistoryRetentionLimit ?? 5).ToString(CultureInfo.InvariantCulture))
+            .Add("  Placement strategy", spec.PlacementStrategy == Placement.Types.Strategy.Binpack ? "binpack" : "spread")
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
@@ -113,7 +114,9 @@ internal static class ClusterCommands
         var rotate = new Option<string?>("--rotate-join-token") { Description = "worker or manager" };
         var approval = new Option<bool?>("--join-approval") { Description = "let new nodes wait until node accept lets them in; =false to end it" };
         var limit = new Option<string?>("--data-limit") { Description = "size of the swarm's data past which new objects are refused, such as 512m; 0 for none" };
-        var command = new Command("update", "Change a cluster's settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit };
+        var strategy = new Option<string?>("--placement-strategy") { Description = "default placement strategy of services: spread or binpack" };
+        var revisions = new Option<uint?>("--revision-history") { Description = "number of revisions to keep per service; 0 for the default of 10" };
+        var command = new Command("update", "Change a cluster's settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, strategy, revisions };
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -139,6 +142,12 @@ internal static class ClusterCommands
                 spec.DynamicPorts = Ports.Range("--dynamic-ports", range);
             }
 
+            if (result.GetValue(revisions) is { } count)
+            {
+                spec.Orchestration.RevisionHistoryLimit = count;
+            }
+
+            spec.PlacementStrategy = result.GetValue(strategy) is { } word ? PlacementStrategies.Parse(strategy.Name, word) : spec.PlacementStrategy;
             spec.JoinApproval = result.GetValue(approval) ?? spec.JoinApproval;
             spec.DataLimitBytes = result.GetValue(limit) is { } size ? Sizes.Parse("--data-limit", size) : spec.DataLimitBytes;
             var rotation = result.GetValue(rotate) switch

@@ -39,6 +39,7 @@ internal static class ServiceUpdateCommand
                 throw new CommandException(result.GetValue(rollback) ? "--rollback: cannot be given together with flags that change the service" : "no changes detected");
             }
 
+            await CapabilityCheck.RequireAsync(client, CapabilityCheck.NeededFor(service.Spec, spec), cancellationToken);
             var request = new UpdateServiceRequest
             {
                 ServiceId = service.Id,

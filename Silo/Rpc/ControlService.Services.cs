@@ -45,7 +45,7 @@ public sealed partial class ControlService
             return new UpdateServiceResponse { Service = await rollouts.ChangeAsync(request, context.CancellationToken) };
         }
 
-        var service = await services.UpdateAsync(request.ServiceId, request.ServiceVersion, request.Spec, request.Rollback, context.CancellationToken);
+        var service = await services.UpdateAsync(request, context.CancellationToken);
         return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec) } };
     });
 

@@ -11,6 +11,10 @@ internal static class PlacementFlags
         flags.List("--constraint", "placement constraint, such as node.role==worker", s => Of(s).Constraints, (_, v) => [v], c => c);
         flags.List("--placement-pref", "placement preference, spread=node.labels.NAME", s => Of(s).Preferences, Preferences, Spell);
         flags.Number("--replicas-max-per-node", "most tasks on one node; 0 for no limit", (s, _, v) => Of(s).MaxReplicas = v);
+        flags.Text(
+            "--placement-strategy",
+            "placement strategy: spread, binpack (needs a CPU or memory reservation) or default (the cluster's)",
+            (s, f, v) => Of(s).Strategy = PlacementStrategies.Parse(f, v));
     }
 
     private static void AddNumbers(SpecFlags flags)

@@ -40,6 +40,7 @@ internal static class StackDeployCommand
                 await AddLoginsAsync(request, cancellationToken);
             }
 
+            await CapabilityCheck.RequireAsync(globals.Client(result), request.Services.SelectMany(s => CapabilityCheck.NeededFor(null, s)), cancellationToken);
             var response = await DeployAsync(new StacksRpc.StacksClient(globals.Connect(result)), request, places, cancellationToken);
             foreach (var warning in response.Warnings)
             {

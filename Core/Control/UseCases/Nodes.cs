@@ -57,6 +57,11 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
                 $"node {id} is a Docker engine, which cannot be a manager of this swarm: run swarmd on that machine, and promote that node");
         }
 
+        if (spec.DesiredRole == NodeRole.Manager && next.Spec.DesiredRole == NodeRole.Worker)
+        {
+            ManagerCapabilities.RequirePromotable(view, next);
+        }
+
         next.Meta.Version = version;
         next.Spec = spec;
         var written = await store.OrThrowAsync(new StoreTransaction().Update(next), cancellationToken);

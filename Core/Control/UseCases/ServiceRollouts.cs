@@ -52,6 +52,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
         var transaction = new StoreTransaction();
         if (request.RollbackTo > 0)
         {
+            ManagerCapabilities.Require(view, service.Spec, next.Spec);
             ServiceChange.BeginIteration(next, Timestamp.FromDateTimeOffset(time.GetUtcNow()));
             PublishedPorts.Take(transaction, view, next, PublishedPorts.OtherCursor(view, next));
             ServiceReferences.Require(transaction, view, next.Spec);

@@ -19,17 +19,17 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     /// <exception cref="UseCaseException">The spec breaks a rule, needs what is not there, or the name is taken.</exception>
     public async Task<Service> CreateAsync(ServiceSpec? spec, CancellationToken cancellationToken)
     {
-        ServiceSpecValidator.Validate(spec);
+        spec = ServiceSettings.Resolve(store.Current, spec, stored: null, keepSettings: false);
         var service = new Service { Id = ids.NewId(), Spec = spec, SpecVersion = new ObjectVersion() };
-        if (IsJob(spec!))
+        if (IsJob(spec))
         {
             service.JobStatus = new JobStatus { JobIteration = new ObjectVersion(), LastExecution = Now() };
         }
 
-        if (!ServiceReferences.Any(spec!))
+        if (!ServiceReferences.Any(spec))
         {
-            requireServed?.Invoke(store.Current, null, spec!);
-            service.Endpoint = ServicePorts.EndpointWith(null, spec!.Endpoint, []);
+            requireServed?.Invoke(store.Current, null, spec);
+            service.Endpoint = ServicePorts.EndpointWith(null, spec.Endpoint, []);
             await store.OrThrowAsync(new StoreTransaction().Create(service), cancellationToken);
             return store.Current.Find<Service>(service.Id) ?? service;
         }
@@ -39,7 +39,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
             await store.ViewAsync(cancellationToken),
             view =>
             {
-                if (view.FindByName<Service>(spec!.Annotations.Name) is { } holder)
+                if (view.FindByName<Service>(spec.Annotations.Name) is { } holder)
                 {
                     throw NameInUse(spec, holder);
                 }
@@ -83,22 +83,27 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 
     /// <summary>Replaces the spec, or goes back to the previous one (API-19 to API-22).</summary>
     /// <exception cref="UseCaseException">The spec breaks a rule, or the service has changed since <paramref name="version"/>.</exception>
-    public async Task<Service> UpdateAsync(
-        string id, ObjectVersion? version, ServiceSpec? spec, UpdateServiceRequest.Types.Rollback rollback, CancellationToken cancellationToken)
+    public Task<Service> UpdateAsync(
+        string id, ObjectVersion? version, ServiceSpec? spec, UpdateServiceRequest.Types.Rollback rollback, CancellationToken cancellationToken) =>
+        UpdateAsync(new UpdateServiceRequest { ServiceId = id, ServiceVersion = version, Spec = spec, Rollback = rollback }, cancellationToken);
+
+    /// <summary>Replaces the spec or rolls it back, with all options of the request.</summary>
+    /// <exception cref="UseCaseException">The spec is invalid, or the service has changed since the request's version.</exception>
+    public async Task<Service> UpdateAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
     {
-        if (id.Length == 0 || version is null)
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.ServiceId.Length == 0 || request.ServiceVersion is null)
         {
             throw UseCaseException.Invalid("service_id and service_version: the service and the version that the update is based on must be given");
         }
 
-        ServiceSpecValidator.Validate(spec);
         var cursor = _cursor;
         var next = new Service();
         var written = await store.DecideAsync(
             await store.ViewAsync(cancellationToken),
             view =>
             {
-                next = Updated(view, id, version, spec!, rollback);
+                next = Updated(view, request);
                 var transaction = new StoreTransaction();
                 PublishedPorts.Take(transaction, view, next, cursor);
                 cursor = PublishedPorts.OtherCursor(view, next);
@@ -138,8 +143,10 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         return [.. serviceIds.Select(id => ServiceStatuses.Of(id, view.Find<Service>(id), view.Tasks.OfService(id)))];
     }
 
-    private Service Updated(StoreView view, string id, ObjectVersion version, ServiceSpec spec, UpdateServiceRequest.Types.Rollback rollback)
+    private Service Updated(StoreView view, UpdateServiceRequest request)
     {
+        var id = request.ServiceId;
+        var spec = ServiceSettings.Resolve(view, request.Spec, view.Find<Service>(id)?.Spec, request.KeepSettings);
         var stored = Find(view, id);
         if (stored.PendingDelete)
         {
@@ -147,12 +154,13 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         }
 
         ServiceChange.Check(stored.Spec, spec);
-        if (stored.Meta.Version.Index != version.Index)
+        if (stored.Meta.Version.Index != request.ServiceVersion.Index)
         {
             throw UseCaseException.Precondition($"update out of sequence: service {id} has been changed since it was read");
         }
 
-        var next = ServiceChange.Apply(stored, spec, rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
+        var next = ServiceChange.Apply(stored, spec, request.Rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
+        ManagerCapabilities.Require(view, stored.Spec, next.Spec);
         requireServed?.Invoke(view, stored.Spec, next.Spec);
         return next;
     }

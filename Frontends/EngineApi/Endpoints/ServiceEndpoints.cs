@@ -96,7 +96,6 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
             spec.Annotations.Name = names.Next();
         }
 
-        SettingLabels.Apply(spec, stored: null);
         if (context.RegistryAuth() is { Length: > 0 } auth)
         {
             spec.Task.Container.PullOptions = new ContainerSpec.Types.PullOptions { RegistryAuth = auth };
@@ -127,10 +126,9 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
         };
         var spec = await ReadSpecAsync(context);
         var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
-        SettingLabels.Apply(spec, service.Spec);
         KeepRegistryAuth(context, service, spec);
         await swarm.Control.UpdateServiceAsync(
-            new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = _shown.Present(service.Id, version, service.Meta.Version, service.Spec), Spec = spec, Rollback = rollback },
+            new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = _shown.Present(service.Id, version, service.Meta.Version, service.Spec), Spec = spec, Rollback = rollback, KeepSettings = true },
             cancellationToken: context.RequestAborted);
         await context.WriteAsync(json =>
         {

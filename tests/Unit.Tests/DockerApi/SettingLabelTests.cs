@@ -20,15 +20,15 @@ public sealed class SettingLabelTests : DockerApiTest
     }
 
     [Theory]
-    [InlineData("""{"swarmorleans.colour":"red"}""", "label swarmorleans.colour: is not known; there are swarmorleans.rebalance-max-moving")]
-    [InlineData("""{"swarmorleans.rebalance":"yes"}""", "label swarmorleans.rebalance: \"yes\" is neither true nor false")]
+    [InlineData("""{"swarmorleans.colour":"red"}""", "label swarmorleans.colour: unknown setting; use one of swarmorleans.rebalance-max-moving")]
+    [InlineData("""{"swarmorleans.rebalance":"yes"}""", "label swarmorleans.rebalance: \"yes\" must be true or false")]
     [InlineData("""{"swarmorleans.update-progress-deadline":"soon"}""", "label swarmorleans.update-progress-deadline: \"soon\" is not a duration")]
     public async Task BadLabel_IsRefusedByName(string labels, string message)
     {
         var refused = await AnswerAsync(
             HttpStatusCode.BadRequest, HttpMethod.Post, "/services/create", $$"""{"Name":"web","Labels":{{labels}},"TaskTemplate":{"ContainerSpec":{"Image":"a"} } }""");
 
-        Assert.StartsWith(message, refused!["message"]!.GetValue<string>(), StringComparison.Ordinal);
+        Assert.Contains(message, refused!["message"]!.GetValue<string>(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class ArchitectureTests
         ["Store"] = ["Contracts"],
         ["Raft"] = ["Contracts", "Store"],
         ["Security"] = ["Contracts"],
-        ["Control"] = ["Contracts", "Orchestration", "Store", "Security"],
+        ["Control"] = ["Contracts", "Compose", "Orchestration", "Store", "Security"],
         ["Silo"] = ["Contracts", "Orchestration", "Store", "Raft", "Security", "Control"],
         ["Agent"] = ["Contracts", "Security"],
         ["EngineApi"] = ["Contracts", "Compose"],

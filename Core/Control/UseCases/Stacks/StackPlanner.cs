@@ -99,7 +99,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         var stored = view.FindByName<Service>(name);
         if (stored is null)
         {
-            StackObjects.Check("service", spec.Annotations, () => ServiceSpecValidator.Validate(spec));
+            StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
             var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
             Tell(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
             return created;
@@ -115,10 +115,10 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             throw UseCaseException.Precondition($"service {name} is being removed: its tasks are stopping");
         }
 
-        Keep(stored.Spec, spec);
         StackObjects.Check("service", spec.Annotations, () =>
         {
-            ServiceSpecValidator.Validate(spec);
+            spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
+            Keep(stored.Spec, spec);
             ServiceChange.Check(stored.Spec, spec);
         });
         var isSame = stored.Spec.Equals(spec);

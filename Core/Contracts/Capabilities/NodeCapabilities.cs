@@ -1,0 +1,22 @@
+namespace SwarmOrleans.Contracts;
+
+/// <summary>The capabilities of this release.</summary>
+public static class NodeCapabilities
+{
+    /// <summary>The prefix of the service labels that stand for settings.</summary>
+    public const string SettingLabelPrefix = "swarmorleans.";
+
+    /// <summary>The control API applies setting labels. Only clients check this: the manager that takes the request turns the labels into fields.</summary>
+    public static NodeCapability SettingLabels { get; } = new("setting-labels", $"{SettingLabelPrefix}* labels");
+
+    /// <summary>Every capability. The agent advertises them in its node description.</summary>
+    public static IReadOnlyList<NodeCapability> All { get; } =
+    [
+        SettingLabels,
+    ];
+
+    /// <summary>The capabilities that a service starts to use.</summary>
+    /// <param name="stored">The current spec; null for a new service.</param>
+    /// <param name="next">The requested spec.</param>
+    public static IEnumerable<NodeCapability> AddedBy(ServiceSpec? stored, ServiceSpec next) => All.Where(c => c.IsUsedBy(next) && !c.IsUsedBy(stored));
+}

@@ -1,0 +1,25 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>Keeps a task off the nodes whose agent would ignore one of its settings.</summary>
+internal sealed class CapabilityFilter(IReadOnlyList<NodeCapability> required)
+    : PlacementFilter(PlacementRule.Capabilities, "unsupported service setting on 1 node", "unsupported service setting on {0} nodes")
+{
+    public override bool IsStatic => true;
+
+    public override string Asks => $"support for {Features(required)}";
+
+    /// <summary>Equal for filters that accept the same nodes.</summary>
+    public string Key => string.Join('\n', required.Select(c => c.Name));
+
+    public static CapabilityFilter? For(TaskSpec? spec) =>
+        spec is not null && NodeCapabilities.All.Where(c => c.IsUsedByTask(spec)).ToList() is { Count: > 0 } used ? new CapabilityFilter(used) : null;
+
+    public override bool Passes(NodeLoad node) => required.All(c => c.IsSupportedBy(node.Node));
+
+    public override string Describe(NodeLoad node) =>
+        $"its agent does not support {Features(required.Where(c => !c.IsSupportedBy(node.Node)))}; run a current swarmd on it";
+
+    private static string Features(IEnumerable<NodeCapability> capabilities) => string.Join(", ", capabilities.Select(c => c.Feature));
+}
