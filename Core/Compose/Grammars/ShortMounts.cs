@@ -45,7 +45,8 @@ internal static class ShortMounts
 
         if (others.Count > 0)
         {
-            Options(mount).Options = string.Join(',', others);
+            // Agents and Docker engines read this field as JSON.
+            Options(mount).Options = $"[{string.Join(',', others.Select(o => $"[\"{o}\"]"))}]";
         }
 
         return mount;

@@ -48,7 +48,7 @@ internal static class MountShapes
                 if (t.Options.Length > 0 && t.Options != "null")
                 {
                     json.WritePropertyName(name);
-                    json.WriteRawValue(t.Options);
+                    json.WriteRawValue(TmpfsJson(t.Options));
                 }
             },
             (json, t, _) => t.Options = TmpfsWords(json)).Since(46);
@@ -61,6 +61,10 @@ internal static class MountShapes
         .Object("BindOptions", BindOptions, m => m.BindOptions, (m, v) => m.BindOptions = v)
         .Object("VolumeOptions", VolumeOptions, m => m.VolumeOptions, (m, v) => m.VolumeOptions = v)
         .Object("TmpfsOptions", TmpfsOptions, m => m.TmpfsOptions, (m, v) => m.TmpfsOptions = v);
+
+    // Earlier releases of swarmctl stored "exec,noexec" instead of JSON.
+    private static string TmpfsJson(string options) =>
+        options.StartsWith('[') ? options : JsonSerializer.Serialize(options.Split(',').Select(option => option.Split('=', 2)));
 
     private static string TmpfsWords(JsonElement json)
     {

@@ -113,7 +113,7 @@ public sealed class CommandTests : CommandLineTest
         Assert.Equal((PortConfig.Types.Protocol.Udp, PortConfig.Types.PublishMode.Host), (spec.Endpoint.Ports[1].Protocol, spec.Endpoint.Ports[1].PublishMode));
         Assert.Equal(["/data", "/dst", "/scratch"], container.Mounts.Select(m => m.Target).Order(StringComparer.Ordinal));
         var tmpfs = container.Mounts.Single(m => m.Target == "/scratch").TmpfsOptions;
-        Assert.Equal((64L << 20, 0x3ffU, "exec"), (tmpfs.SizeBytes, tmpfs.Mode, tmpfs.Options));
+        Assert.Equal((64L << 20, 0x3ffU, """[["exec"]]"""), (tmpfs.SizeBytes, tmpfs.Mode, tmpfs.Options));
         Assert.Equal("node.labels.dc", spec.Task.Placement.Preferences[0].Spread.SpreadDescriptor);
         Assert.Equal(["gpu=2", "fpga=1"], spec.Task.Resources.Reservations.Generic.Select(g => $"{g.DiscreteResourceSpec.Kind}={g.DiscreteResourceSpec.Value}"));
         Assert.Equal(("json-file", "1m"), (spec.Task.LogDriver.Name, spec.Task.LogDriver.Options["max-size"]));
