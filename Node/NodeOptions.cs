@@ -18,6 +18,15 @@ internal sealed record NodeOptions
 
     public required IPEndPoint AdvertiseRemoteApi { get; init; }
 
+    /// <summary>True if --listen-remote-api was specified.</summary>
+    public bool HasListenFlag { get; init; }
+
+    /// <summary>True if --advertise-remote-api was specified.</summary>
+    public bool HasAdvertiseFlag { get; init; }
+
+    /// <summary>Runs before the manager starts, because a detected address may have changed since the node joined.</summary>
+    public Func<NodeOptions, NodeOptions> RefreshAddresses { get; init; } = options => options;
+
     public required string ControlSocket { get; init; }
 
     /// <summary>Managers of the cluster to join, host:port; none for a new cluster.</summary>

@@ -119,6 +119,7 @@ internal sealed partial class ManagerDuty(
 
     private ManagerOptions Options(RootCa? newCluster, bool force)
     {
+        options = options.RefreshAddresses(options);
         var own = options.AdvertiseRemoteApi.ToString();
         return new ManagerOptions
         {

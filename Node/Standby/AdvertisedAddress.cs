@@ -37,6 +37,24 @@ internal static class AdvertisedAddress
     /// <summary>A manager's host:port, with the usual port if it has none.</summary>
     public static string Manager(string text) => text.LastIndexOf(':') > text.LastIndexOf(']') ? text : $"{text}:{UsualPort}";
 
+    /// <summary>Resolves the address or interface for overlay traffic. Behind NAT the address need not be local.</summary>
+    /// <exception cref="MembershipException">The text is neither.</exception>
+    public static string DataPath(string text)
+    {
+        if (Interfaces().FirstOrDefault(i => i.Name == text) is { Name: not null } named)
+        {
+            return named.Address.ToString();
+        }
+
+        return text.Length == 0 || (IPAddress.TryParse(text, out var address) && address.ToString() == text && address.GetAddressBytes() is [> 0 and < 224, _, _, _])
+            ? text
+            : throw new MembershipException($"--data-path-addr: \"{text}\" must be a unicast IPv4 address without a port, or a network interface that has one");
+    }
+
+    /// <summary>Whether this machine has the address.</summary>
+    public static bool IsLocal(IPAddress address) => address.Equals(IPAddress.Any) || IPAddress.IsLoopback(address)
+        || NetworkInterface.GetAllNetworkInterfaces().Any(i => i.GetIPProperties().UnicastAddresses.Any(a => a.Address.Equals(address)));
+
     private static IPEndPoint Parse(string field, string text, ushort usualPort)
     {
         var colon = text.LastIndexOf(':');

@@ -1,18 +1,23 @@
 using System.Net;
 using System.Text.Json;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.EngineApi.Membership;
+using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Daemon.Standby;
 
-/// <summary>The file in which a node that stands by keeps the addresses that it entered its swarm with: its flags do not have them.</summary>
+/// <summary>Persists the addresses that a standby node got from <c>docker swarm init</c> or <c>join</c>, and keeps them current.</summary>
 internal sealed class StandbyFile(string stateDirectory)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _path = Path.Combine(stateDirectory, "standby.json");
 
-    /// <summary>The flags of a node, completed by what it entered its swarm with; null while it belongs to none.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    // A manager's address is its Raft identity, so it never changes by itself.
+    private bool IsManager => Directory.Exists(StateDirectory.RaftDirectoryOf(stateDirectory));
+
+    /// <summary>Combines swarmd's flags with the stored addresses; null while the node is in no swarm.</summary>
+    /// <exception cref="InvalidDataException">The file is corrupt.</exception>
     public NodeOptions? Load(NodeOptions flags)
     {
         if (!File.Exists(_path))
@@ -20,27 +25,76 @@ internal sealed class StandbyFile(string stateDirectory)
             return null;
         }
 
-        try
+        var entry = Read();
+        var (listen, advertise) = (IPEndPoint.Parse(entry.Listen), IPEndPoint.Parse(entry.Advertise));
+        var flagsApply = !IsManager || !AdvertisedAddress.IsLocal(advertise.Address);
+        return Refresh(flags with
         {
-            var entry = JsonSerializer.Deserialize<Entry>(File.ReadAllBytes(_path))!;
-            return flags with { ListenRemoteApi = IPEndPoint.Parse(entry.Listen), AdvertiseRemoteApi = IPEndPoint.Parse(entry.Advertise) };
-        }
-        catch (Exception e) when (e is JsonException or FormatException or ArgumentNullException)
-        {
-            throw new InvalidDataException($"{_path} is damaged: {e.Message}", e);
-        }
+            ListenRemoteApi = flagsApply && flags.HasListenFlag && flags.HasAdvertiseFlag ? flags.ListenRemoteApi : listen,
+            AdvertiseRemoteApi = flagsApply && flags.HasAdvertiseFlag ? flags.AdvertiseRemoteApi : advertise,
+            DataPathAddress = entry.Request is { DataPath.Length: > 0 } request && flags.DataPathAddress.Length == 0
+                ? ResolveOr(entry.DataPath, () => AdvertisedAddress.DataPath(request.DataPath))
+                : flags.DataPathAddress,
+        });
     }
 
-    public void Save(NodeOptions entered)
+    /// <summary>Detects a worker's address again if the machine has lost it, and stores the result.</summary>
+    public NodeOptions Refresh(NodeOptions options)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-        DurableFile.Replace(
-            _path,
-            JsonSerializer.SerializeToUtf8Bytes(new Entry(entered.ListenRemoteApi.ToString(), entered.AdvertiseRemoteApi.ToString())),
-            OwnerOnly);
+        var entry = Read();
+        if (entry.Request is { } request && !IsManager && !options.HasAdvertiseFlag && !AdvertisedAddress.IsLocal(options.AdvertiseRemoteApi.Address))
+        {
+            string[] managers = [.. new ManagersFile(StateDirectory.ManagersFileOf(stateDirectory)).Load().Select(m => m.Address)];
+            options = ResolveOr(options, () => (request with { DataPath = "" }).ApplyTo(options, managers));
+        }
+
+        // Written only on a change: a node must be able to start on a full disk.
+        if (EntryOf(options, entry.Request) != entry)
+        {
+            Save(options, entry.Request);
+        }
+
+        return options;
+    }
+
+    public void Save(NodeOptions options, AddressRequest? request)
+    {
+        Directory.CreateDirectory(stateDirectory);
+        DurableFile.Replace(_path, JsonSerializer.SerializeToUtf8Bytes(EntryOf(options, request)), OwnerOnly);
     }
 
     public void Delete() => File.Delete(_path);
 
-    private sealed record Entry(string Listen, string Advertise);
+    private static Entry EntryOf(NodeOptions options, AddressRequest? request) =>
+        new(options.ListenRemoteApi.ToString(), options.AdvertiseRemoteApi.ToString(), options.DataPathAddress, request);
+
+    // At boot an interface may have no address yet.
+    private static T ResolveOr<T>(T lastKnown, Func<T> resolve)
+    {
+        try
+        {
+            return resolve();
+        }
+        catch (MembershipException)
+        {
+            return lastKnown;
+        }
+    }
+
+    private Entry Read()
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<Entry>(File.ReadAllBytes(_path)) is { } entry && IPEndPoint.TryParse(entry.Listen, out _) && IPEndPoint.TryParse(entry.Advertise, out _)
+                ? entry
+                : throw new JsonException("Listen and Advertise must be IP:PORT");
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException($"{_path} is corrupt: {e.Message}", e);
+        }
+    }
+
+    // Earlier releases wrote only Listen and Advertise.
+    private sealed record Entry(string Listen, string Advertise, string DataPath = "", AddressRequest? Request = null);
 }

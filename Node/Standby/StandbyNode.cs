@@ -29,6 +29,11 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         {
             if (_file.Load(flags) is { } entered)
             {
+                if (flags.HasAdvertiseFlag && !flags.AdvertiseRemoteApi.Equals(entered.AdvertiseRemoteApi))
+                {
+                    LogAddressKept(entered.AdvertiseRemoteApi);
+                }
+
                 Begin(entered);
             }
             else
@@ -47,11 +52,9 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     public Task<string> CreateAsync(SwarmCreation creation, CancellationToken cancellationToken) => ChangeAsync(async () =>
     {
         var force = creation.ForceNewCluster && local.IsManager;
-        var listen = AdvertisedAddress.Listen(creation.ListenAddress);
-        var entered = flags with
+        var addresses = new AddressRequest(creation.ListenAddress, creation.AdvertiseAddress, creation.DataPathAddress);
+        var entered = addresses.ApplyTo(flags, managers: []) with
         {
-            ListenRemoteApi = listen,
-            AdvertiseRemoteApi = AdvertisedAddress.Choose(creation.AdvertiseAddress, listen),
             Autolock = creation.Autolock,
             Ranges = RangesOf(creation),
             ForceNewCluster = force,
@@ -61,7 +64,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
             await StopAsync();
         }
 
-        await EnterAsync(entered, TimeSpan.MaxValue, cancellationToken);
+        await EnterAsync(entered, addresses, TimeSpan.MaxValue, cancellationToken);
         return local.NodeId;
     });
 
@@ -77,17 +80,11 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
             throw new MembershipException("invalid join token", e);
         }
 
-        var listen = AdvertisedAddress.Listen(entry.ListenAddress);
+        var addresses = new AddressRequest(entry.ListenAddress, entry.AdvertiseAddress, entry.DataPathAddress);
         string[] managers = [.. entry.Managers.Select(AdvertisedAddress.Manager)];
         return EnterAsync(
-            flags with
-            {
-                ListenRemoteApi = listen,
-                AdvertiseRemoteApi = AdvertisedAddress.Choose(entry.AdvertiseAddress, listen, managers),
-                JoinAddresses = managers,
-                JoinToken = entry.Token,
-                Availability = entry.Availability,
-            },
+            addresses.ApplyTo(flags, managers) with { JoinAddresses = managers, JoinToken = entry.Token, Availability = entry.Availability },
+            addresses,
             WaitTimeout,
             cancellationToken);
     });
@@ -132,14 +129,14 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     }
 
     // False when the node is not there yet and goes on trying.
-    private async Task<bool> EnterAsync(NodeOptions entered, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<bool> EnterAsync(NodeOptions entered, AddressRequest addresses, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (_stay is not null)
         {
             throw new MembershipException("this node is entering a swarm already");
         }
 
-        _file.Save(entered);
+        _file.Save(entered, addresses);
         var stay = Begin(entered);
         var began = TimeProvider.System.GetTimestamp();
         Task first;
@@ -164,7 +161,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     private Stay Begin(NodeOptions entered)
     {
         var stop = new CancellationTokenSource();
-        var daemon = new NodeDaemon(entered, local, loggers);
+        var daemon = new NodeDaemon(entered with { RefreshAddresses = _file.Refresh }, local, loggers);
         var ended = Task.Run(() => daemon.RunAsync(stop.Token));
         _stay = new Stay(stop, daemon.Settled, ended);
         _ = WatchAsync(_stay);
@@ -244,6 +241,9 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
 
     [LoggerMessage(7042, LogLevel.Warning, "a join was refused: {Reason}")]
     private partial void LogRefusedToken(string reason);
+
+    [LoggerMessage(7043, LogLevel.Warning, "ignoring --advertise-remote-api: this manager is in the Raft group as {Address}; demote it to change its address")]
+    private partial void LogAddressKept(System.Net.IPEndPoint address);
 
     /// <summary>The node's time in one swarm.</summary>
     private sealed record Stay(CancellationTokenSource Stop, Task Settled, Task Ended);

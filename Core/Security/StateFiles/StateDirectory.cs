@@ -31,7 +31,7 @@ public sealed class StateDirectory : IDisposable
     public string Path { get; }
 
     /// <summary>Directory of the Raft log and its snapshots.</summary>
-    public string RaftDirectory => System.IO.Path.Combine(Path, "raft");
+    public string RaftDirectory => RaftDirectoryOf(Path);
 
     /// <summary>Directory of the worker's task database and its processes.</summary>
     public string WorkerDirectory => System.IO.Path.Combine(Path, "worker");
@@ -52,7 +52,13 @@ public sealed class StateDirectory : IDisposable
     public string NetworkKeyFile => System.IO.Path.Combine(WorkerDirectory, "network-key");
 
     /// <summary>File of what the node knows of managers.</summary>
-    public string ManagersFile => System.IO.Path.Combine(Path, "state.json");
+    public string ManagersFile => ManagersFileOf(Path);
+
+    /// <summary>The <see cref="RaftDirectory"/> of a state directory, without locking it.</summary>
+    public static string RaftDirectoryOf(string path) => System.IO.Path.Combine(path, "raft");
+
+    /// <summary>The <see cref="ManagersFile"/> of a state directory, without locking it.</summary>
+    public static string ManagersFileOf(string path) => System.IO.Path.Combine(path, "state.json");
 
     private string RootFile => System.IO.Path.Combine(Path, "certificates", "swarm-root-ca.crt");
 

@@ -11,6 +11,9 @@ public sealed class SwarmCreation
     /// <summary>Where others reach it: an address or an interface, with or without port; empty to find it out.</summary>
     public string AdvertiseAddress { get; set; } = "";
 
+    /// <summary>Address or interface for overlay traffic; empty for the node's address.</summary>
+    public string DataPathAddress { get; set; } = "";
+
     /// <summary>Makes a swarm of this manager alone, with what it knows of the old one.</summary>
     public bool ForceNewCluster { get; set; }
 

@@ -10,6 +10,7 @@ internal static class MembershipShapes
     public static JsonShape<SwarmCreation> Creation { get; } = new JsonShape<SwarmCreation>()
         .Text("ListenAddr", c => c.ListenAddress, (c, v) => c.ListenAddress = v)
         .Text("AdvertiseAddr", c => c.AdvertiseAddress, (c, v) => c.AdvertiseAddress = v)
+        .Text("DataPathAddr", c => c.DataPathAddress, (c, v) => c.DataPathAddress = v)
         .Flag("ForceNewCluster", c => c.ForceNewCluster, (c, v) => c.ForceNewCluster = v)
         .Object("Spec", SwarmShapes.Spec, c => c.Spec, (c, v) => c.Spec = v, () => new SwarmCreation().Spec)
         .Flag("AutoLockManagers", c => c.Autolock, (c, v) => c.Autolock = v)
@@ -21,6 +22,7 @@ internal static class MembershipShapes
     public static JsonShape<SwarmEntry> Entry { get; } = new JsonShape<SwarmEntry>()
         .Text("ListenAddr", e => e.ListenAddress, (e, v) => e.ListenAddress = v)
         .Text("AdvertiseAddr", e => e.AdvertiseAddress, (e, v) => e.AdvertiseAddress = v)
+        .Text("DataPathAddr", e => e.DataPathAddress, (e, v) => e.DataPathAddress = v)
         .Strings("RemoteAddrs", e => e.Managers)
         .Text("JoinToken", e => e.Token, (e, v) => e.Token = v)
         .Word("Availability", NodeShapes.Availabilities, e => e.Availability, (e, v) => e.Availability = v);
