@@ -1,6 +1,7 @@
 using System.Text;
 using SwarmOrleans.Cli;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Tests.Unit.Control;
@@ -10,6 +11,8 @@ namespace SwarmOrleans.Tests.Unit.CommandLine;
 /// <summary>swarmctl's command lines against a control API in the same process.</summary>
 public abstract class CommandLineTest : IAsyncDisposable
 {
+    private readonly RandomIdSource _stackIds = new(new Random(5));
+
     private protected ControlWorld World { get; } = new();
 
     /// <summary>Answers requests for logs.</summary>
@@ -47,7 +50,8 @@ public abstract class CommandLineTest : IAsyncDisposable
             World.Extensions, World.Resources);
         using var planner = new ServicePlanner(World.Store, new RandomIdSource(new Random(3)), World.Time);
         var explainer = new ExplainerService(World.Explanations, planner);
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, Logs) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        var stacks = new StackService(new StackDeployments(World.Store, _stackIds, World.Time), new StackRemovals(World.Store), planner);
+        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, stacks, Logs) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();

@@ -22,7 +22,7 @@ public sealed partial class ServiceFlagTableTests
         Assert.Empty(rows.SelectMany(r => Names(r.Ours)).Except(known));
 
         // The page need not say twice what an update has besides.
-        var said = rows.Concat(Rows("## Only here")).Concat(Rows("## `docker service create`")).SelectMany(r => Names(r.Docker + r.Ours));
+        var said = rows.Concat(Rows("## Additional flags")).Concat(Rows("## `docker service create`")).SelectMany(r => Names(r.Docker + r.Ours));
         Assert.Empty(known.Except(said));
     }
 
