@@ -2,6 +2,7 @@ using System.CommandLine;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -24,9 +25,9 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
 
     private readonly Option<OutputFormat> _format = new("--output") { Description = "table or json", Recursive = true };
 
-    public TextWriter Output => output;
+    public EscapingWriter Output { get; } = new(output);
 
-    public TextWriter Error => error;
+    public EscapingWriter Error { get; } = new(error);
 
     /// <summary>What of the process a person sees.</summary>
     public TerminalUse Terminal { get; set; } = TerminalUse.None;
@@ -68,7 +69,7 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
         }
         else
         {
-            output.WriteLine(id);
+            Output.WriteLine(id);
         }
     }
 
@@ -77,7 +78,7 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
     {
         foreach (var message in messages)
         {
-            output.WriteLine(Json.Format(RegistrySecrets.Without(message)));
+            Output.WriteLine(Json.Format(RegistrySecrets.Without(message)));
         }
     }
 }

@@ -13,13 +13,11 @@ public sealed class SwarmctlCommand
     public const int Failure = 255;
 
     private readonly RootCommand _root = new("Controls a SwarmOrleans cluster.");
-    private readonly TextWriter _error;
     private readonly GlobalOptions _globals;
 
     private SwarmctlCommand(TextWriter output, TextWriter error, Func<string, CallInvoker> connect, Func<Stream> input)
     {
-        _error = error;
-        var globals = _globals = new GlobalOptions(output, error, path => connect(path).Intercept(new StaleReadNotice(error), new WarningNotice(error)), input);
+        var globals = _globals = new GlobalOptions(output, error, path => WithNotices(connect(path)), input);
         globals.AddTo(_root);
         _root.Add(ClusterCommands.Create(globals));
         _root.Add(NodeCommands.Create(globals));
@@ -61,10 +59,9 @@ public sealed class SwarmctlCommand
     public async Task<int> RunAsync(string[] args)
     {
         var parsed = _root.Parse(ArgumentOrder.Arrange(_root, args));
-        if (parsed.Errors.Count > 0)
+        if (UsageErrors.Describe("swarmctl", parsed) is { } usage)
         {
-            await _error.WriteLineAsync($"Error: {string.Join("; ", parsed.Errors.Select(e => e.Message))}");
-            await _error.WriteLineAsync($"Run '{Path(parsed.CommandResult.Command)} --help' for usage.");
+            await _globals.Error.WriteLineAsync($"Error: {usage}");
             return Failure;
         }
 
@@ -74,20 +71,19 @@ public sealed class SwarmctlCommand
         }
         catch (RpcException e)
         {
-            await _error.WriteLineAsync($"Error: {Describe(e)}");
+            await _globals.Error.WriteLineAsync($"Error: {Describe(e)}");
             return Failure;
         }
         catch (Exception e) when (e is CommandException or InvalidValueException)
         {
-            await _error.WriteLineAsync($"Error: {e.Message}");
+            await _globals.Error.WriteLineAsync($"Error: {e.Message}");
             return Failure;
         }
     }
 
+    private CallInvoker WithNotices(CallInvoker invoker) => invoker.Intercept(new StaleReadNotice(_globals.Error), new WarningNotice(_globals.Error));
+
     private static string Describe(RpcException e) => e.StatusCode == StatusCode.Unavailable && e.Status.DebugException is { } cause
         ? $"no manager answers at the control socket: {cause.GetBaseException().Message}"
         : e.Status.Detail;
-
-    private static string Path(Command command) =>
-        command.Parents.OfType<Command>().FirstOrDefault() is { } parent ? $"{Path(parent)} {command.Name}" : "swarmctl";
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Contracts;
@@ -82,6 +83,8 @@ internal static class NodeCommand
                 Hostname = result.GetValue(hostname)!,
                 ListenRemoteApi = listen,
                 AdvertiseRemoteApi = given.Length > 0 ? Addresses.Parse("--advertise-remote-api", given) : Addresses.Advertised(listen),
+                HasListenFlag = result.GetResult(listenRemote) is { Implicit: false },
+                HasAdvertiseFlag = given.Length > 0,
                 ControlSocket = Addresses.Socket("--listen-control-api", socket.Length > 0 ? socket : Path.Combine(state, "swarmd.sock")),
                 JoinAddresses = result.GetValue(joinAddress) is { Length: > 0 } manager ? [manager] : [],
                 JoinToken = result.GetValue(joinToken)!,
@@ -100,6 +103,19 @@ internal static class NodeCommand
                 WebConsole = ConsoleOptions.Parse(result.GetValue(web)!, result.GetValue(webCertificate)!, result.GetValue(webKey)!),
             };
         }
+    }
+
+    /// <summary>Runs a command line. A usage error is one line and exit status 1.</summary>
+    public static async Task<int> InvokeAsync(this RootCommand root, string[] args, InvocationConfiguration configuration)
+    {
+        var parsed = root.Parse(args);
+        if (Cli.UsageErrors.Describe("swarmd", parsed) is { } error)
+        {
+            await configuration.Error.WriteLineAsync($"swarmd: {error}");
+            return 1;
+        }
+
+        return await parsed.InvokeAsync(configuration);
     }
 
     private static DockerApiOptions DockerApi(string[] given, string[] names, string? group, string? engine, string[] plainRegistries)
@@ -170,7 +186,7 @@ internal static class NodeCommand
         };
         option.Validators.Add(given =>
         {
-            if (given.GetValueOrDefault<uint>() is < 1024 or > 49151)
+            if (given.Tokens is [var token] && uint.TryParse(token.Value, CultureInfo.InvariantCulture, out var number) && number is < 1024 or > 49151)
             {
                 given.AddError("--data-path-port: must be from 1024 to 49151");
             }
@@ -187,7 +203,7 @@ internal static class NodeCommand
         };
         option.Validators.Add(given =>
         {
-            if (given.GetValueOrDefault<int>() is < 100 or > 60_000)
+            if (given.Tokens is [var token] && int.TryParse(token.Value, CultureInfo.InvariantCulture, out var number) && number is < 100 or > 60_000)
             {
                 given.AddError("--election-timeout: must be from 100 to 60000 milliseconds");
             }

@@ -8,7 +8,7 @@ using SwarmOrleans.ServiceDefaults;
 using SwarmOrleans.Store.Log;
 
 // Signals are handled below. By itself the parser would end the process two seconds after one, whatever still has to be brought to an end.
-return await NodeCommand.Create(RunAsync).Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
+return await NodeCommand.Create(RunAsync).InvokeAsync(args, new InvocationConfiguration { ProcessTerminationTimeout = null });
 
 static async Task<int> RunAsync(Func<NodeOptions> parse, LogLevel level, CancellationToken cancellationToken)
 {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Grpc.Core;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -66,8 +67,10 @@ internal sealed class LogCommands
                         continue;
                     }
 
-                    var output = message.Stream == LogStream.Stderr ? _globals.Error : _globals.Output;
-                    await output.WriteAsync($"{await writers.NameAsync(message.Context, cancellationToken)}❯ {Line(result, message)}");
+                    // Redirected logs stay exactly as the task wrote them.
+                    var (output, isTerminal) = message.Stream == LogStream.Stderr ? (_globals.Error, _globals.Terminal.HasError) : (_globals.Output, _globals.Terminal.HasOutput);
+                    var line = $"{ControlCharacters.EscapeCell(await writers.NameAsync(message.Context, cancellationToken))}❯ {Line(result, message)}";
+                    await output.Raw.WriteAsync(isTerminal ? ControlCharacters.EscapeLog(line) : line);
                 }
 
                 await _globals.Output.FlushAsync(cancellationToken);

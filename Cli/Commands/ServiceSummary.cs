@@ -17,7 +17,7 @@ internal static class ServiceSummary
             spec.Annotations.Labels.OrderBy(l => l.Key, StringComparer.Ordinal).ToList().ForEach(l => summary.Add($"  {l.Key}", l.Value));
         }
 
-        summary.Add("Replicas", replicas);
+        summary.Add("Replicas", replicas).Add("Auto-rebalance", spec.Rebalance is null ? null : "enabled");
         if (service.UpdateStatus is { } update)
         {
             summary.Head("Update Status").Add(" State", Spell(update.State)).Add(" Started", Text.Time(update.StartedAt))
@@ -65,6 +65,11 @@ internal static class ServiceSummary
         if (task.Placement is { Constraints.Count: > 0 } placement)
         {
             summary.Add(" Constraints", string.Join(", ", placement.Constraints));
+        }
+
+        if (task.Placement is { Strategy: not Placement.Types.Strategy.Default and var strategy })
+        {
+            summary.Add(" Strategy", strategy.ToString().ToLowerInvariant());
         }
 
         AddResources(summary, " Reservations", task.Resources?.Reservations);

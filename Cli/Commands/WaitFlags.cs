@@ -48,6 +48,6 @@ internal sealed class WaitFlags
 
     // Beside the standard output, which has the id alone.
     private static IProgressDisplay DisplayOf(GlobalOptions globals, bool isQuiet) => isQuiet ? new LineDisplay(TextWriter.Null)
-        : globals.Terminal.HasError ? new TerminalDisplay(globals.Error, globals.Terminal.Width)
+        : globals.Terminal.HasError ? new TerminalDisplay(globals.Error.Raw, globals.Terminal.Width)
         : new LineDisplay(globals.Error);
 }

@@ -25,7 +25,7 @@ internal sealed partial class ListFormat(params string[] fields)
         try
         {
             var template = TextTemplate.Parse(TemplateOf(format, isQuiet));
-            var lines = items.Select(item => template.Expand(new TemplateRecord("item", item), ListFunctions.OfItems));
+            var lines = items.Select(item => template.Expand(new TemplateRecord("item", IsTable(format) ? Cells(item) : item), ListFunctions.OfItems));
             if (!IsTable(format) || (isQuiet && format == Table))
             {
                 lines.ToList().ForEach(output.WriteLine);
@@ -40,6 +40,9 @@ internal sealed partial class ListFormat(params string[] fields)
             throw new CommandException($"--format: {e.Message}");
         }
     }
+
+    private static Dictionary<string, object?> Cells(Dictionary<string, object?> item) =>
+        item.ToDictionary(f => f.Key, f => f.Value is string text ? ControlCharacters.EscapeCell(text) : f.Value);
 
     private string TemplateOf(string format, bool isQuiet) => format switch
     {

@@ -9,7 +9,7 @@ internal sealed class Summary
     {
         if (!string.IsNullOrEmpty(value))
         {
-            _lines.Add((name, value));
+            _lines.Add((ControlCharacters.EscapeCell(name), ControlCharacters.EscapeCell(value)));
         }
 
         return this;
@@ -24,7 +24,7 @@ internal sealed class Summary
     /// <summary>A line that is taken as it is.</summary>
     public Summary Line(string text)
     {
-        _lines.Add((text, ""));
+        _lines.Add((ControlCharacters.EscapeCell(text), ""));
         return this;
     }
 

@@ -8,7 +8,7 @@ internal sealed class TextTable(params string[] columns)
     /// <summary>Blanks between columns.</summary>
     public int Gap { get; init; } = 2;
 
-    public void Add(params string[] cells) => _rows.Add(cells);
+    public void Add(params string[] cells) => _rows.Add(Array.ConvertAll(cells, ControlCharacters.EscapeCell));
 
     public void WriteTo(TextWriter output)
     {

@@ -1,3 +1,5 @@
+using SwarmOrleans.Cli.Output;
+
 namespace SwarmOrleans.Cli.Progress;
 
 /// <summary>Shows a wait to the user.</summary>
@@ -57,13 +59,13 @@ internal sealed class TerminalDisplay(TextWriter output, int width) : IProgressD
         Draw([LineDisplay.Summary(progress), .. places, .. note.Length > 0 ? (string[])[note] : []]);
     }
 
-    public void End(string message) => output.WriteLine(message);
+    public void End(string message) => output.WriteLine(ControlCharacters.Escape(message));
 
     // Up to the first line of the last time, and from there on anew; a line that wraps would count as two.
     private void Draw(List<string> lines)
     {
         output.Write(_height > 0 ? $"\e[{_height}A\e[J" : "");
-        lines.ForEach(l => output.WriteLine(l.Length < width ? l : l[..Math.Max(0, width - 1)]));
+        lines.ConvertAll(ControlCharacters.EscapeCell).ForEach(l => output.WriteLine(l.Length < width ? l : l[..Math.Max(0, width - 1)]));
         _height = lines.Count;
     }
 }

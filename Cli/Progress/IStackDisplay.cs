@@ -1,3 +1,5 @@
+using SwarmOrleans.Cli.Output;
+
 namespace SwarmOrleans.Cli.Progress;
 
 /// <summary>Shows a deployment to the user: a line for each service.</summary>
@@ -41,7 +43,7 @@ internal sealed class StackScreen(TextWriter output, int width, int height) : IS
         }
 
         output.Write(_shown > 0 ? $"\e[{_shown}A\e[J" : "");
-        texts.ForEach(t => output.WriteLine(t.Length < width ? t : t[..Math.Max(0, width - 1)]));
+        texts.ConvertAll(ControlCharacters.EscapeCell).ForEach(t => output.WriteLine(t.Length < width ? t : t[..Math.Max(0, width - 1)]));
         _shown = texts.Count;
     }
 }

@@ -30,7 +30,8 @@ internal static class StackCommands
             var source = await input.ReadAsync(globals, result, cancellationToken);
             try
             {
-                await globals.Output.WriteAsync(StackText.Write(source.Contents, result.GetValue(isRaw) ? null : source.ValueOf));
+                var output = globals.Terminal.HasOutput ? globals.Output : globals.Output.Raw;
+                await output.WriteAsync(StackText.Write(source.Contents, result.GetValue(isRaw) ? null : source.ValueOf));
             }
             catch (StackFileException e)
             {

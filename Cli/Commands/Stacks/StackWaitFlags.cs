@@ -66,7 +66,7 @@ internal sealed class StackWaitFlags
 
     // Beside the standard output, which says what was changed.
     private static IStackDisplay DisplayOf(GlobalOptions globals, bool isQuiet) => isQuiet ? new StackLines(TextWriter.Null)
-        : globals.Terminal.HasError ? new StackScreen(globals.Error, globals.Terminal.Width, globals.Terminal.Height)
+        : globals.Terminal.HasError ? new StackScreen(globals.Error.Raw, globals.Terminal.Width, globals.Terminal.Height)
         : new StackLines(globals.Error);
 
     private static async Task ReportAsync(GlobalOptions globals, ParseResult result, ServiceFailure failure, CancellationToken cancellationToken)

@@ -191,8 +191,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
         {
             if (!_known.Contains(entry.Key) && !entry.Key.StartsWith(Extension, StringComparison.Ordinal))
             {
-                var nearest = _known.MinBy(k => Distance(k, entry.Key));
-                var hint = nearest is not null && Distance(nearest, entry.Key) <= Math.Max(2, entry.Key.Length / 3) ? $"; did you mean \"{nearest}\"?" : "";
+                var hint = Spelling.Nearest(entry.Key, _known) is { } nearest ? $"; did you mean \"{nearest}\"?" : "";
                 throw new StackFileException(entry.Place, $"the key \"{entry.Key}\" is not known here{hint}");
             }
         }
@@ -223,23 +222,5 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
         }
 
         return TextOf(field, plain);
-    }
-
-    // How many letters have to change, without regard to case.
-    private static int Distance(string left, string right)
-    {
-        var (a, b) = (left.ToLowerInvariant(), right.ToLowerInvariant());
-        var row = Enumerable.Range(0, b.Length + 1).ToArray();
-        for (var i = 1; i <= a.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= b.Length; j++)
-            {
-                (diagonal, row[j]) = (row[j], Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + (a[i - 1] == b[j - 1] ? 0 : 1)));
-            }
-        }
-
-        return row[^1];
     }
 }

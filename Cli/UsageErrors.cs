@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+
+namespace SwarmOrleans.Cli;
+
+/// <summary>Describes an invalid command line in one line. Compiled into both swarmctl and swarmd.</summary>
+internal static class UsageErrors
+{
+    /// <summary>The error, or null if the command line is valid.</summary>
+    public static string? Describe(string program, ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+        var path = string.Join(' ', Lineage(command).Skip(1).Select(c => c.Name).Prepend(program));
+        var help = $"see '{path} --help'";
+        string Hint(string typed, IEnumerable<string> names) => Compose.Grammars.Spelling.Nearest(typed, names) is { } nearest ? $"did you mean \"{nearest}\"?" : help;
+
+        return (FlagTakenAsArgument(parsed) ?? (parsed is { Errors.Count: > 0, UnmatchedTokens: [var first, ..] } ? first : null)) switch
+        {
+            ['-', _, ..] word when word.Split('=')[0] is var flag => $"unknown flag \"{flag}\" for \"{path}\"; {Hint(flag, FlagsOf(command))}",
+            { } word when command.Subcommands.Count > 0 =>
+                $"unknown command \"{word}\" for \"{path}\"; {Hint(word, command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name)))}",
+            { } word => $"unexpected argument \"{word}\"; {help}",
+            _ when parsed.Errors.Count == 0 => null,
+            _ when command.Action is null => $"\"{path}\" needs a command: {string.Join(", ", command.Subcommands.Select(c => c.Name))}; {help}",
+            _ => $"{string.Join("; ", parsed.Errors.Select(MessageOf).Distinct())}; {help}",
+        };
+    }
+
+    // The parser accepts an unknown flag as a positional argument: "node rm --froce a" would remove a.
+    private static string? FlagTakenAsArgument(ParseResult parsed)
+    {
+        var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(a => a.Tokens).ToHashSet(ReferenceEqualityComparer.Instance);
+        return parsed.Tokens.TakeWhile(t => t.Type != TokenType.DoubleDash).FirstOrDefault(t => t.Value is ['-', '-', ..] && arguments.Contains(t))?.Value;
+    }
+
+    private static string MessageOf(ParseError error) => error.SymbolResult is ArgumentResult { Parent: CommandResult, Tokens.Count: 0 } missing
+        ? $"missing argument {missing.Argument.Name}"
+        : string.Join(' ', error.Message.Split('\n', StringSplitOptions.TrimEntries)).TrimEnd('.');
+
+    private static IEnumerable<string> FlagsOf(Command command) => Lineage(command)
+        .SelectMany(c => c.Options.Where(o => !o.Hidden && (c == command || o.Recursive)))
+        .SelectMany(o => o.Aliases.Prepend(o.Name))
+        .Where(name => name.StartsWith("--", StringComparison.Ordinal));
+
+    private static IEnumerable<Command> Lineage(Command command) =>
+        command.Parents.OfType<Command>().FirstOrDefault() is { } parent ? Lineage(parent).Append(command) : [command];
+}
