@@ -11,6 +11,7 @@ using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Events;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Membership;
+using SwarmOrleans.EngineApi.Networks;
 using SwarmOrleans.EngineApi.Registries;
 using SwarmOrleans.EngineApi.Sockets;
 
@@ -133,6 +134,8 @@ public static class EngineApiServer
         new SecretEndpoints(swarm, lookup, departures).Map(app);
         new ConfigEndpoints(swarm, lookup, departures).Map(app);
         new NetworkEndpoints(swarm, lookup, self, engine).Map(app);
+        new NetworkListEndpoint(swarm, self, engine?.Engine).Map(app);
+        new NetworkPruneEndpoint(swarm, self, engine?.Engine, options.Time).Map(app);
         new EventEndpoints(feed, engine?.Engine, options.Time).Map(app);
         var distribution = new DistributionEndpoints(registries);
         distribution.Map(app);
@@ -140,6 +143,10 @@ public static class EngineApiServer
         {
             distribution.MapLogin(app);
             EmptyEndpoints.Map(app);
+        }
+        else
+        {
+            new ContainerNetworkEndpoints(engine).Map(app);
         }
 
         app.MapFallback("{**path}", context => engine?.PassAsync(context) ?? throw ApiException.NotFound("page not found"));

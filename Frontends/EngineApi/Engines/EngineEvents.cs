@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using SwarmOrleans.EngineApi.Events;
 using SwarmOrleans.EngineApi.Http;
+using SwarmOrleans.EngineApi.Networks;
 
 namespace SwarmOrleans.EngineApi.Engines;
 
@@ -16,18 +17,28 @@ internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
     /// <param name="cancellationToken">Ends it.</param>
     public async Task CopyAsync(IQueryCollection query, EventOutput output, CancellationToken cancellationToken)
     {
-        // What happened before is sent once, however often the engine starts.
-        var filters = QueryString.Create("filters", query["filters"].ToString());
-        var asked = filters.Add("since", query["since"].ToString()).Add("until", query["until"].ToString());
+        // Past events are sent once, however often the engine restarts.
+        var range = QueryString.Create("since", query["since"].ToString()).Add("until", query["until"].ToString());
+        var filters = Filters.Parse(query["filters"].ToString());
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
+                var ids = await engine.NetworkIdsAsync(cancellationToken);
+                var asked = range.Add("filters", filters.With("network", filters["network"].Select(ids.ToEngine)).ToJson());
                 using var request = new HttpRequestMessage(HttpMethod.Get, await engine.PathAsync(ApiVersion.Newest, $"/events{asked}", cancellationToken));
                 using var response = await engine.SendAsync(request, cancellationToken);
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
                 while (response.IsSuccessStatusCode && await lines.ReadLineAsync(cancellationToken) is { } line)
                 {
+                    if (line.Contains("\"Type\":\"network\"", StringComparison.Ordinal))
+                    {
+                        // Only the previous map knows a removed copy, and only the next one a new copy.
+                        line = ids.ToSwarm(line);
+                        ids = await engine.NetworkIdsAsync(cancellationToken);
+                        line = ids.ToSwarm(line);
+                    }
+
                     await output.WriteAsync(Encoding.UTF8.GetBytes(line + "\n"));
                 }
             }
@@ -45,7 +56,7 @@ internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
                 return;
             }
 
-            asked = filters;
+            range = QueryString.Empty;
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -12,8 +12,9 @@ internal sealed class EnginePassage(LocalEngine engine)
 
     public LocalEngine Engine => engine;
 
+    /// <summary>Proxies a request. <paramref name="translate"/> rewrites the body of a successful response, which is then buffered.</summary>
     /// <exception cref="ApiException">The engine does not answer, is too old for the request, or the client came over the network.</exception>
-    public async Task PassAsync(HttpContext context)
+    public async Task PassAsync(HttpContext context, Func<string, string>? translate = null)
     {
         if (context.Connection.ClientCertificate is not null)
         {
@@ -36,6 +37,12 @@ internal sealed class EnginePassage(LocalEngine engine)
 
         using var request = Copy(context, $"/v{version}{context.Request.Path}{context.Request.QueryString}");
         using var response = await engine.SendAsync(request, context.RequestAborted);
+        if (translate is not null && response.IsSuccessStatusCode)
+        {
+            using var original = response.Content;
+            response.Content = new StringContent(translate(await original.ReadAsStringAsync(context.RequestAborted)), original.Headers.ContentType);
+        }
+
         await AnswerAsync(context, response);
     }
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Http;
 
@@ -60,6 +61,16 @@ internal sealed class LocalEngine(string socket) : IDisposable
         {
             return null;
         }
+    }
+
+    /// <summary>Sends a request without a body and parses the response.</summary>
+    /// <exception cref="ApiException">The engine is unavailable or returns an error.</exception>
+    public async Task<JsonNode?> RequestAsync(HttpMethod method, string pathAndQuery, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(method, await PathAsync(ApiVersion.Newest, pathAndQuery, cancellationToken));
+        using var response = await SendAsync(request, cancellationToken);
+        var json = JsonNode.Parse(await response.Content.ReadAsByteArrayAsync(cancellationToken));
+        return response.IsSuccessStatusCode ? json : throw new ApiException((int)response.StatusCode, $"{json?["message"]}");
     }
 
     /// <summary>The newest version that both the client and the engine speak.</summary>

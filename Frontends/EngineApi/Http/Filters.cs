@@ -48,7 +48,14 @@ internal sealed class Filters
             ? value
             : throw new ApiException(StatusCodes.Status500InternalServerError, $"Invalid {name} filter: '{word}'"));
 
-    private static Filters Parse(string text)
+    /// <summary>A copy with the values of one filter replaced.</summary>
+    public Filters With(string name, IEnumerable<string> values) => new(new(_values) { [name] = [.. values] });
+
+    /// <summary>The value of the <c>filters</c> parameter for a request to the engine.</summary>
+    public string ToJson() => JsonSerializer.Serialize(_values.Where(f => f.Value.Count > 0).ToDictionary(f => f.Key, f => f.Value.Distinct().ToDictionary(v => v, _ => true)));
+
+    /// <summary>Parses filters of any name.</summary>
+    public static Filters Parse(string text)
     {
         var values = new Dictionary<string, List<string>>(StringComparer.Ordinal);
         if (text.Length == 0)

@@ -1,89 +1,77 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
+using System.Text.Json.Nodes;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.EngineApi.Endpoints;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
+using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.EngineApi.Shapes;
 
-namespace SwarmOrleans.EngineApi.Endpoints;
+namespace SwarmOrleans.EngineApi.Networks;
 
-/// <summary><c>/networks</c>: those of the swarm, and those of the local engine if there is one.</summary>
+/// <summary>Creates, inspects and removes networks of the swarm or of the local engine.</summary>
 internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocalNode self, EnginePassage? engine)
 {
-    private const string Predefined = "com.docker.swarm.predefined";
     private const string Swarm = "swarm";
     private const string Overlay = "overlay";
     private const string Bridge = "bridge";
 
-    private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
-
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/networks", ListAsync);
         routes.MapPost("/networks/create", CreateAsync);
         routes.MapGet("/networks/{id}", GetAsync);
         routes.MapDelete("/networks/{id}", RemoveAsync);
-    }
-
-    private async Task ListAsync(HttpContext context)
-    {
-        var filters = Filters.Of(context.Request.Query, "id", "name", "driver", "label", "scope", "type", "dangling");
-        var version = context.Version();
-        using var local = await OfEngineAsync(context);
-        var networks = self.AnswersForSwarm ? await OfSwarmAsync(filters, context.RequestAborted) : [];
-        await context.WriteListAsync(
-            networks.Select(n => (Action<Utf8JsonWriter>)(json => NetworkShapes.Network.Write(json, n, version)))
-                .Concat(local?.RootElement.EnumerateArray().Where(n => !IsOfSwarm(n) && !IsCarried(n)).Select(n => (Action<Utf8JsonWriter>)n.WriteTo) ?? []),
-            (json, write) => write(json));
-    }
-
-    // Where the engine itself is part of a swarm, it lists that one's networks too.
-    private static bool IsOfSwarm(JsonElement network) => network.TryGetProperty("Scope", out var scope) && scope.ValueEquals(Swarm);
-
-    // What this node's agent has made there for its tasks; on a manager the network itself is in the list.
-    private bool IsCarried(JsonElement network) => self.AnswersForSwarm
-        && network.TryGetProperty("Labels", out var labels) && labels.ValueKind == JsonValueKind.Object && labels.TryGetProperty(CarriedNetworks.Label, out _);
-
-    private async Task<JsonDocument?> OfEngineAsync(HttpContext context) => engine is null || context.Connection.ClientCertificate is not null
-        ? null
-        : await engine.Engine.TryGetAsync($"/networks{context.Request.QueryString}", context.RequestAborted);
-
-    private async Task<IEnumerable<Network>> OfSwarmAsync(Filters filters, CancellationToken cancellationToken)
-    {
-        var answer = await swarm.Control.ListNetworksAsync(
-            new ListNetworksRequest { Filters = new() { IdPrefixes = { filters["id"] }, Labels = { filters.Labels("label").ToDictionary() } } },
-            cancellationToken: cancellationToken);
-        return answer.Networks.Where(n => !n.PendingDelete
-            && !n.Spec.Annotations.Labels.ContainsKey(Predefined)
-            && Matches(filters["name"], name => HasName(n, name))
-            && Matches(filters["driver"], driver => (n.Spec.DriverConfig?.Name is { Length: > 0 } own ? own : Overlay) == driver)
-            && Matches(filters["scope"], scope => scope == Swarm)
-            && Matches(filters["type"], type => type == "custom"));
     }
 
     private async Task GetAsync(HttpContext context)
     {
         if (await FindAsync(context) is not { } network)
         {
-            await engine!.PassAsync(context);
+            await ProxyAsync(context, json => NetworkIdMap.AsSwarmNetwork(JsonNode.Parse(json)!).ToJsonString());
             return;
         }
 
+        var containers = await LocalContainersAsync(context, network);
         await context.WriteAsync(json =>
         {
             json.WriteStartObject();
             NetworkShapes.Network.WriteMembers(json, network, context.Version());
-            json.WriteStartObject("Containers");
-            json.WriteEndObject();
+            json.WritePropertyName("Containers");
+            containers.WriteTo(json);
             json.WriteEndObject();
         });
     }
 
-    // Null when the engine is to be asked.
+    private async Task<JsonObject> LocalContainersAsync(HttpContext context, Network network)
+    {
+        try
+        {
+            return engine?.Engine.For(context) is { } local ? await local.ContainersOnAsync(network.Id, context.RequestAborted) : [];
+        }
+        catch (ApiException e) when (e.Status == StatusCodes.Status503ServiceUnavailable)
+        {
+            // Swarm networks can be inspected while the engine is down.
+            return [];
+        }
+    }
+
+    private async Task ProxyAsync(HttpContext context, Func<string, string>? translate = null)
+    {
+        var ids = await engine!.Engine.NetworkIdsAsync(context.RequestAborted);
+        var name = ids.ToEngine(context.Id());
+        if (HttpMethods.IsDelete(context.Request.Method) && self is { State: LocalNodeState.Active, IsManager: false } && ids.Copies.Any(c => c.Name == name))
+        {
+            throw NotManager.Refusal(self);
+        }
+
+        context.Request.Path = $"/networks/{name}";
+        await engine.PassAsync(context, translate);
+    }
+
+    // Null if the request is for the engine.
     private async Task<Network?> FindAsync(HttpContext context)
     {
         var scope = context.Request.Query["scope"].ToString();
@@ -93,7 +81,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
                 : self.AnswersForSwarm ? await lookup.NetworkAsync(context.Id(), context.RequestAborted)
                 : throw NotManager.Refusal(self);
         }
-        catch (ApiException e) when (engine is not null && scope != Swarm && e.Status != StatusCodes.Status400BadRequest)
+        catch (ApiException e) when (engine?.Engine.For(context) is not null && scope != Swarm && e.Status != StatusCodes.Status400BadRequest)
         {
             return null;
         }
@@ -155,32 +143,11 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
     {
         if (await FindAsync(context) is not { } network)
         {
-            await engine!.PassAsync(context);
+            await ProxyAsync(context);
             return;
         }
 
         await swarm.Control.RemoveNetworkAsync(new RemoveNetworkRequest { NetworkId = network.Id }, cancellationToken: context.RequestAborted);
         await context.Done(StatusCodes.Status204NoContent);
-    }
-
-    private static bool Matches(IReadOnlyList<string> values, Func<string, bool> matches) => values.Count == 0 || values.Any(matches);
-
-    // Part of the name, or a regular expression.
-    private static bool HasName(Network network, string pattern)
-    {
-        var name = network.Spec.Annotations.Name;
-        if (name.Contains(pattern, StringComparison.Ordinal))
-        {
-            return true;
-        }
-
-        try
-        {
-            return Regex.IsMatch(name, pattern, RegexOptions.NonBacktracking, MatchTimeout);
-        }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException or RegexMatchTimeoutException)
-        {
-            return false;
-        }
     }
 }
