@@ -43,6 +43,7 @@ internal static class NodeCommand
             Description = "where the docker CLI and other clients of Docker find the swarm: unix:///var/run/swarm-docker.sock, or tcp://0.0.0.0:2376 for those "
                 + "with a login (swarmctl login create); may be given several times. Who may open it has root's rights on every node",
         };
+        var localApi = new Option<string?>("--local-docker-api") { Description = "also serve the Docker API, including the local engine, on this unix socket with mode 0600; --listen-docker-api on the same path takes precedence" };
         var dockerName = new Option<string[]>("--docker-api-name") { Description = "name by which clients with a login reach this machine, beside its host name and addresses; may be given several times" };
         var dockerGroup = new Option<string?>("--docker-api-group") { Description = "group that may open the sockets for Docker's clients; by default docker, if there is one" };
         var metrics = new Option<string>("--listen-metrics") { Description = "HOST:PORT at which Prometheus reads metrics; none by default", DefaultValueFactory = _ => "" };
@@ -56,11 +57,11 @@ internal static class NodeCommand
         var root = new RootCommand("The SwarmOrleans daemon: an agent, and a manager while its role says so.")
         {
             stateDirectory, hostname, listenRemote, advertise, listenControl, joinAddress, joinToken, force, election, autolock, unlockKey, executor, engine,
-            dataPath, dataPort, stopTasks, dockerApi, dockerName, dockerGroup, dockerSocket, plainRegistry, standby, metrics, web, webCertificate, webKey, level,
+            dataPath, dataPort, stopTasks, dockerApi, localApi, dockerName, dockerGroup, dockerSocket, plainRegistry, standby, metrics, web, webCertificate, webKey, level,
         };
         root.Validators.Add(given =>
         {
-            if (given.GetValue(standby) && (given.GetValue(dockerApi) is not { Length: > 0 } || given.GetValue(joinAddress) is { Length: > 0 }))
+            if (given.GetValue(standby) && ((given.GetValue(dockerApi) is not { Length: > 0 } && given.GetValue(localApi) is null) || given.GetValue(joinAddress) is { Length: > 0 }))
             {
                 given.AddError("--standby: needs --listen-docker-api, through which the node is told what to join, and no --join-addr");
             }
@@ -99,7 +100,10 @@ internal static class NodeCommand
                 StopTasksOnExit = result.GetValue(stopTasks),
                 ListenMetrics = result.GetValue(metrics) is { Length: > 0 } served ? Addresses.Parse("--listen-metrics", served) : null,
                 Standby = result.GetValue(standby),
-                DockerApi = DockerApi(result.GetValue(dockerApi) ?? [], result.GetValue(dockerName) ?? [], result.GetValue(dockerGroup), result.GetValue(dockerSocket), result.GetValue(plainRegistry) ?? []),
+                DockerApi = DockerApi(result.GetValue(dockerApi) ?? [], result.GetValue(dockerName) ?? [], result.GetValue(dockerGroup), result.GetValue(dockerSocket), result.GetValue(plainRegistry) ?? []) with
+                {
+                    LocalSocket = result.GetValue(localApi) is { } local ? DockerSocket("--local-docker-api", local) : null,
+                },
                 WebConsole = ConsoleOptions.Parse(result.GetValue(web)!, result.GetValue(webCertificate)!, result.GetValue(webKey)!),
             };
         }

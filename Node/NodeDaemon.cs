@@ -103,6 +103,11 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
         using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, await executor.DescribeAsync(cancellationToken), database);
+        if (executor is DockerExecutor containers && options.Engine.Scheme == "unix" && local.ApiSockets is { } sockets)
+        {
+            await containers.ApiMounts.AttachAsync(sockets, TimeProvider.System, cancellationToken);
+        }
+
         SwarmAgent? agent = null;
         agent = new SwarmAgent(new AgentOptions
         {

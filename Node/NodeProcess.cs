@@ -13,13 +13,15 @@ internal static class NodeProcess
         var local = new LocalNode(options);
         if (!options.Standby)
         {
-            await using var api = await DockerApiHost.StartAsync(options, local, new FixedMembership(), loggers, cancellationToken);
+            await using var api = new DockerApiListeners(options, local, new FixedMembership(), loggers);
+            await api.StartAsync(cancellationToken);
             await new NodeDaemon(options, local, loggers).RunAsync(cancellationToken);
             return;
         }
 
         await using var node = new StandbyNode(options, local, loggers);
-        await using var standbyApi = await DockerApiHost.StartAsync(options, local, node, loggers, cancellationToken);
+        await using var standbyApi = new DockerApiListeners(options, local, node, loggers);
+        await standbyApi.StartAsync(cancellationToken);
         await node.RunAsync(cancellationToken);
     }
 }

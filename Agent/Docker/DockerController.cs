@@ -171,7 +171,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     {
         try
         {
-            await _containers.CreateContainerAsync(ContainerMapper.Map(task, files, traits), CancellationToken.None);
+            await _containers.CreateContainerAsync(ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits), CancellationToken.None);
         }
         catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.Conflict)
         {

@@ -22,6 +22,9 @@ public sealed class DockerExecutor : IExecutor
 
     private DockerExecutor(Engine engine) => _engine = engine;
 
+    /// <summary>Connects mounts of <c>docker.sock</c> to the node's Docker API.</summary>
+    public ApiSockets.ApiSocketMounts ApiMounts => _engine.ApiMounts;
+
     /// <summary>Connects and agrees on a version of the API: the lower of the engine's and ours, but not below what the engine still speaks.</summary>
     /// <param name="endpoint">For example <c>unix:///var/run/docker.sock</c>.</param>
     /// <param name="cancellationToken">Gives up.</param>

@@ -19,6 +19,8 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
 
     public ImagePull Images { get; } = new(client, logger);
 
+    public ApiSockets.ApiSocketMounts ApiMounts { get; } = new(client.Containers, logger);
+
     /// <summary>Held by each start.</summary>
     public SemaphoreSlim Starts { get; } = new(MaxConcurrentStarts);
 

@@ -7,32 +7,24 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.EngineApi;
 using SwarmOrleans.EngineApi.Membership;
+using SwarmOrleans.EngineApi.Sockets;
 
 namespace SwarmOrleans.Daemon.DockerApi;
 
-/// <summary>Serves the Docker Engine API while the node runs, whatever its role: a worker says that it is one.</summary>
-internal sealed partial class DockerApiHost : IAsyncDisposable
+/// <summary>One running Docker API server and its connection to the local manager.</summary>
+internal sealed class DockerApiHost : IAsyncDisposable
 {
-    private readonly GrpcChannel? _manager;
-    private readonly WebApplication? _app;
-
-    private DockerApiHost()
-    {
-    }
+    private readonly GrpcChannel _manager;
+    private readonly WebApplication _app;
 
     private DockerApiHost(GrpcChannel manager, WebApplication app) => (_manager, _app) = (manager, app);
 
-    /// <summary>Starts it, if it is wanted.</summary>
+    /// <summary>Starts the server.</summary>
     /// <exception cref="IOException">A socket is in use, or cannot be made.</exception>
     public static async Task<DockerApiHost> StartAsync(
-        NodeOptions options, LocalNode self, IMembership membership, ILoggerFactory loggers, CancellationToken cancellationToken)
+        NodeOptions options, Action<ApiSocket> setPermissions, LocalNode self, IMembership membership, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         var sockets = options.DockerApi.Sockets;
-        if (sockets.Count + options.DockerApi.Addresses.Count == 0)
-        {
-            return new DockerApiHost();
-        }
-
         foreach (var socket in sockets)
         {
             socket.Prepare();
@@ -53,16 +45,9 @@ internal sealed partial class DockerApiHost : IAsyncDisposable
         try
         {
             await app.StartAsync(cancellationToken);
-            var logger = loggers.CreateLogger<DockerApiHost>();
             foreach (var socket in sockets)
             {
-                socket.Protect(options.DockerApi.Group);
-                LogServing(logger, $"unix://{socket.Path}");
-            }
-
-            foreach (var address in options.DockerApi.Addresses)
-            {
-                LogServing(logger, $"tcp://{address}");
+                setPermissions(socket);
             }
 
             return host;
@@ -76,15 +61,10 @@ internal sealed partial class DockerApiHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_app is not null)
-        {
-            // Readers of events and logs would stay for ever.
-            using var atOnce = new CancellationTokenSource(TimeSpan.Zero);
-            await _app.StopAsync(atOnce.Token);
-            await _app.DisposeAsync();
-        }
-
-        _manager?.Dispose();
+        // Event and log streams never finish on their own.
+        await _app.StopAsync(new CancellationToken(canceled: true));
+        await _app.DisposeAsync();
+        _manager.Dispose();
     }
 
     private static IEnumerable<string> NamesOf(NodeOptions options) => new[] { options.Hostname, "localhost" }
@@ -93,7 +73,4 @@ internal sealed partial class DockerApiHost : IAsyncDisposable
             .Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork).Select(a => a.Address.ToString()))
         .Where(name => Uri.CheckHostName(name) != UriHostNameType.Unknown)
         .Distinct();
-
-    [LoggerMessage(7020, LogLevel.Information, "the Docker API is served: export DOCKER_HOST={Address}")]
-    private static partial void LogServing(ILogger logger, string address);
 }

@@ -11,4 +11,8 @@ namespace SwarmOrleans.Daemon.DockerApi;
 /// <param name="EngineSocket">The engine that gets what is no business of the swarm; null for none.</param>
 /// <param name="PlainRegistries">Registries, host:port, that may be asked without TLS.</param>
 internal sealed record DockerApiOptions(
-    IReadOnlyList<ApiSocket> Sockets, IReadOnlyList<IPEndPoint> Addresses, IReadOnlyList<string> Names, string? Group, string? EngineSocket, IReadOnlyList<string> PlainRegistries);
+    IReadOnlyList<ApiSocket> Sockets, IReadOnlyList<IPEndPoint> Addresses, IReadOnlyList<string> Names, string? Group, string? EngineSocket, IReadOnlyList<string> PlainRegistries)
+{
+    /// <summary>An additional socket of mode 0600 that also exposes the local engine; null for none.</summary>
+    public ApiSocket? LocalSocket { get; init; }
+}

@@ -1,3 +1,4 @@
+using SwarmOrleans.Agent.Docker.ApiSockets;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi;
 using SwarmOrleans.EngineApi.Membership;
@@ -25,6 +26,9 @@ internal sealed class LocalNode(NodeOptions options) : ILocalNode
     public string Address => _part?.Options.AdvertiseRemoteApi.Address.ToString() ?? "";
 
     public bool IsManager => _part?.Security.Current.Self.Role == NodeRole.Manager;
+
+    /// <summary>The Docker API sockets; null until they listen.</summary>
+    public IApiSockets? ApiSockets { get; set; }
 
     /// <summary>The manager that runs in this process; null while none is ready.</summary>
     public LocalApi? Manager

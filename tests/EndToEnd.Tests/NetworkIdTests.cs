@@ -11,7 +11,7 @@ public sealed class NetworkIdTests
     public async Task SwarmId_WorksForContainers_AndPruneSparesNetworksInUse()
     {
         DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
-        NSNS
+        await using var host = await NetworkNamespace.CreateAsync();
         await using var docker = await DockerDaemon.StartAsync(host.Name);
         await docker.ImportAsync(Image);
         await using var node = await StandbyNode.StartAsync("first", "--docker-socket", docker.Socket);

@@ -70,6 +70,30 @@ public sealed class ApiSocket
         }
     }
 
+    /// <summary>Sets mode 0600.</summary>
+    public void RestrictToOwner() => File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+
+    /// <summary>Applies the group and mode of another socket.</summary>
+    /// <exception cref="IOException">That socket does not exist, or the group cannot be changed.</exception>
+    public void CopyPermissionsFrom(string other)
+    {
+        var group = FileStatus.Of(other)?.Group ?? throw new IOException($"cannot read the permissions of {other}");
+        try
+        {
+            SocketGroup.Give(Path, group);
+            File.SetUnixFileMode(Path, File.GetUnixFileMode(other));
+        }
+        catch (IOException) when (!Environment.IsPrivilegedProcess)
+        {
+            // An unprivileged daemon can assign only its own groups.
+            RestrictToOwner();
+        }
+    }
+
+    /// <summary>Whether a path leads to this socket, also through a linked directory such as <c>/var/run</c>.</summary>
+    public bool IsAt(string path) => System.IO.Path.GetFileName(path) == System.IO.Path.GetFileName(Path)
+        && FileStatus.Of(path) is { } other && FileStatus.Of(Path) is { } own && (other.Device, other.Inode) == (own.Device, own.Inode);
+
     // The kernel opens anything else like a file.
     private bool IsSocket()
     {
