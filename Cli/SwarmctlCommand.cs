@@ -29,7 +29,7 @@ public sealed class SwarmctlCommand
         _root.Add(ConfigCommands.Create(globals));
         _root.Add(VolumeCommands.Create(globals));
         _root.Add(DoctorCommand.Create(globals));
-        _root.Add(SupportCommand.Create(globals, text => new SwarmctlCommand(text, text, connect, input)));
+        _root.Add(SupportCommand.Create(globals, text => new SwarmctlCommand(text, text, path => connect(path).Intercept(new TaskErrorRedactor()), input)));
         _root.Add(LoginCommands.Create(globals));
         _root.Add(AccessCommands.Create(globals));
         _root.Add(RaftToolCommand.Create());

@@ -82,11 +82,28 @@ internal static class BackupCommands
                 // The manager has refused before it had all: its answer says why.
             }
 
-            var backup = (await call.ResponseAsync).Backup;
+            var restored = await call.ResponseAsync;
+            WarnOfCredentials(globals.Error, restored);
+            var backup = restored.Backup;
             globals.Output.WriteLine(
                 $"cluster {backup.ClusterId} as of {backup.CreatedAt.ToDateTimeOffset():u} is restored; the manager starts anew and, if the cluster was auto-locked, needs its unlock key");
         });
         return command;
+    }
+
+    private static void WarnOfCredentials(TextWriter error, RestoreResponse restored)
+    {
+        error.WriteLine("Warning: the credentials in the backup are valid again. Repeat any revocation or rotation made since:");
+        error.WriteLine("  join tokens, unlock key and node certificates");
+        foreach (var login in restored.ValidLogins)
+        {
+            error.WriteLine($"  client certificate {login.Name}: swarmctl login revoke {login.Serial}");
+        }
+
+        foreach (var token in restored.ValidAccessTokens)
+        {
+            error.WriteLine($"  console token {token.Name}: swarmctl access revoke {token.Id}");
+        }
     }
 
     private static Option<string?> PassphraseOption(string more) => new("--passphrase-file") { Description = $"file that holds the passphrase; {more}" };

@@ -29,7 +29,7 @@ internal static class SupportCommand
             var services = (await globals.Client(result).ListServicesAsync(new ListServicesRequest(), cancellationToken: cancellationToken)).Services;
             try
             {
-                await using var archive = new TarWriter(new GZipStream(File.Create(path), CompressionLevel.Optimal));
+                await using var archive = new TarWriter(new GZipStream(CreatePrivate(path), CompressionLevel.Optimal));
                 foreach (var words in Commands.Concat(services.Take(MaxServices).Select(s => new[] { "service", "explain", s.Id })))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
@@ -44,6 +44,19 @@ internal static class SupportCommand
             globals.Output.WriteLine(path);
         });
         return command;
+    }
+
+    private static FileStream CreatePrivate(string path)
+    {
+        const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+        // An existing bundle would keep its mode. Devices such as /dev/null have no length and are left alone.
+        if (new FileInfo(path) is { Exists: true, LinkTarget: null } existing && (existing.Length > 0 || !existing.FullName.StartsWith("/dev/", StringComparison.Ordinal)))
+        {
+            existing.UnixFileMode = OwnerOnly;
+        }
+
+        return new FileStream(path, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });
     }
 
     // A command that fails says why: that is worth knowing too.

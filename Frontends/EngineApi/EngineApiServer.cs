@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Endpoints;
 using SwarmOrleans.EngineApi.Engines;
@@ -40,7 +41,7 @@ public static class EngineApiServer
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.AddRoutingCore();
-        var swarm = new SwarmClients(manager);
+        var swarm = new SwarmClients(manager.ForwardingCaller());
         var engine = options.EngineSocket is { } engineSocket ? new LocalEngine(engineSocket) : null;
         var gate = new LoginGate(swarm, self, options.Names, options.Time);
 
@@ -97,13 +98,14 @@ public static class EngineApiServer
         app.Use((context, next) => ApiPipeline.RunAsync(context, next, Product.Header, logger));
         app.Use(gate.RunAsync);
         app.UseRouting();
+        app.Use(RouteAuthorization.RunAsync);
         app.Use((context, next) => self.AnswersForSwarm || !NeedsManager(context.Request.Path, engine) ? next(context) : throw NotManager.Refusal(self));
         Map(app, options, swarm, feed, new RegistryClient(registries, options.PlainRegistries), engine is null ? null : new EnginePassage(engine), self, membership);
         return app;
     }
 
     // An engine has networks of its own.
-    private static bool NeedsManager(string path, LocalEngine? engine) => path.Split('/')[1] switch
+    private static bool NeedsManager(string path, LocalEngine? engine) => path.Split('/')[1].ToLowerInvariant() switch
     {
         "swarm" => !MembershipEndpoints.Has(path),
         "nodes" or "services" or "tasks" or "secrets" or "configs" => true,
@@ -149,6 +151,6 @@ public static class EngineApiServer
             new ContainerNetworkEndpoints(engine).Map(app);
         }
 
-        app.MapFallback("{**path}", context => engine?.PassAsync(context) ?? throw ApiException.NotFound("page not found"));
+        app.For(engine is null ? Operation.Read : Operation.UseEngine).MapFallback("{**path}", context => engine?.PassAsync(context) ?? throw ApiException.NotFound("page not found"));
     }
 }

@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using SwarmOrleans.Control;
+using SwarmOrleans.Web.Access;
 
 namespace SwarmOrleans.Web;
 
@@ -16,7 +18,7 @@ internal static class AssetEndpoints
     /// <summary>Where a page finds it.</summary>
     public static string AddressOf(string name) => $"{Path}/{name}?{Assets[name].Version}";
 
-    public static void Map(IEndpointRouteBuilder routes) => routes.MapGet($"{Path}/{{name}}", async context =>
+    public static void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Public).MapGet($"{Path}/{{name}}", async context =>
     {
         if (!Assets.TryGetValue((string)context.Request.RouteValues["name"]!, out var asset))
         {

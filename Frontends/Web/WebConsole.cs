@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
 using SwarmOrleans.Web.Acts;
@@ -52,20 +53,20 @@ public static class WebConsole
         var changes = new SwarmChanges(store);
         builder.Services.AddHostedService(_ => changes);
         var app = builder.Build();
-        var clients = new SwarmClients(manager);
+        var clients = new SwarmClients(manager.ForwardingCaller());
         var sessions = new Sessions(store, time);
         var pages = new PageRenderer(new PageTable(store, clients, changes, time), app.Services, loggers);
         var live = new LivePages(pages, changes, time, loggers.CreateLogger<LivePages>());
         app.Lifetime.ApplicationStopping.Register(live.Dispose);
+        app.UseRouting();
         app.Use(new Gate(new HostNames(options.Certificate), sessions, store).RunAsync);
         app.UseWebSockets();
-        app.UseRouting();
         AssetEndpoints.Map(app);
         new LoginEndpoints(clients, sessions, pages, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
         new ActEndpoints(clients, store, pages, loggers.CreateLogger<ActEndpoints>()).Map(app);
         new LiveEndpoint(live, sessions, store, time).Map(app);
         new LogEndpoint(clients, sessions, store, changes, time).Map(app);
-        app.MapGet("/{**path}", context => pages.AnswerAsync(context));
+        app.For(Operation.Read).MapGet("/{**path}", context => pages.AnswerAsync(context));
         return app;
     }
 }

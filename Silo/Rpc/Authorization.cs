@@ -1,5 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Store;
@@ -26,6 +27,11 @@ public sealed class Authorization(SecurityConfig security, ISwarmStore store)
             // It may have been promoted, and this replica be behind.
             isDemoted = IsDemoted(await ReadAsync(context.CancellationToken), caller);
             refusal = RoleTable.Refuse(context.Method, caller, isDemoted);
+        }
+
+        if (CallerContext.IsLocal(context))
+        {
+            refusal ??= AccessPolicy.Denial(CallerPropagation.Read(context.RequestHeaders), RpcOperations.Of(context.Method));
         }
 
         if (caller is not null && PeerRules.IsRemoved(store.Current, caller.NodeId))

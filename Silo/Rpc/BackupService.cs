@@ -68,6 +68,7 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
         try
         {
             var (header, restored) = await ClusterBackup.ReadAsync(pipe.Reader.AsStream(), passphrase, context.CancellationToken);
+            var cluster = restored.Current.Cluster;
             await using (restored)
             {
                 await receiving;
@@ -75,7 +76,13 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
             }
 
             ProcessRestart.After(context.GetHttpContext());
-            return new RestoreResponse { Backup = header };
+            var now = options.TimeProvider.GetUtcNow();
+            return new RestoreResponse
+            {
+                Backup = header,
+                ValidLogins = { cluster?.Logins?.Logins.Where(l => Caller.Of(l, now) is not null) ?? [] },
+                ValidAccessTokens = { AccessTokens.ValidIn(cluster, now) },
+            };
         }
         catch (Exception e) when (e is InvalidDataException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
 
@@ -8,13 +9,16 @@ public sealed partial class ControlService
 {
     /// <inheritdoc />
     public override Task<GetClusterResponse> GetCluster(GetClusterRequest request, ServerCallContext context) =>
-        AnswerAsync(async () => new GetClusterResponse { Cluster = await clusters.GetAsync(request.ClusterId, context.CancellationToken) });
+        AnswerAsync(async () => new GetClusterResponse
+        {
+            Cluster = (await clusters.GetAsync(request.ClusterId, context.CancellationToken)).VisibleTo(CallerPropagation.Read(context.RequestHeaders)),
+        });
 
     /// <inheritdoc />
     public override Task<ListClustersResponse> ListClusters(ListClustersRequest request, ServerCallContext context) => AnswerAsync(async () =>
     {
         var response = new ListClustersResponse();
-        response.Clusters.AddRange(await clusters.ListAsync(request.Filters, context.CancellationToken));
+        response.Clusters.AddRange((await clusters.ListAsync(request.Filters, context.CancellationToken)).Select(c => c.VisibleTo(CallerPropagation.Read(context.RequestHeaders))));
         return response;
     });
 

@@ -19,12 +19,17 @@ public sealed class BackupTests
         await swarm.UntilAsync("running", async () => (await swarm.RunningAsync("web")).Count == 1);
         var task = (await swarm.RunningAsync("web"))[0];
 
+        var serial = (await swarm.DoAsync("login", "create", "alice", "--directory", swarm.DirectoryOf("alice"))).Trim();
+        await swarm.DoAsync("login", "create", "bob", "--directory", swarm.DirectoryOf("bob"));
+        await swarm.DoAsync("login", "revoke", "bob");
+        await swarm.DoAsync("access", "create", "carol");
         var (file, passphrase) = (Path.Combine(swarm.DirectoryOf("w1"), "backup"), Path.Combine(swarm.DirectoryOf("w1"), "passphrase"));
         await File.WriteAllTextAsync(passphrase, "open sesame\n", Stop);
         Assert.Contains("passphrase: must be given", (await swarm.TryAsync("cluster", "backup", file)).StandardError, StringComparison.Ordinal);
         await swarm.DoAsync("cluster", "backup", file, "--passphrase-file", passphrase);
         Assert.Contains("not empty", (await swarm.TryAsync("cluster", "restore", file, "--passphrase-file", passphrase)).StandardError, StringComparison.Ordinal);
 
+        await swarm.DoAsync("login", "revoke", "alice");
         await swarm.KillAsync("m1");
         await swarm.StartFirstAsync("m2", address);
         var damaged = await File.ReadAllBytesAsync(file, Stop);
@@ -32,7 +37,10 @@ public sealed class BackupTests
         await File.WriteAllBytesAsync(file + ".damaged", damaged, Stop);
         var refusal = await swarm.TryAsync("cluster", "restore", file + ".damaged", "--passphrase-file", passphrase);
         Assert.Contains("the backup is damaged at offset", refusal.StandardError, StringComparison.Ordinal);
-        await swarm.DoAsync("cluster", "restore", file, "--passphrase-file", passphrase);
+        var warning = (await swarm.TryAsync("cluster", "restore", file, "--passphrase-file", passphrase)).StandardError;
+        Assert.Contains($"client certificate alice: swarmctl login revoke {serial}", warning, StringComparison.Ordinal);
+        Assert.Contains("console token carol", warning, StringComparison.Ordinal);
+        Assert.DoesNotContain("certificate bob", warning, StringComparison.Ordinal);
 
         await swarm.UntilAsync("back", async () => (await swarm.RunningAsync("web")).Contains(task));
         Assert.Contains("key", await swarm.DoAsync("secret", "ls"), StringComparison.Ordinal);

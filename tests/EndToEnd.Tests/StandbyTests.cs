@@ -50,11 +50,27 @@ public sealed class StandbyTests
         File.Copy($"{node.Directory}/state/certificates/swarm-node.key", $"{node.Directory}/node/key.pem");
         Assert.NotEqual(0, (await AsAsync("node", "config", "ls")).Exit);
 
+        await node.DoAsync("service", "create", "-d", "--no-resolve-image", "--name", "web", "--entrypoint", "sh", "none", "-c", "for i in $(seq 120); do echo tick; sleep 1; done");
+        Task[] streams = [await FollowAsync("events", "--since", "1h"), await FollowAsync("service", "logs", "-f", "web")];
+        Assert.DoesNotContain(streams, s => s.IsCompleted);
         await SwarmctlAsync("login", "revoke", "alice");
+        await Task.WhenAll(streams).WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
         var watch = TimeProvider.System.GetTimestamp();
         while (!(await AsAsync("alice", "config", "ls")).Errors.Contains("revoked", StringComparison.Ordinal))
         {
             Assert.True(TimeProvider.System.GetElapsedTime(watch) < TimeSpan.FromSeconds(20), "a revoked login goes on");
+        }
+
+        await node.DoAsync("swarm", "leave", "--force");
+
+        // Returns the running command once it has printed a line.
+        async Task<Task> FollowAsync(params string[] arguments)
+        {
+            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var command = Cli.Wrap(DockerDaemon.Clients[0]).WithArguments(arguments).WithEnvironmentVariables(Login("alice")).WithValidation(CommandResultValidation.None)
+                .WithStandardOutputPipe(PipeTarget.ToDelegate(_ => { started.TrySetResult(); })).ExecuteAsync(TestContext.Current.CancellationToken);
+            await started.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+            return command.Task;
         }
 
         Dictionary<string, string?> Login(string name) => new()

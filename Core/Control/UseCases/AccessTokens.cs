@@ -57,11 +57,11 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
     }
 
     /// <summary>The tokens that can still be used, or were and have something open, by name; without their hashes.</summary>
-    public async Task<IReadOnlyList<AccessToken>> ListAsync(CancellationToken cancellationToken)
-    {
-        var access = (await store.ViewAsync(cancellationToken)).Cluster?.ConsoleAccess;
-        return [.. (access?.Tokens ?? []).Where(t => t.IsValid(time.GetUtcNow())).OrderBy(t => t.Name, StringComparer.Ordinal).Select(Shown)];
-    }
+    public async Task<IReadOnlyList<AccessToken>> ListAsync(CancellationToken cancellationToken) => ValidIn((await store.ViewAsync(cancellationToken)).Cluster, time.GetUtcNow());
+
+    /// <summary>The valid tokens of a cluster, by name and without their hashes.</summary>
+    public static IReadOnlyList<AccessToken> ValidIn(Cluster? cluster, DateTimeOffset now) =>
+        [.. (cluster?.ConsoleAccess?.Tokens ?? []).Where(t => t.IsValid(now)).OrderBy(t => t.Name, StringComparer.Ordinal).Select(Shown)];
 
     /// <summary>Ends a token, and what is open under it.</summary>
     /// <exception cref="UseCaseException">There is none with that id or name.</exception>

@@ -1,7 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Access;
@@ -16,14 +18,9 @@ internal sealed class LoginGate(SwarmClients swarm, ILocalNode self, IReadOnlyLi
     // So long may a revoked login go on.
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(1);
 
-    private static readonly object ReadOnlyKey = new();
-
     // As which node: in another swarm it has another authority.
     private (string NodeId, SslServerAuthenticationOptions Options)? _server;
-    private (long Read, Dictionary<string, Login> Logins) _known = (0, []);
-
-    /// <summary>True when the caller may only read.</summary>
-    public static bool IsReadOnly(HttpContext context) => context.Items.ContainsKey(ReadOnlyKey);
+    private LoginCache _cache = new(0, []);
 
     /// <summary>How the server proves who it is, and whom it trusts. Fails while this node is no manager: it knows no logins.</summary>
     public async ValueTask<SslServerAuthenticationOptions> ServerAsync(CancellationToken cancellationToken)
@@ -47,43 +44,65 @@ internal sealed class LoginGate(SwarmClients swarm, ILocalNode self, IReadOnlyLi
         return server;
     }
 
-    /// <summary>Passes a request on, unless its login is over or does not allow it. Those that came through a unix socket need none.</summary>
+    /// <summary>Identifies the caller, and aborts the request if the certificate is revoked or expires meanwhile.</summary>
     public async Task RunAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.Connection.ClientCertificate is not { } certificate)
+        if (!context.Request.IsHttps)
         {
+            context.Features.Set(Caller.Local);
             await next(context);
             return;
         }
 
-        if (!(await LoginsAsync(context.RequestAborted)).TryGetValue(certificate.SerialNumber, out var login)
-            || login.RevokedAt is not null || login.ExpiresAt.ToDateTimeOffset() <= time.GetUtcNow())
+        var serial = context.Connection.ClientCertificate?.SerialNumber ?? "";
+        var caller = await FindAsync(serial, context.RequestAborted) ?? throw new ApiException(StatusCodes.Status401Unauthorized, "this login was revoked or has expired");
+        context.Features.Set(caller);
+        using var finished = new CancellationTokenSource();
+        var monitor = AbortWhenInvalidAsync(context, serial, finished.Token);
+        try
         {
-            throw new ApiException(StatusCodes.Status401Unauthorized, "this login was revoked or has expired");
+            await CallerPropagation.RunAsAsync(caller, () => next(context));
         }
-
-        if (login.IsReadOnly)
+        finally
         {
-            context.Items[ReadOnlyKey] = login;
-            if (!(HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method)) || context.Request.Path == "/swarm/unlockkey")
-            {
-                throw new ApiException(StatusCodes.Status403Forbidden, $"login {login.Name} is read-only");
-            }
+            await finished.CancelAsync();
+            await monitor;
         }
-
-        await next(context);
     }
 
-    private async Task<Dictionary<string, Login>> LoginsAsync(CancellationToken cancellationToken)
+    private async Task AbortWhenInvalidAsync(HttpContext context, string serial, CancellationToken finished)
     {
-        var known = _known;
-        if (known.Read == 0 || time.GetElapsedTime(known.Read) > Freshness)
+        try
         {
-            var read = time.GetTimestamp();
-            var answer = await swarm.Logins.ListLoginsAsync(new ListLoginsRequest(), cancellationToken: cancellationToken);
-            _known = known = (read, answer.Logins.ToDictionary(l => l.Serial, StringComparer.OrdinalIgnoreCase));
+            do
+            {
+                await Task.Delay(Freshness, time, finished).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            while (!finished.IsCancellationRequested && await FindAsync(serial, finished) is not null);
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        {
+            // A manager without quorum cannot see revocations, so it fails closed.
         }
 
-        return known.Logins;
+        if (!finished.IsCancellationRequested)
+        {
+            context.Abort();
+        }
     }
+
+    private async Task<Caller?> FindAsync(string serial, CancellationToken cancellationToken)
+    {
+        var cache = _cache;
+        if (!cache.Logins.ContainsKey(serial) || time.GetElapsedTime(cache.ReadAt) > Freshness)
+        {
+            var readAt = time.GetTimestamp();
+            var response = await swarm.Logins.ListLoginsAsync(new ListLoginsRequest(), cancellationToken: cancellationToken);
+            _cache = cache = new(readAt, response.Logins.ToDictionary(l => l.Serial, StringComparer.OrdinalIgnoreCase));
+        }
+
+        return Caller.Of(cache.Logins.GetValueOrDefault(serial), time.GetUtcNow());
+    }
+
+    private sealed record LoginCache(long ReadAt, Dictionary<string, Login> Logins);
 }

@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Shapes;
 
@@ -12,11 +14,11 @@ internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, Departu
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/configs", ListAsync);
-        routes.MapPost("/configs/create", CreateAsync);
-        routes.MapGet("/configs/{id}", async context => await context.WriteAsync(PayloadShapes.Config, await lookup.ConfigAsync(context.Id(), context.RequestAborted)));
-        routes.MapPost("/configs/{id}/update", UpdateAsync);
-        routes.MapDelete("/configs/{id}", RemoveAsync);
+        routes.For(Operation.Read).MapGet("/configs", ListAsync);
+        routes.For(Operation.Write).MapPost("/configs/create", CreateAsync);
+        routes.For(Operation.Read).MapGet("/configs/{id}", async context => await context.WriteAsync(PayloadShapes.Config, await lookup.ConfigAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.Write).MapPost("/configs/{id}/update", UpdateAsync);
+        routes.For(Operation.Write).MapDelete("/configs/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

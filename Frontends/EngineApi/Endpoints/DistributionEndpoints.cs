@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Registries;
 
@@ -11,7 +13,7 @@ internal sealed class DistributionEndpoints(RegistryClient registries)
     private const string End = "/json";
 
     // The image has slashes and colons of its own.
-    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/distribution/{**image}", async context =>
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/distribution/{**image}", async context =>
     {
         var path = (string?)context.Request.RouteValues["image"] ?? "";
         if (!path.EndsWith(End, StringComparison.Ordinal))
@@ -24,7 +26,7 @@ internal sealed class DistributionEndpoints(RegistryClient registries)
     });
 
     /// <summary>Checks logins here. An engine knows more registries, and does so itself.</summary>
-    public void MapLogin(IEndpointRouteBuilder routes) => routes.MapPost("/auth", async context =>
+    public void MapLogin(IEndpointRouteBuilder routes) => routes.For(Operation.Write).MapPost("/auth", async context =>
     {
         var given = await context.ReadAsync(LoginRequest.Shape, new LoginRequest());
         await registries.CheckAsync(given.Host, given.Login, context.RequestAborted);

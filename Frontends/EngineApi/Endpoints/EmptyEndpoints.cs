@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
@@ -12,10 +14,10 @@ internal static class EmptyEndpoints
     {
         foreach (var list in (ReadOnlySpan<string>)["/containers/json", "/images/json", "/plugins"])
         {
-            routes.MapGet(list, context => context.WriteListAsync<object>([], (_, _) => { }));
+            routes.For(Operation.Read).MapGet(list, context => context.WriteListAsync<object>([], (_, _) => { }));
         }
 
-        routes.MapGet("/volumes", context => context.WriteAsync(json =>
+        routes.For(Operation.Read).MapGet("/volumes", context => context.WriteAsync(json =>
         {
             json.WriteStartObject();
             json.WriteStartArray("Volumes");
@@ -23,7 +25,7 @@ internal static class EmptyEndpoints
             json.WriteNull("Warnings");
             json.WriteEndObject();
         }));
-        routes.MapGet("/system/df", context => context.WriteAsync(json =>
+        routes.For(Operation.Read).MapGet("/system/df", context => context.WriteAsync(json =>
         {
             json.WriteStartObject();
             json.WriteNumber("LayersSize", 0);
@@ -35,9 +37,9 @@ internal static class EmptyEndpoints
 
             json.WriteEndObject();
         }));
-        routes.MapGet("/containers/{id}/json", context => throw ApiException.NotFound($"No such container: {context.Id()}"));
-        routes.MapGet("/images/{id}/json", context => throw ApiException.NotFound($"No such image: {context.Id()}"));
-        routes.MapGet("/volumes/{id}", context => throw ApiException.NotFound($"get {context.Id()}: no such volume"));
-        routes.MapGet("/plugins/{id}/json", context => throw ApiException.NotFound($"plugin {context.Id()} not found"));
+        routes.For(Operation.Read).MapGet("/containers/{id}/json", context => throw ApiException.NotFound($"No such container: {context.Id()}"));
+        routes.For(Operation.Read).MapGet("/images/{id}/json", context => throw ApiException.NotFound($"No such image: {context.Id()}"));
+        routes.For(Operation.Read).MapGet("/volumes/{id}", context => throw ApiException.NotFound($"get {context.Id()}: no such volume"));
+        routes.For(Operation.Read).MapGet("/plugins/{id}/json", context => throw ApiException.NotFound($"plugin {context.Id()} not found"));
     }
 }

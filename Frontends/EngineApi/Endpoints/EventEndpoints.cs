@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Events;
 using SwarmOrleans.EngineApi.Http;
@@ -14,7 +16,7 @@ internal sealed class EventEndpoints(EventFeed feed, LocalEngine? engine, TimePr
 {
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(40);
 
-    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/events", StreamAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/events", StreamAsync);
 
     private async Task StreamAsync(HttpContext context)
     {
@@ -28,7 +30,7 @@ internal sealed class EventEndpoints(EventFeed feed, LocalEngine? engine, TimePr
         await output.BeginAsync();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        var local = engine is null || context.Connection.ClientCertificate is not null
+        var local = engine is null || !context.May(Operation.UseEngine)
             ? Task.CompletedTask
             : new EngineEvents(engine, time).CopyAsync(query, output, leaving.Token);
 

@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.LogStreams;
 
@@ -16,13 +18,13 @@ internal sealed class LogEndpoints(SwarmClients swarm, Lookup lookup)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/services/{id}/logs", async context =>
+        routes.For(Operation.Read).MapGet("/services/{id}/logs", async context =>
         {
             var options = Options(context.Request.Query);
             var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
             await StreamAsync(context, new LogSelector { ServiceIds = { service.Id } }, options, service.Spec.Task);
         });
-        routes.MapGet("/tasks/{id}/logs", async context =>
+        routes.For(Operation.Read).MapGet("/tasks/{id}/logs", async context =>
         {
             var options = Options(context.Request.Query);
             var task = await lookup.TaskAsync(context.Id(), context.RequestAborted);

@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
 using SwarmOrleans.EngineApi.Membership;
@@ -24,10 +26,10 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/swarm/init", InitAsync);
-        routes.MapPost("/swarm/join", JoinAsync);
-        routes.MapPost("/swarm/leave", LeaveAsync);
-        routes.MapPost("/swarm/unlock", UnlockAsync);
+        routes.For(Operation.Write).MapPost("/swarm/init", InitAsync);
+        routes.For(Operation.Write).MapPost("/swarm/join", JoinAsync);
+        routes.For(Operation.Write).MapPost("/swarm/leave", LeaveAsync);
+        routes.For(Operation.Write).MapPost("/swarm/unlock", UnlockAsync);
     }
 
     private async Task InitAsync(HttpContext context)

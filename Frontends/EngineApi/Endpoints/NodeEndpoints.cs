@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
 using SwarmOrleans.EngineApi.Shapes;
@@ -18,15 +20,15 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/nodes", ListAsync);
-        routes.MapGet("/nodes/{id}", async context =>
+        routes.For(Operation.Read).MapGet("/nodes", ListAsync);
+        routes.For(Operation.Read).MapGet("/nodes/{id}", async context =>
         {
             var node = await lookup.NodeAsync(context.Id(), context.RequestAborted);
             _shown.Add(node.Id, node.Meta.Version, node.Spec);
             await context.WriteAsync(NodeShapes.Node, node);
         });
-        routes.MapPost("/nodes/{id}/update", UpdateAsync);
-        routes.MapDelete("/nodes/{id}", RemoveAsync);
+        routes.For(Operation.Write).MapPost("/nodes/{id}/update", UpdateAsync);
+        routes.For(Operation.Write).MapDelete("/nodes/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

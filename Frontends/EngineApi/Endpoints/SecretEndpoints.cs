@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Shapes;
 
@@ -12,11 +14,11 @@ internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Departu
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/secrets", ListAsync);
-        routes.MapPost("/secrets/create", CreateAsync);
-        routes.MapGet("/secrets/{id}", async context => await context.WriteAsync(PayloadShapes.Secret, await lookup.SecretAsync(context.Id(), context.RequestAborted)));
-        routes.MapPost("/secrets/{id}/update", UpdateAsync);
-        routes.MapDelete("/secrets/{id}", RemoveAsync);
+        routes.For(Operation.Read).MapGet("/secrets", ListAsync);
+        routes.For(Operation.Write).MapPost("/secrets/create", CreateAsync);
+        routes.For(Operation.Read).MapGet("/secrets/{id}", async context => await context.WriteAsync(PayloadShapes.Secret, await lookup.SecretAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.Write).MapPost("/secrets/{id}/update", UpdateAsync);
+        routes.For(Operation.Write).MapDelete("/secrets/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

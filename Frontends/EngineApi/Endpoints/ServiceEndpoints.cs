@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
 using SwarmOrleans.EngineApi.Shapes;
@@ -22,11 +24,11 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/services", ListAsync);
-        routes.MapPost("/services/create", CreateAsync);
-        routes.MapGet("/services/{id}", GetAsync);
-        routes.MapPost("/services/{id}/update", UpdateAsync);
-        routes.MapDelete("/services/{id}", RemoveAsync);
+        routes.For(Operation.Read).MapGet("/services", ListAsync);
+        routes.For(Operation.Write).MapPost("/services/create", CreateAsync);
+        routes.For(Operation.Read).MapGet("/services/{id}", GetAsync);
+        routes.For(Operation.Write).MapPost("/services/{id}/update", UpdateAsync);
+        routes.For(Operation.Write).MapDelete("/services/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Shapes;
@@ -17,14 +18,14 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/swarm", async context =>
+        routes.For(Operation.Read).MapGet("/swarm", async context =>
         {
             var cluster = await ClusterAsync(context.RequestAborted);
             _shown.Add(cluster.Id, cluster.Meta.Version, cluster.Spec);
-            await context.WriteAsync(LoginGate.IsReadOnly(context) ? SwarmShapes.WithoutTokens : SwarmShapes.Swarm, SwarmView.Of(cluster));
+            await context.WriteAsync(context.May(Operation.ReadKeys) ? SwarmShapes.Swarm : SwarmShapes.WithoutTokens, SwarmView.Of(cluster));
         });
-        routes.MapPost("/swarm/update", UpdateAsync);
-        routes.MapGet("/swarm/unlockkey", GetUnlockKeyAsync);
+        routes.For(Operation.Write).MapPost("/swarm/update", UpdateAsync);
+        routes.For(Operation.ReadKeys).MapGet("/swarm/unlockkey", GetUnlockKeyAsync);
     }
 
     /// <summary>The swarm's own object.</summary>

@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Membership;
@@ -31,9 +33,9 @@ internal sealed class SystemEndpoints(SwarmClients swarm, SwarmEndpoints swarms,
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapMethods("/_ping", ["GET", "HEAD"], PingAsync);
-        routes.MapGet("/version", context => context.WriteAsync(WriteVersion));
-        routes.MapGet("/info", GetInfoAsync);
+        routes.For(Operation.Read).MapMethods("/_ping", ["GET", "HEAD"], PingAsync);
+        routes.For(Operation.Read).MapGet("/version", context => context.WriteAsync(WriteVersion));
+        routes.For(Operation.Read).MapGet("/info", GetInfoAsync);
     }
 
     private Task PingAsync(HttpContext context)

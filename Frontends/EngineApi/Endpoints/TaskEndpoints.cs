@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Shapes;
 
@@ -12,8 +14,8 @@ internal sealed class TaskEndpoints(SwarmClients swarm, Lookup lookup, ILocalNod
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/tasks", ListAsync);
-        routes.MapGet("/tasks/{id}", async context => await context.WriteAsync(TaskShapes.Task, await lookup.TaskAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.Read).MapGet("/tasks", ListAsync);
+        routes.For(Operation.Read).MapGet("/tasks/{id}", async context => await context.WriteAsync(TaskShapes.Task, await lookup.TaskAsync(context.Id(), context.RequestAborted)));
     }
 
     private async Task ListAsync(HttpContext context)

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Engines;
@@ -16,11 +18,7 @@ internal sealed class EnginePassage(LocalEngine engine)
     /// <exception cref="ApiException">The engine does not answer, is too old for the request, or the client came over the network.</exception>
     public async Task PassAsync(HttpContext context, Func<string, string>? translate = null)
     {
-        if (context.Connection.ClientCertificate is not null)
-        {
-            throw new ApiException(
-                StatusCodes.Status403Forbidden, "containers, images and volumes of a single engine are served on unix sockets only: who uses them is root on this machine");
-        }
+        context.Require(Operation.UseEngine);
 
         // Images and files of any size pass, at any speed.
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)

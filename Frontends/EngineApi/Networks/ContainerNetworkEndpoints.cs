@@ -4,6 +4,8 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Endpoints;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
@@ -15,11 +17,11 @@ internal sealed class ContainerNetworkEndpoints(EnginePassage proxy)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/containers/json", ReadAsync);
-        routes.MapGet("/containers/{id}/json", ReadAsync);
-        routes.MapPost("/containers/create", context => WriteAsync(context, _ => context.Request.Path));
-        routes.MapPost("/networks/{id}/connect", context => WriteAsync(context, ids => $"/networks/{ids.ToEngine(context.Id())}/connect"));
-        routes.MapPost("/networks/{id}/disconnect", context => WriteAsync(context, ids => $"/networks/{ids.ToEngine(context.Id())}/disconnect"));
+        routes.For(Operation.UseEngine).MapGet("/containers/json", ReadAsync);
+        routes.For(Operation.UseEngine).MapGet("/containers/{id}/json", ReadAsync);
+        routes.For(Operation.UseEngine).MapPost("/containers/create", context => WriteAsync(context, _ => context.Request.Path));
+        routes.For(Operation.UseEngine).MapPost("/networks/{id}/connect", context => WriteAsync(context, ids => $"/networks/{ids.ToEngine(context.Id())}/connect"));
+        routes.For(Operation.UseEngine).MapPost("/networks/{id}/disconnect", context => WriteAsync(context, ids => $"/networks/{ids.ToEngine(context.Id())}/disconnect"));
     }
 
     private async Task ReadAsync(HttpContext context)

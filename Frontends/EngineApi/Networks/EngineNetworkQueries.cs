@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
 
@@ -9,7 +11,7 @@ namespace SwarmOrleans.EngineApi.Networks;
 internal static class EngineNetworkQueries
 {
     /// <summary>The engine, or null if this request's caller may not use it.</summary>
-    public static LocalEngine? For(this LocalEngine? engine, HttpContext context) => context.Connection.ClientCertificate is null ? engine : null;
+    public static LocalEngine? For(this LocalEngine? engine, HttpContext context) => context.May(Operation.UseEngine) ? engine : null;
 
     /// <exception cref="ApiException">The engine is unavailable.</exception>
     public static async Task<NetworkIdMap> NetworkIdsAsync(this LocalEngine engine, CancellationToken cancellationToken) =>

@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Endpoints;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
@@ -21,9 +23,9 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/networks/create", CreateAsync);
-        routes.MapGet("/networks/{id}", GetAsync);
-        routes.MapDelete("/networks/{id}", RemoveAsync);
+        routes.For(Operation.Write).MapPost("/networks/create", CreateAsync);
+        routes.For(Operation.Read).MapGet("/networks/{id}", GetAsync);
+        routes.For(Operation.Write).MapDelete("/networks/{id}", RemoveAsync);
     }
 
     private async Task GetAsync(HttpContext context)

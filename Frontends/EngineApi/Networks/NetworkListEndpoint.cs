@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Shapes;
@@ -16,7 +18,7 @@ internal sealed class NetworkListEndpoint(SwarmClients swarm, ILocalNode self, L
 {
     private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
 
-    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/networks", ListAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/networks", ListAsync);
 
     private async Task ListAsync(HttpContext context)
     {

@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
 
@@ -12,7 +14,7 @@ namespace SwarmOrleans.EngineApi.Networks;
 /// <summary><c>/networks/prune</c>: removes the unused networks of the engine and, on a manager, of the swarm.</summary>
 internal sealed class NetworkPruneEndpoint(SwarmClients swarm, ILocalNode self, LocalEngine? localEngine, TimeProvider time)
 {
-    public void Map(IEndpointRouteBuilder routes) => routes.MapPost("/networks/prune", PruneAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Write).MapPost("/networks/prune", PruneAsync);
 
     private async Task PruneAsync(HttpContext context)
     {

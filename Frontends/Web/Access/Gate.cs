@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Access;
@@ -26,7 +27,8 @@ internal sealed class Gate(HostNames names, Sessions sessions, ISwarmStore store
             return RefuseAsync(context, StatusCodes.Status403Forbidden, "This request comes from a page that is not the console's.");
         }
 
-        if (IsOpen(request.Path))
+        var operation = context.GetEndpoint()?.Metadata.OfType<Operation>().LastOrDefault() ?? Operation.None;
+        if (AccessPolicy.May(null, operation))
         {
             return next(context);
         }
@@ -34,7 +36,9 @@ internal sealed class Gate(HostNames names, Sessions sessions, ISwarmStore store
         if (sessions.Find(context) is { } visitor)
         {
             context.Items[Key] = visitor;
-            return next(context);
+            return AccessPolicy.Denial(visitor.Caller, operation) is { } denial
+                ? RefuseAsync(context, StatusCodes.Status403Forbidden, denial)
+                : CallerPropagation.RunAsAsync(visitor.Caller, () => next(context));
         }
 
         if (!HttpMethods.IsGet(request.Method) || context.WebSockets.IsWebSocketRequest || request.Headers.Upgrade.Count > 0)
@@ -45,8 +49,6 @@ internal sealed class Gate(HostNames names, Sessions sessions, ISwarmStore store
         context.Response.Redirect($"/login?to={Uri.EscapeDataString(request.Path + request.QueryString)}");
         return Task.CompletedTask;
     }
-
-    private static bool IsOpen(PathString path) => path == LoginEndpoints.LoginPath || path == LoginEndpoints.CrossPath || path.StartsWithSegments(AssetEndpoints.Path);
 
     private static Task RefuseAsync(HttpContext context, int status, string reason)
     {

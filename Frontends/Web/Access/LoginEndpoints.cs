@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Access;
@@ -16,10 +17,10 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet(LoginPath, context => AskAsync(context, StatusCodes.Status200OK, context.Request.Query["to"].ToString(), ""));
-        routes.MapPost(LoginPath, LogInAsync);
-        routes.MapPost(CrossPath, CrossAsync);
-        routes.MapPost("/logout", context =>
+        routes.For(Operation.Public).MapGet(LoginPath, context => AskAsync(context, StatusCodes.Status200OK, context.Request.Query["to"].ToString(), ""));
+        routes.For(Operation.Public).MapPost(LoginPath, LogInAsync);
+        routes.For(Operation.Public).MapPost(CrossPath, CrossAsync);
+        routes.For(Operation.Read).MapPost("/logout", context =>
         {
             sessions.End(context);
             return SeeAsync(context, LoginPath);

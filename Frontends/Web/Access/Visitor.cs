@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Web.Access;
 
@@ -8,5 +9,7 @@ namespace SwarmOrleans.Web.Access;
 /// <param name="Ticket">What their browser shows with each request.</param>
 public sealed record Visitor(AccessToken Token, DateTimeOffset Until, string Ticket)
 {
-    public bool IsOperator => Token.Role == AccessRole.Operator;
+    public Caller Caller => Caller.Of(Token);
+
+    public bool IsOperator => Caller.May(Operation.Write);
 }

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
 using SwarmOrleans.Web.Pages;
@@ -24,8 +25,8 @@ internal sealed partial class ActEndpoints(SwarmClients swarm, ISwarmStore store
 
         void MapKind(string path, Func<string, string, string, Act?> find)
         {
-            routes.MapGet(path, context => AnswerAsync(context, () => find(Id(context), context.Request.Query["act"].ToString(), context.Request.Query["to"].ToString().Trim()), ShowAsync));
-            routes.MapPost(path, async context =>
+            routes.For(Operation.Write).MapGet(path, context => AnswerAsync(context, () => find(Id(context), context.Request.Query["act"].ToString(), context.Request.Query["to"].ToString().Trim()), ShowAsync));
+            routes.For(Operation.Write).MapPost(path, async context =>
             {
                 var form = await context.Request.ReadFormAsync(context.RequestAborted);
                 await AnswerAsync(context, () => find(Id(context), form["act"].ToString(), form["to"].ToString()), DoAsync);
@@ -37,12 +38,6 @@ internal sealed partial class ActEndpoints(SwarmClients swarm, ISwarmStore store
 
     private async Task AnswerAsync(HttpContext context, Func<Act?> find, Func<HttpContext, Act, Task> answerAsync)
     {
-        if (!Gate.VisitorOf(context).IsOperator)
-        {
-            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Your token lets you look, and change nothing.");
-            return;
-        }
-
         try
         {
             await (find() is { } act ? answerAsync(context, act) : RefuseAsync(context, StatusCodes.Status404NotFound, "There is nothing here that this could be done with."));

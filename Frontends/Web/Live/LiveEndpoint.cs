@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
 using SwarmOrleans.Web.Pages;
@@ -9,7 +10,7 @@ namespace SwarmOrleans.Web.Live;
 /// <summary>Sends an open page what has changed in it, over a WebSocket, for as long as its visitor's token is valid.</summary>
 internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmStore store, TimeProvider time)
 {
-    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/live/{**path}", context =>
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/live/{**path}", context =>
     {
         var visitor = Gate.VisitorOf(context);
         var request = new PageRequest("/" + context.Request.RouteValues["path"], context.Request.QueryString.ToString(), visitor.IsOperator);

@@ -1,7 +1,9 @@
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
+using Grpc.Net.Client;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Security;
 using SwarmOrleans.Store;
 using MethodType = Grpc.Core.MethodType;
@@ -71,6 +73,40 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
             await new Contracts.Control.ControlClient(channel).ListNodesAsync(new ListNodesRequest(), metadata, cancellationToken: TestContext.Current.CancellationToken));
         Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
     }
+
+    [Theory]
+    [InlineData(CallerRole.None)]
+    [InlineData(CallerRole.ReadOnly)]
+    [InlineData(CallerRole.Operator)]
+    [InlineData(CallerRole.Administrator)]
+    public Task User_MayCallOnlyTheRpcsOfTheirRole(CallerRole role) => CallerPropagation.RunAsAsync(new Caller("ana", role), async () =>
+    {
+        using var channel = GrpcChannel.ForAddress("http://local", new GrpcChannelOptions { HttpHandler = UnixSocketHandler.To(manager.ControlSocket) });
+        var invoker = channel.CreateCallInvoker().ForwardingCaller();
+        foreach (var (method, status) in await Task.WhenAll(Methods().Select(async m => (m, await CallAsync(invoker, m)))))
+        {
+            Assert.True(RpcOperations.Of($"/{method.Service.FullName}/{method.Name}") != Operation.None, $"{method.FullName} has no rule in {nameof(RpcOperations)}");
+            Assert.True(
+                status.Detail.Contains("unimplemented", StringComparison.Ordinal) || (status.StatusCode != StatusCode.PermissionDenied) == (role >= MinimumRole(method)),
+                $"{method.FullName}: {status}");
+        }
+
+        if (role != CallerRole.None)
+        {
+            var clusters = await new Contracts.Control.ControlClient(invoker).ListClustersAsync(new ListClustersRequest(), cancellationToken: TestContext.Current.CancellationToken);
+            Assert.Equal(role != CallerRole.ReadOnly, clusters.ToString().Contains("SWMTKN", StringComparison.Ordinal));
+        }
+    });
+
+    // Stated independently of the table under test.
+    private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
+    {
+        ("Control" or "Explainer" or "Histories", var name) =>
+            ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
+        ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
+        ("Stacks" or "Locking" or "Watch", _) or (_, "GetUnlockKey" or "Diagnose") => CallerRole.Operator,
+        _ => CallerRole.Administrator,
+    };
 
     private static IEnumerable<MethodDescriptor> Methods() => typeof(SwarmTask).Assembly.GetTypes()
         .Select(t => t.GetProperty("Descriptor", typeof(FileDescriptor))?.GetValue(null)).OfType<FileDescriptor>()

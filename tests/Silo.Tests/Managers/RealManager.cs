@@ -34,6 +34,8 @@ public sealed class RealManager : IAsyncLifetime
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    public string ControlSocket => Path.Combine(_directory, "s");
+
     public ISwarmStore Store => _host!.Store;
 
     public Cluster Cluster => Store.Current.Cluster!;
@@ -57,7 +59,7 @@ public sealed class RealManager : IAsyncLifetime
                 Security = Security,
                 ListenRemoteApi = endPoint,
                 AdvertiseRemoteApi = Advertised is null ? endPoint : IPEndPoint.Parse(Advertised),
-                ControlSocket = Path.Combine(_directory, "s"),
+                ControlSocket = ControlSocket,
                 Hostname = "m1",
                 NewCluster = Root,
                 TimeProvider = Time,

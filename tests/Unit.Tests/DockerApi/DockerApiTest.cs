@@ -24,6 +24,10 @@ public abstract class DockerApiTest : IAsyncLifetime, ILocalNode, IMembership
     /// <summary>The local engine's; null for none.</summary>
     protected virtual string? EngineSocket => null;
 
+    protected virtual bool ListensOnTcp => false;
+
+    private protected WebApplication Server => _server!;
+
     /// <summary>Where the API is.</summary>
     protected string Socket => Path.Combine(_directory.FullName, "docker.sock");
 
@@ -64,8 +68,17 @@ public abstract class DockerApiTest : IAsyncLifetime, ILocalNode, IMembership
         var control = new ControlService(
             World.Services, World.Rollouts, World.Tasks, World.Nodes, World.Clusters, World.Networks, World.Secrets, World.Configs, World.Volumes,
             World.Extensions, World.Resources);
-        _server = EngineApiServer.Build(
-            new EngineApiOptions { Sockets = [Socket], EngineSocket = EngineSocket, Random = new Random(1), Time = World.Time }, new LoopbackInvoker(control, Changes), this, this, NullLoggerFactory.Instance);
+        var options = new EngineApiOptions
+        {
+            Sockets = [Socket],
+            Addresses = ListensOnTcp ? [new IPEndPoint(IPAddress.Loopback, 0)] : [],
+            Names = ["127.0.0.1"],
+            EngineSocket = EngineSocket,
+            Random = new Random(1),
+            Time = World.Time,
+        };
+        var logins = new LoginService(new SwarmOrleans.Control.UserLogins(World.Store, TimeProvider.System));
+        _server = EngineApiServer.Build(options, new LoopbackInvoker(control, Changes, logins), this, this, NullLoggerFactory.Instance);
         await _server.StartAsync(Stop);
         _client = new HttpClient(new SocketsHttpHandler
         {

@@ -15,7 +15,7 @@ public sealed class ArchitectureTests
         ["Control"] = ["Contracts", "Compose", "Orchestration", "Store", "Security"],
         ["Silo"] = ["Contracts", "Orchestration", "Store", "Raft", "Security", "Control"],
         ["Agent"] = ["Contracts", "Security"],
-        ["EngineApi"] = ["Contracts", "Compose"],
+        ["EngineApi"] = ["Contracts", "Compose", "Control"],
         ["Web"] = ["Contracts", "Orchestration", "Store", "Control"],
         ["Compose"] = ["Contracts"],
         ["ServiceDefaults"] = [],

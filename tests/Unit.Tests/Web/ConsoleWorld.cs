@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
@@ -31,6 +32,8 @@ public abstract class ConsoleWorld : IAsyncLifetime
 
     /// <summary>What is noted for histories of services.</summary>
     private protected DecisionJournal Journal { get; }
+
+    private protected List<RouteEndpoint> Routes => [.. ((IEndpointRouteBuilder)_console!).DataSources.SelectMany(s => s.Endpoints).Cast<RouteEndpoint>()];
 
     private protected Uri Address { get; private set; } = null!;
 

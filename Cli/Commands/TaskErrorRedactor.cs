@@ -1,0 +1,39 @@
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands;
+
+/// <summary>Removes executors' error texts from responses: they can quote a task's command line, environment or output.</summary>
+internal sealed class TaskErrorRedactor : Interceptor
+{
+    public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
+        TRequest request, ClientInterceptorContext<TRequest, TResponse> context, AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
+    {
+        var call = continuation(request, context);
+        return new AsyncUnaryCall<TResponse>(RedactAsync(call.ResponseAsync), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+    }
+
+    private static async Task<T> RedactAsync<T>(Task<T> pending)
+    {
+        var response = await pending;
+        if (response is ListTasksResponse list)
+        {
+            // The error of a pending task comes from the scheduler.
+            foreach (var status in list.Tasks.Select(t => t.Status).Where(s => s is { State: > TaskState.Pending, Err.Length: > 0 }))
+            {
+                status.Err = status.Container is { ExitCode: not 0 and var code } ? $"exit status {code} (error redacted)" : "(error redacted)";
+            }
+        }
+        else if (response is ServiceExplanation explanation)
+        {
+            foreach (var hold in explanation.Holds.Where(h => h is { Kind: Hold.Types.Kind.EndlessRestarts, ExampleTaskId.Length: > 0 }))
+            {
+                const string Redacted = "tasks keep failing and restarting (error redacted)";
+                (explanation.Summary, hold.Text) = (explanation.Summary.Replace(hold.Text, Redacted, StringComparison.Ordinal), Redacted);
+            }
+        }
+
+        return response;
+    }
+}

@@ -1,0 +1,65 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The kinds of operation. Every RPC and HTTP route declares its kind.</summary>
+public enum Operation
+{
+    /// <summary>Undeclared, and therefore denied to every role.</summary>
+    None,
+
+    /// <summary>Needs no authentication, such as the console's login page.</summary>
+    Public,
+
+    /// <summary>Reads objects, events or logs.</summary>
+    Read,
+
+    /// <summary>Changes the swarm, or plans a change.</summary>
+    Write,
+
+    /// <summary>Reads join tokens or the unlock key.</summary>
+    ReadKeys,
+
+    /// <summary>Uses the containers, images or volumes of the node's Docker engine.</summary>
+    UseEngine,
+
+    /// <summary>Manages credentials or backups, or belongs to the protocols between nodes.</summary>
+    Administer,
+}
+
+/// <summary>The authorization decision for gRPC, the Docker API and the web console.</summary>
+public static class AccessPolicy
+{
+    /// <summary>Whether the caller may perform that kind of operation.</summary>
+    public static bool May(this Caller? caller, Operation operation) => operation switch
+    {
+        Operation.Public => true,
+        Operation.Read => caller?.Role is CallerRole.ReadOnly or CallerRole.Operator or CallerRole.Administrator,
+        Operation.Write or Operation.ReadKeys => caller?.Role is CallerRole.Operator or CallerRole.Administrator,
+        Operation.UseEngine or Operation.Administer => caller?.Role is CallerRole.Administrator,
+        _ => false,
+    };
+
+    /// <summary>The error message, or null if the operation is allowed.</summary>
+    public static string? Denial(Caller? caller, Operation operation) => caller.May(operation) ? null : "permission denied: " + operation switch
+    {
+        Operation.None => "this operation has no authorization rule",
+        Operation.UseEngine => "the engine's containers, images and volumes are available on unix sockets only",
+        Operation.Administer => "this operation is available on the control socket only",
+        _ => caller is { Role: CallerRole.ReadOnly } ? $"login {caller.Name} is read-only" : "the caller has no known role",
+    };
+
+    /// <summary>The cluster without the fields that the caller may not read.</summary>
+    public static Cluster VisibleTo(this Cluster cluster, Caller caller)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        if (caller.May(Operation.ReadKeys) || cluster.RootCa is null)
+        {
+            return cluster;
+        }
+
+        var visible = cluster.Clone();
+        visible.RootCa.JoinTokens = new JoinTokens();
+        return visible;
+    }
+}

@@ -1,0 +1,38 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The role of an authenticated user.</summary>
+public enum CallerRole
+{
+    /// <summary>An unknown role, which has no permissions.</summary>
+    None,
+
+    /// <summary>Reads objects, events and logs.</summary>
+    ReadOnly,
+
+    /// <summary>Also changes the swarm and reads its join tokens and unlock key.</summary>
+    Operator,
+
+    /// <summary>Has every permission.</summary>
+    Administrator,
+}
+
+/// <summary>The authenticated user of a request, whichever front end received it.</summary>
+public sealed record Caller(string Name, CallerRole Role)
+{
+    /// <summary>A process that can open one of the node's unix sockets.</summary>
+    public static Caller Local { get; } = new("local", CallerRole.Administrator);
+
+    /// <summary>The holder of a client certificate; null if it is unknown, revoked or expired.</summary>
+    public static Caller? Of(Login? login, DateTimeOffset now) => login is { RevokedAt: null } && login.ExpiresAt.ToDateTimeOffset() > now
+        ? new(login.Name, login.IsReadOnly ? CallerRole.ReadOnly : CallerRole.Operator)
+        : null;
+
+    /// <summary>The holder of a valid console token.</summary>
+    public static Caller Of(AccessToken token)
+    {
+        ArgumentNullException.ThrowIfNull(token);
+        return new(token.Name, token.Role switch { AccessRole.ReadOnly => CallerRole.ReadOnly, AccessRole.Operator => CallerRole.Operator, _ => CallerRole.None });
+    }
+}

@@ -1,0 +1,33 @@
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>
+/// Forwards the user of an HTTP request with each RPC that the request causes, so that the manager authorizes the user and not the front end. The headers can
+/// only reduce access.
+/// </summary>
+public static class CallerPropagation
+{
+    private const string NameHeader = "swarm-caller-name";
+    private const string RoleHeader = "swarm-caller-role";
+
+    private static readonly AsyncLocal<Caller?> Current = new();
+
+    /// <summary>Runs a request handler on behalf of a user.</summary>
+    public static async Task RunAsAsync(Caller caller, Func<Task> handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        Current.Value = caller;
+        await handler();
+    }
+
+    /// <summary>An invoker that forwards the current user.</summary>
+    public static CallInvoker ForwardingCaller(this CallInvoker invoker) => invoker.Intercept(headers =>
+        Current.Value is { } caller ? [.. headers, new(NameHeader, caller.Name), new(RoleHeader, caller.Role.ToString())] : headers);
+
+    /// <summary>The user of a call on the control socket.</summary>
+    public static Caller Read(Metadata? headers) => headers?.GetValue(RoleHeader) is { } role
+        ? new Caller(headers.GetValue(NameHeader) ?? "", Enum.TryParse<CallerRole>(role, out var known) ? known : CallerRole.None)
+        : Caller.Local;
+}

@@ -1,0 +1,54 @@
+using System.Collections.Frozen;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The kind of operation of each RPC. There are no wildcards: a new RPC is denied to users until it is listed.</summary>
+public static class RpcOperations
+{
+    private const string SwarmKit = "/docker.swarmkit.v1.";
+    private const string Ours = "/swarmorleans.v1.";
+
+    private static readonly FrozenDictionary<string, Operation> Rules = new (Operation Operation, string Service, string Methods)[]
+    {
+        (Operation.Read, SwarmKit + "Control", "GetNode ListNodes GetTask ListTasks GetService ListServices ListServiceStatuses GetNetwork ListNetworks GetCluster ListClusters"),
+        (Operation.Read, SwarmKit + "Control", "GetSecret ListSecrets GetConfig ListConfigs GetExtension GetResource ListResources GetVolume ListVolumes"),
+        (Operation.Read, SwarmKit + "CA", "GetRootCACertificate"),
+        (Operation.Read, SwarmKit + "Health", "Check"),
+        (Operation.Read, SwarmKit + "Logs", "SubscribeLogs"),
+        (Operation.Read, Ours + "ClusterStatus", "GetClusterStatus"),
+        (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
+        (Operation.Read, Ours + "Histories", "ListServiceEvents"),
+        (Operation.Read, Ours + "Usages", "GetNodeUsage"),
+
+        (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
+        (Operation.Write, SwarmKit + "Control", "CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig CreateVolume UpdateVolume RemoveVolume"),
+        (Operation.Write, SwarmKit + "Control", "CreateExtension RemoveExtension CreateResource UpdateResource RemoveResource"),
+        (Operation.Write, Ours + "Doctor", "Diagnose"),
+        (Operation.Write, Ours + "Explainer", "PlanService PlanRemoval PlanDrain"),
+        (Operation.Write, Ours + "Histories", "NoteServiceEvent"),
+        (Operation.Write, Ours + "Locking", "Unlock"),
+        (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
+
+        // A watch can select the cluster object, which holds the join tokens.
+        (Operation.ReadKeys, SwarmKit + "Watch", "Watch"),
+        (Operation.ReadKeys, SwarmKit + "CA", "GetUnlockKey"),
+
+        (Operation.Administer, Ours + "Access", "CreateAccessToken ListAccessTokens RevokeAccessToken LogIn"),
+        (Operation.Administer, Ours + "Backups", "Backup Restore"),
+        (Operation.Administer, Ours + "Logins", "CreateLogin ListLogins RevokeLogin IssueServerCertificate"),
+
+        // Protocols between nodes. A manager's own agent uses them on the control socket.
+        (Operation.Administer, SwarmKit + "Dispatcher", "Session Heartbeat UpdateTaskStatus UpdateVolumeStatus Tasks Assignments"),
+        (Operation.Administer, SwarmKit + "LogBroker", "ListenSubscriptions PublishLogs"),
+        (Operation.Administer, SwarmKit + "NodeCA", "IssueNodeCertificate NodeCertificateStatus"),
+        (Operation.Administer, SwarmKit + "Raft", "ProcessRaftMessage StreamRaftMessage ResolveAddress"),
+        (Operation.Administer, SwarmKit + "RaftMembership", "Join Leave"),
+        (Operation.Administer, SwarmKit + "ResourceAllocator", "AttachNetwork DetachNetwork"),
+        (Operation.Administer, Ours + "Doctor", "Examine Probe Report"),
+        (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
+        (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
+    }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
+
+    /// <summary>Looks up a method by its full name, <c>/package.Service/Method</c>.</summary>
+    public static Operation Of(string method) => Rules.GetValueOrDefault(method);
+}
