@@ -46,7 +46,8 @@ public sealed partial class ControlService
         }
 
         var service = await services.UpdateAsync(request, context.CancellationToken);
-        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec) } };
+        string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
+        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), access } };
     });
 
     /// <inheritdoc />

@@ -154,6 +154,11 @@ internal static class StackDeployCommand
                 }
             }
 
+            if (DockerSocketMount.IsNewAccess(change.OldSpec, change.NewSpec))
+            {
+                output.WriteLine($"  new access: {DockerSocketMount.Notice}");
+            }
+
             if (change.Plan is { } plan)
             {
                 var replaced = plan.Steps.SelectMany(s => s.Changes).Count(c => c.Action == PlannedChange.Types.Action.Replace);

@@ -9,10 +9,17 @@ public static class NodeCapabilities
     /// <summary>The control API applies setting labels. Only clients check this: the manager that takes the request turns the labels into fields.</summary>
     public static NodeCapability SettingLabels { get; } = new("setting-labels", $"{SettingLabelPrefix}* labels");
 
+    /// <summary>A mounted <c>docker.sock</c> serves the swarm's API. It does not constrain placement: a worker has no manager API with or without it.</summary>
+    public static NodeCapability SwarmSocket { get; } = new("swarm-socket", "the swarm's API on a mounted docker.sock")
+    {
+        IsUsedByService = spec => spec.Task?.Container?.SwarmSocket == true,
+    };
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
         SettingLabels,
+        SwarmSocket,
     ];
 
     /// <summary>The capabilities that a service starts to use.</summary>

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Control;
 /// <summary>Turns the spec that any front end sent into the spec to store: applies setting labels, validates, and checks the managers' capabilities.</summary>
 internal static class ServiceSettings
 {
-    private static readonly string[] Keys = [.. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key)];
+    private static readonly string[] Keys = [.. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key), DockerSocketMount.Label];
 
     /// <summary>Returns the spec to store. The arguments are not modified.</summary>
     /// <param name="view">The cluster state.</param>
@@ -26,8 +26,13 @@ internal static class ServiceSettings
         }
 
         ServiceSpecValidator.Validate(spec);
-        ManagerCapabilities.Require(view, stored, spec!);
-        return spec!;
+        if (spec!.Task.Container is { } container)
+        {
+            container.SwarmSocket = DockerSocketAccess.Decide(spec, stored, () => ManagerCapabilities.AllSupport(view, NodeCapabilities.SwarmSocket));
+        }
+
+        ManagerCapabilities.Require(view, stored, spec);
+        return spec;
     }
 
     // Earlier releases stored any label, and those services must stay updatable.

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -129,13 +130,14 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
         var spec = await ReadSpecAsync(context);
         var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
         KeepRegistryAuth(context, service, spec);
-        await swarm.Control.UpdateServiceAsync(
+        var updated = await swarm.Control.UpdateServiceAsync(
             new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = _shown.Present(service.Id, version, service.Meta.Version, service.Spec), Spec = spec, Rollback = rollback, KeepSettings = true },
             cancellationToken: context.RequestAborted);
         await context.WriteAsync(json =>
         {
             json.WriteStartObject();
-            json.WriteNull("Warnings");
+            json.WritePropertyName("Warnings");
+            JsonSerializer.Serialize<string[]?>(json, DockerSocketMount.IsNewAccess(service.Spec, updated.Service.Spec) ? [DockerSocketMount.Notice] : null);
             json.WriteEndObject();
         });
     }
