@@ -1,3 +1,5 @@
+using SwarmOrleans.Contracts;
+
 namespace SwarmOrleans.Control;
 
 /// <summary>The kind of error that a refused request gets; the names are gRPC's status codes.</summary>
@@ -35,6 +37,12 @@ public sealed class UseCaseException(UseCaseError error, string message) : Excep
 {
     /// <summary>The kind of answer.</summary>
     public UseCaseError Error { get; } = error;
+
+    /// <summary>The machine-readable part. Code reacts to this, never to the message.</summary>
+    public ErrorInfo Info { get; init; } = new();
+
+    /// <summary>The same error with a typed reason.</summary>
+    public UseCaseException Because(ErrorReason reason, string argument = "") => new(Error, Message) { Info = new(reason, argument) };
 
     /// <summary>A field breaks a rule.</summary>
     public static UseCaseException Invalid(string message) => new(UseCaseError.InvalidArgument, message);

@@ -23,7 +23,7 @@ internal sealed class Departures(SwarmClients swarm, TimeProvider time)
             {
                 return await call();
             }
-            catch (RpcException e) when (e.Status.Detail.Contains("already", StringComparison.Ordinal) || e.Status.Detail.Contains("in use", StringComparison.Ordinal))
+            catch (RpcException e) when (ErrorInfo.Of(e)?.Reason is ErrorReason.ServiceNameInUse or ErrorReason.InUse)
             {
                 if (time.GetElapsedTime(began) > RemovalTimeout || !await IsAnyLeavingAsync(cancellationToken))
                 {

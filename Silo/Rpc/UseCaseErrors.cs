@@ -31,5 +31,5 @@ internal static class UseCaseErrors
             UseCaseError.Internal => StatusCode.Internal,
             _ => StatusCode.Unavailable,
         },
-        e.Message));
+        e.Message), e.Info.ToTrailers());
 }

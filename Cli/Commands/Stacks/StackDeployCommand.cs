@@ -76,11 +76,14 @@ internal static class StackDeployCommand
         {
             return await client.DeployStackAsync(request, cancellationToken: cancellationToken);
         }
-        catch (RpcException e) when (places.FirstOrDefault(p => e.Status.Detail.StartsWith($"{p.Key}: ", StringComparison.Ordinal)).Value is { } place)
+        catch (RpcException e) when (places.GetValueOrDefault(SubjectOf(e)) is { } place)
         {
             throw new CommandException($"{place}: {e.Status.Detail}");
         }
     }
+
+    // Managers of earlier releases name the object only at the start of the message.
+    private static string SubjectOf(RpcException error) => ErrorInfo.Of(error)?.Subject ?? error.Status.Detail.Split(": ")[0];
 
     private static async Task<(DeployStackRequest Request, IReadOnlyDictionary<string, Place> Places)> ReadAsync(
         GlobalOptions globals, ParseResult result, StackInput input, string name, CancellationToken cancellationToken)

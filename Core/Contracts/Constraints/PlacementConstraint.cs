@@ -30,6 +30,9 @@ public sealed partial class PlacementConstraint
     /// <summary>True for <c>==</c>.</summary>
     public bool IsEqual { get; }
 
+    /// <summary>Whether the expression contains <c>==</c> or <c>!=</c>.</summary>
+    public static bool HasOperator(ReadOnlySpan<char> expression) => expression.Contains("==", StringComparison.Ordinal) || expression.Contains("!=", StringComparison.Ordinal);
+
     /// <summary>Parses one expression.</summary>
     /// <exception cref="FormatException">The message names the rule (CON-2, CON-3).</exception>
     public static PlacementConstraint Parse(string expression)

@@ -26,7 +26,7 @@ internal static class ServiceSettings
         }
 
         ServiceSpecValidator.Validate(spec);
-        if (spec!.Task.Container is { } container)
+        if (spec!.Task?.Container is { } container)
         {
             container.SwarmSocket = DockerSocketAccess.Decide(spec, stored, () => ManagerCapabilities.AllSupport(view, NodeCapabilities.SwarmSocket));
         }

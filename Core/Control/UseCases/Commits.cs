@@ -98,12 +98,17 @@ internal static class Commits
         CommitOutcome.Committed => null,
         CommitOutcome.Conflict => result.Conflict,
         CommitOutcome.Unavailable => throw new UseCaseException(
-            UseCaseError.Unavailable, "the swarm has no leader: nothing was changed; make sure that more than half of the managers are online"),
+            UseCaseError.Unavailable, "the swarm has no leader: nothing was changed; make sure that more than half of the managers are online").Because(ErrorReason.NoLeader),
         _ => throw new UseCaseException(
             UseCaseError.Unavailable, "the outcome is unknown: the change may or may not have been made; look before trying again"),
     };
 
-    public static UseCaseException Refusal(StoreConflict conflict) => new(ErrorOf(conflict.Reason), conflict.Message);
+    public static UseCaseException Refusal(StoreConflict conflict) => new UseCaseException(ErrorOf(conflict.Reason), conflict.Message).Because(conflict.Reason switch
+    {
+        ConflictReason.OutOfSequence => ErrorReason.VersionConflict,
+        ConflictReason.KeyInUse or ConflictReason.StillReferenced => ErrorReason.InUse,
+        _ => ErrorReason.Unspecified,
+    });
 
     private static Meta Of(Meta? meta, ulong version)
     {

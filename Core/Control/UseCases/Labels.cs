@@ -10,7 +10,7 @@ internal static class Labels
     {
         if (!isAllTheSame)
         {
-            throw UseCaseException.Invalid("spec: only updates to Labels are allowed");
+            throw UseCaseException.Invalid("spec: only updates to Labels are allowed").Because(ErrorReason.PayloadChanged);
         }
     }
 
@@ -25,7 +25,7 @@ internal static class Labels
         if (users.Count > 0)
         {
             var names = users.Select(s => s.Spec.Annotations.Name).Order(StringComparer.Ordinal);
-            throw UseCaseException.Invalid($"{kind} '{name}' is in use by the following service{(users.Count > 1 ? "s" : "")}: {string.Join(", ", names)}");
+            throw UseCaseException.Invalid($"{kind} '{name}' is in use by the following service{(users.Count > 1 ? "s" : "")}: {string.Join(", ", names)}").Because(ErrorReason.InUse);
         }
     }
 

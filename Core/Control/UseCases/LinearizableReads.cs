@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
@@ -18,7 +19,7 @@ public static class LinearizableReads
         catch (NotLeaderException)
         {
             throw new UseCaseException(
-                UseCaseError.Unavailable, "the swarm does not have a leader: make sure that more than half of the managers are online");
+                UseCaseError.Unavailable, "the swarm does not have a leader: make sure that more than half of the managers are online").Because(ErrorReason.NoLeader);
         }
     }
 }

@@ -34,7 +34,7 @@ public static class PublishedPorts
         var allocation = new PortAllocator(PortRange.DynamicOf(view.Cluster), cursor, HolderIn(view, service.Id)).Allocate(spec, endpoint);
         if (allocation.Refusal is { } refusal)
         {
-            throw UseCaseException.Invalid(refusal);
+            throw UseCaseException.Invalid(refusal).Because(ErrorReason.InUse);
         }
 
         service.Endpoint = ServicePorts.EndpointWith(endpoint, spec, allocation.Ports);

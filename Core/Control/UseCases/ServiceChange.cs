@@ -11,12 +11,12 @@ internal static class ServiceChange
     {
         if (old.ModeCase != next.ModeCase)
         {
-            throw UseCaseException.Unimplemented("mode: service mode change is not allowed");
+            throw UseCaseException.Unimplemented("mode: service mode change is not allowed").Because(ErrorReason.ServiceModeChanged);
         }
 
         if (old.Annotations.Name != next.Annotations.Name)
         {
-            throw UseCaseException.Unimplemented("meta: renaming services is not supported");
+            throw UseCaseException.Unimplemented("meta: renaming services is not supported").Because(ErrorReason.ServiceRenamed);
         }
 
 #pragma warning disable CS0612 // Old clients still name networks here.

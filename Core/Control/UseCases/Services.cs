@@ -30,7 +30,12 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         {
             requireServed?.Invoke(store.Current, null, spec);
             service.Endpoint = ServicePorts.EndpointWith(null, spec.Endpoint, []);
-            await store.OrThrowAsync(new StoreTransaction().Create(service), cancellationToken);
+            if (await store.TryAsync(new StoreTransaction().Create(service), cancellationToken) is { } conflict)
+            {
+                var refusal = Commits.Refusal(conflict);
+                throw conflict.Reason == ConflictReason.NameInUse ? refusal.Because(ErrorReason.ServiceNameInUse, spec.Annotations.Name) : refusal;
+            }
+
             return store.Current.Find<Service>(service.Id) ?? service;
         }
 
@@ -156,7 +161,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         ServiceChange.Check(stored.Spec, spec);
         if (stored.Meta.Version.Index != request.ServiceVersion.Index)
         {
-            throw UseCaseException.Precondition($"update out of sequence: service {id} has been changed since it was read");
+            throw UseCaseException.Precondition($"update out of sequence: service {id} has been changed since it was read").Because(ErrorReason.VersionConflict);
         }
 
         var next = ServiceChange.Apply(stored, spec, request.Rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
@@ -167,8 +172,8 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 
     internal static bool IsJob(ServiceSpec spec) => spec.ModeCase is ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob;
 
-    private static UseCaseException NameInUse(ServiceSpec spec, Service holder) => new(
-        UseCaseError.AlreadyExists, $"name conflicts with an existing object: service {spec.Annotations.Name} already exists as {holder.Id}");
+    private static UseCaseException NameInUse(ServiceSpec spec, Service holder) => new UseCaseException(
+        UseCaseError.AlreadyExists, $"name conflicts with an existing object: service {spec.Annotations.Name} already exists as {holder.Id}").Because(ErrorReason.ServiceNameInUse, spec.Annotations.Name);
 
     private Timestamp Now() => Timestamp.FromDateTimeOffset(time.GetUtcNow());
 

@@ -20,7 +20,7 @@ internal static partial class Names
 
         if (!DnsLabel().IsMatch(name))
         {
-            throw UseCaseException.Invalid($"meta: name {name} must be valid as a DNS name component");
+            throw UseCaseException.Invalid($"meta: name {name} must be valid as a DNS name component").Because(ErrorReason.InvalidDnsName);
         }
 
         if (name.Length > MaxNameLength)
@@ -36,7 +36,7 @@ internal static partial class Names
         if (!IsFileName(name))
         {
             throw UseCaseException.Invalid(
-                $"spec.annotations.name: invalid name, only {MaxFileNameLength} [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]");
+                $"spec.annotations.name: invalid name, only {MaxFileNameLength} [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]").Because(ErrorReason.InvalidPayloadName, $"{MaxFileNameLength}");
         }
     }
 

@@ -43,7 +43,8 @@ internal static class PayloadValidator
     {
         if (data.Length == 0 || data.Length >= limit)
         {
-            throw UseCaseException.Invalid($"spec.data: {kind} data must be larger than 0 and less than {limit} bytes");
+            throw UseCaseException.Invalid($"spec.data: {kind} data must be larger than 0 and less than {limit} bytes")
+                .Because(kind == "secret" ? ErrorReason.InvalidSecretSize : ErrorReason.InvalidConfigSize, $"{limit}");
         }
 
         try

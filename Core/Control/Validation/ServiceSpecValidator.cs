@@ -103,28 +103,30 @@ public static class ServiceSpecValidator
         {
             if (port.TargetPort is 0 or > MaxPort)
             {
-                throw UseCaseException.Invalid($"endpoint: target port {port.TargetPort} must be between 1 and {MaxPort}");
+                throw InvalidEndpoint($"target port {port.TargetPort} must be between 1 and {MaxPort}");
             }
 
             if (port.PublishedPort > MaxPort)
             {
-                throw UseCaseException.Invalid($"endpoint: published port {port.PublishedPort} must be between 1 and {MaxPort}, or 0 to have one chosen");
+                throw InvalidEndpoint($"published port {port.PublishedPort} must be between 1 and {MaxPort}, or 0 to have one chosen");
             }
 
             if (!System.Enum.IsDefined(port.Protocol) || !System.Enum.IsDefined(port.PublishMode))
             {
-                throw UseCaseException.Invalid($"endpoint: protocol or publish mode of port {port.TargetPort} is not known");
+                throw InvalidEndpoint($"protocol or publish mode of port {port.TargetPort} is not known");
             }
 
             if (port.PublishMode == PortConfig.Types.PublishMode.Ingress && endpoint!.Mode == EndpointSpec.Types.ResolutionMode.Dnsrr)
             {
-                throw UseCaseException.Invalid("endpoint: port published with ingress mode can't be used with dnsrr mode");
+                throw InvalidEndpoint("port published with ingress mode can't be used with dnsrr mode");
             }
 
             if (port.PublishedPort != 0 && !published.Add((port.PublishedPort, port.Protocol)))
             {
-                throw UseCaseException.Invalid($"endpoint: duplicate published port {port.PublishedPort} provided");
+                throw InvalidEndpoint($"duplicate published port {port.PublishedPort} provided");
             }
         }
     }
+
+    private static UseCaseException InvalidEndpoint(string rule) => UseCaseException.Invalid($"endpoint: {rule}").Because(ErrorReason.InvalidEndpoint, rule);
 }

@@ -104,7 +104,8 @@ internal static class TaskSpecValidator
             }
             catch (FormatException e)
             {
-                throw UseCaseException.Invalid($"placement: constraint '{expression}': {e.Message}");
+                throw UseCaseException.Invalid($"placement: constraint '{expression}': {e.Message}")
+                    .Because(PlacementConstraint.HasOperator(expression) ? ErrorReason.Unspecified : ErrorReason.MissingConstraintOperator);
             }
         }
 

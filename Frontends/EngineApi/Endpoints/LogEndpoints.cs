@@ -103,7 +103,7 @@ internal sealed class LogEndpoints(SwarmClients swarm, Lookup lookup)
         }
         catch (RpcException e) when (!context.RequestAborted.IsCancellationRequested)
         {
-            frames.WriteError(body, $"Error grabbing logs: {RpcErrors.ToHttp(e.Status).Message}");
+            frames.WriteError(body, $"Error grabbing logs: {RpcErrors.ToHttp(e).Message}");
             await body.FlushAsync(context.RequestAborted);
         }
         catch (RpcException)

@@ -50,7 +50,7 @@ internal static partial class ApiPipeline
     private static (int Status, string Message)? Refusal(Exception error) => error switch
     {
         ApiException refused => (refused.Status, refused.Message),
-        RpcException refused => RpcErrors.ToHttp(refused.Status),
+        RpcException refused => RpcErrors.ToHttp(refused),
         BadHttpRequestException bad => (bad.StatusCode, bad.Message),
         _ => null,
     };

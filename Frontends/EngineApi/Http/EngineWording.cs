@@ -1,54 +1,30 @@
-using System.Text.RegularExpressions;
 using Grpc.Core;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>Refusals that the swarm words otherwise than an engine, where clients look for the engine's text.</summary>
-internal static partial class EngineWording
+/// <summary>Docker's own error texts, which its clients match, selected by the error's typed reason.</summary>
+internal static class EngineWording
 {
-    private static readonly (Regex Ours, string Engine, StatusCode? Code)[] Texts =
-    [
-        (Conflict(), "name conflicts with an existing object: $1 already exists", null),
-        (ServiceName(), "name must be valid as a DNS name component", null),
-        (PayloadName(), "invalid name", null),
-        (Unchangeable(), "", null),
-        (Payload(), "", null),
-        (Ports(), "EndpointSpec: ", null),
-        (Constraint(), "constraint expected", StatusCode.Unknown),
-    ];
-
-    /// <summary>The status as an engine gives it.</summary>
-    public static Status Of(Status status)
+    public static Status Of(RpcException error)
     {
-        foreach (var (ours, engine, code) in Texts)
+        var (info, code) = (ErrorInfo.Of(error), error.StatusCode);
+        return info?.Reason switch
         {
-            if (ours.IsMatch(status.Detail))
-            {
-                return new Status(code ?? status.StatusCode, ours.Replace(status.Detail, engine));
-            }
-        }
-
-        return status;
+            ErrorReason.VersionConflict => new(StatusCode.Unknown, "update out of sequence"),
+            ErrorReason.NoLeader => new(
+                StatusCode.Unknown, "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online."),
+            ErrorReason.ServiceNameInUse => new(code, $"name conflicts with an existing object: service {info.Argument} already exists"),
+            ErrorReason.InvalidDnsName => new(code, "name must be valid as a DNS name component"),
+            ErrorReason.InvalidPayloadName => new(code, $"invalid name, only {info.Argument} [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]"),
+            ErrorReason.InvalidSecretSize => new(code, $"secret data must be larger than 0 and less than {info.Argument} bytes"),
+            ErrorReason.InvalidConfigSize => new(code, $"config data must be larger than 0 and less than {info.Argument} bytes"),
+            ErrorReason.InvalidEndpoint => new(code, $"EndpointSpec: {info.Argument}"),
+            ErrorReason.MissingConstraintOperator => new(StatusCode.Unknown, "constraint expected one operator from ==, !="),
+            ErrorReason.ServiceRenamed => new(code, "renaming services is not supported"),
+            ErrorReason.ServiceModeChanged => new(code, "service mode change is not allowed"),
+            ErrorReason.PayloadChanged => new(code, "only updates to Labels are allowed"),
+            _ => error.Status,
+        };
     }
-
-    [GeneratedRegex("^name conflicts with an existing object: (service .+) is [0-9a-z]{25}$")]
-    private static partial Regex Conflict();
-
-    [GeneratedRegex("^meta: name .* must be valid as a DNS name component$", RegexOptions.Singleline)]
-    private static partial Regex ServiceName();
-
-    [GeneratedRegex("^spec\\.annotations\\.name: invalid name")]
-    private static partial Regex PayloadName();
-
-    [GeneratedRegex("^(meta|mode|spec): (?=renaming services|service mode change|only updates to Labels)")]
-    private static partial Regex Unchangeable();
-
-    [GeneratedRegex("^spec\\.data: (?=secret |config )")]
-    private static partial Regex Payload();
-
-    [GeneratedRegex("^endpoint: ")]
-    private static partial Regex Ports();
-
-    [GeneratedRegex("^placement: constraint '.*': constraint expected", RegexOptions.Singleline)]
-    private static partial Regex Constraint();
 }

@@ -54,7 +54,7 @@ internal sealed class NetworkPruneEndpoint(SwarmClients swarm, ILocalNode self, 
         // Managers do not track standalone containers: an attachable network on an engine that cannot be checked from here may be in use.
         var unverifiable = attachments.Tasks.Where(t => engine is null || t.NodeId != self.NodeId).SelectMany(t => t.Spec.Networks).Select(n => n.Target).ToHashSet();
         var deleted = new List<string>();
-        foreach (var network in networks.Networks.Where(n => !n.PendingDelete && !n.IsIngress() && !n.IsPredefined() && !unverifiable.Contains(n.Id) && filter.Matches(n)))
+        foreach (var network in networks.Networks.Where(n => !n.PendingDelete && !n.Spec.Ingress && !n.IsPredefined() && !unverifiable.Contains(n.Id) && filter.Matches(n)))
         {
             try
             {

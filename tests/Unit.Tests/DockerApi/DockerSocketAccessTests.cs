@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Unit.DockerApi;
 
@@ -29,7 +30,7 @@ public sealed class DockerSocketAccessTests : DockerApiTest
     [Fact]
     public async Task OlderManager_DisablesTheDefault_AndRefusesTheLabel()
     {
-        await StoreAsync(new Contracts.Node { Id = "old", Role = NodeRole.Manager, Spec = new() { DesiredRole = NodeRole.Manager }, Description = new() { Hostname = "old" } });
+        await StoreAsync(new Node { Id = "old", Role = NodeRole.Manager, Spec = new() { DesiredRole = NodeRole.Manager }, Description = new() { Hostname = "old" } });
 
         Assert.Contains("upgrade swarmd on old", $"{await PostAsync("/services/create", Spec("swarm"), HttpStatusCode.BadRequest)}", StringComparison.Ordinal);
         await PostAsync("/services/create", Spec(), HttpStatusCode.Created);

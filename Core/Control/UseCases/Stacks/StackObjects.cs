@@ -14,7 +14,7 @@ internal static class StackObjects
         }
         catch (UseCaseException e)
         {
-            throw new UseCaseException(e.Error, $"{kind} {annotations?.Name}: {e.Message}");
+            throw new UseCaseException(e.Error, $"{kind} {annotations?.Name}: {e.Message}") { Info = e.Info with { Subject = $"{kind} {annotations?.Name}" } };
         }
     }
 }
