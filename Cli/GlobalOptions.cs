@@ -16,14 +16,14 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
 
     private readonly Option<string> _socket = new("--socket", "-s")
     {
-        Description = "control socket of a manager",
+        Description = "path of a manager's control socket",
         Recursive = true,
         DefaultValueFactory = _ => Environment.GetEnvironmentVariable("SWARM_SOCKET") is { Length: > 0 } path ? path : ControlSocket.Default,
     };
 
-    private readonly Option<bool> _noResolve = new("--no-resolve", "-n") { Description = "show ids instead of names", Recursive = true };
+    private readonly Option<bool> _noResolve = new("--no-resolve", "-n") { Description = "show IDs instead of names", Recursive = true };
 
-    private readonly Option<OutputFormat> _format = new("--output") { Description = "table or json", Recursive = true };
+    private readonly Option<OutputFormat> _format = new("--output") { Description = "output format: table or json", Recursive = true };
 
     public EscapingWriter Output { get; } = new(output);
 

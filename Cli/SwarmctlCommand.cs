@@ -12,7 +12,7 @@ public sealed class SwarmctlCommand
     /// <summary>Exit status of every failure.</summary>
     public const int Failure = 255;
 
-    private readonly RootCommand _root = new("Controls a SwarmOrleans cluster.");
+    private readonly RootCommand _root = new("Manage a SwarmOrleans cluster.");
     private readonly GlobalOptions _globals;
 
     private SwarmctlCommand(TextWriter output, TextWriter error, Func<string, CallInvoker> connect, Func<Stream> input)
@@ -84,6 +84,6 @@ public sealed class SwarmctlCommand
     private CallInvoker WithNotices(CallInvoker invoker) => invoker.Intercept(new StaleReadNotice(_globals.Error), new WarningNotice(_globals.Error));
 
     private static string Describe(RpcException e) => e.StatusCode == StatusCode.Unavailable && e.Status.DebugException is { } cause
-        ? $"no manager answers at the control socket: {cause.GetBaseException().Message}"
+        ? $"cannot connect to the manager's control socket: {cause.GetBaseException().Message}; check that swarmd is running as a manager, and --socket or SWARM_SOCKET"
         : e.Status.Detail;
 }

@@ -15,18 +15,18 @@ internal static class NodeCommand
 {
     public static RootCommand Create(Func<Func<NodeOptions>, LogLevel, CancellationToken, Task<int>> run)
     {
-        var stateDirectory = new Option<string>("--state-dir", "-d") { Description = "directory of the node's state", DefaultValueFactory = _ => "/var/lib/swarmd" };
+        var stateDirectory = new Option<string>("--state-dir", "-d") { Description = "state directory", DefaultValueFactory = _ => "/var/lib/swarmd" };
         var hostname = new Option<string>("--hostname") { Description = "host name of the node", DefaultValueFactory = _ => Environment.MachineName };
-        var listenRemote = new Option<string>("--listen-remote-api") { Description = "where other nodes reach this one", DefaultValueFactory = _ => "0.0.0.0:4242" };
-        var advertise = new Option<string>("--advertise-remote-api") { Description = "address that other nodes connect to, if it is another one", DefaultValueFactory = _ => "" };
-        var listenControl = new Option<string>("--listen-control-api") { Description = "control socket; by default swarmd.sock in the state directory", DefaultValueFactory = _ => "" };
-        var joinAddress = new Option<string>("--join-addr") { Description = "any manager of the cluster to join", DefaultValueFactory = _ => "" };
-        var joinToken = new Option<string>("--join-token") { Description = "join token of the cluster; it decides whether the node is a worker or a manager", DefaultValueFactory = _ => "" };
-        var force = new Option<bool>("--force-new-cluster") { Description = "make a cluster of this manager alone, after the others are lost" };
-        var autolock = new Option<bool>("--autolock") { Description = "in a new cluster: lock managers when they stop, so that each start needs the unlock key" };
-        var unlockKey = new Option<string>("--unlock-key") { Description = "opens this manager if it is locked: SWMKEY-1-...", DefaultValueFactory = _ => "" };
+        var listenRemote = new Option<string>("--listen-remote-api") { Description = "listen address for cluster traffic (mTLS), HOST:PORT", DefaultValueFactory = _ => "0.0.0.0:4242" };
+        var advertise = new Option<string>("--advertise-remote-api") { Description = "address advertised to other nodes, HOST:PORT; derived from the listen address by default", DefaultValueFactory = _ => "" };
+        var listenControl = new Option<string>("--listen-control-api") { Description = "control socket path; swarmd.sock in the state directory by default", DefaultValueFactory = _ => "" };
+        var joinAddress = new Option<string>("--join-addr") { Description = "address of a manager to join, HOST:PORT", DefaultValueFactory = _ => "" };
+        var joinToken = new Option<string>("--join-token") { Description = "worker or manager join token", DefaultValueFactory = _ => "" };
+        var force = new Option<bool>("--force-new-cluster") { Description = "recover from lost quorum: create a single-manager cluster from this manager's state" };
+        var autolock = new Option<bool>("--autolock") { Description = "enable autolock in a new cluster: managers need the unlock key to start" };
+        var unlockKey = new Option<string>("--unlock-key") { Description = "unlock key for a locked manager, SWMKEY-1-...", DefaultValueFactory = _ => "" };
         var election = ElectionTimeout();
-        var executor = new Option<ExecutorKind>("--executor") { Description = "how tasks run: auto, docker or process" };
+        var executor = new Option<ExecutorKind>("--executor") { Description = "task executor: auto, docker or process" };
         var engine = new Option<Uri>("--engine-addr")
         {
             Description = "address of the Docker engine",
@@ -37,24 +37,24 @@ internal static class NodeCommand
         };
         var dataPath = DataPathAddress();
         var dataPort = DataPathPort();
-        var stopTasks = new Option<bool>("--stop-tasks-on-exit") { Description = "stop tasks when the daemon stops; by default they keep running, and the next start takes them over" };
+        var stopTasks = new Option<bool>("--stop-tasks-on-exit") { Description = "stop tasks when the daemon exits; by default they keep running and are adopted at the next start" };
         var dockerApi = new Option<string[]>("--listen-docker-api")
         {
-            Description = "where the docker CLI and other clients of Docker find the swarm: unix:///var/run/swarm-docker.sock, or tcp://0.0.0.0:2376 for those "
-                + "with a login (swarmctl login create); may be given several times. Who may open it has root's rights on every node",
+            Description = "Docker API listen address: unix:///var/run/swarm-docker.sock, or tcp://0.0.0.0:2376 for clients "
+                + "with a certificate (swarmctl login create). Access to this API is equivalent to root on every node",
         };
         var localApi = new Option<string?>("--local-docker-api") { Description = "also serve the Docker API, including the local engine, on this unix socket with mode 0600; --listen-docker-api on the same path takes precedence" };
-        var dockerName = new Option<string[]>("--docker-api-name") { Description = "name by which clients with a login reach this machine, beside its host name and addresses; may be given several times" };
-        var dockerGroup = new Option<string?>("--docker-api-group") { Description = "group that may open the sockets for Docker's clients; by default docker, if there is one" };
-        var metrics = new Option<string>("--listen-metrics") { Description = "HOST:PORT at which Prometheus reads metrics; none by default", DefaultValueFactory = _ => "" };
-        var dockerSocket = new Option<string?>("--docker-socket") { Description = "socket of this machine's Docker engine, unix:///var/run/docker.sock: clients of the Docker API reach its containers, images and volumes through swarmd too, on unix sockets only" };
-        var plainRegistry = new Option<string[]>("--insecure-registry") { Description = "registry HOST:PORT that may be asked for images without TLS, when a client of Docker names one of its images; may be given several times" };
-        var standby = new Option<bool>("--standby") { Description = "belong to no cluster until docker swarm init or docker swarm join says so; docker swarm leave brings the node back there" };
-        var web = new Option<string>("--listen-web") { Description = "where managers serve their web console, as 127.0.0.1:4280; by default they serve none", DefaultValueFactory = _ => "" };
-        var webCertificate = new Option<string>("--web-cert") { Description = "certificate of the web console as PEM; needed beyond loopback", DefaultValueFactory = _ => "" };
-        var webKey = new Option<string>("--web-key") { Description = "its key as PEM, if that is in another file", DefaultValueFactory = _ => "" };
-        var level = new Option<LogLevel>("--log-level", "-l") { Description = "lowest level to log", DefaultValueFactory = _ => LogLevel.Information };
-        var root = new RootCommand("The SwarmOrleans daemon: an agent, and a manager while its role says so.")
+        var dockerName = new Option<string[]>("--docker-api-name") { Description = "additional name (SAN) for the Docker API's TLS certificate" };
+        var dockerGroup = new Option<string?>("--docker-api-group") { Description = "group that owns the Docker API sockets; docker by default, if it exists" };
+        var metrics = new Option<string>("--listen-metrics") { Description = "listen address for Prometheus metrics, HOST:PORT; disabled by default", DefaultValueFactory = _ => "" };
+        var dockerSocket = new Option<string?>("--docker-socket") { Description = "local Docker engine to proxy container, image and volume requests to (from unix sockets only), such as unix:///var/run/docker.sock" };
+        var plainRegistry = new Option<string[]>("--insecure-registry") { Description = "registry that may be queried without TLS, HOST:PORT" };
+        var standby = new Option<bool>("--standby") { Description = "start outside any cluster and wait for docker swarm init or docker swarm join" };
+        var web = new Option<string>("--listen-web") { Description = "listen address of the web console on managers, such as 127.0.0.1:4280; disabled by default", DefaultValueFactory = _ => "" };
+        var webCertificate = new Option<string>("--web-cert") { Description = "PEM file with the web console's TLS certificate; required except on loopback", DefaultValueFactory = _ => "" };
+        var webKey = new Option<string>("--web-key") { Description = "PEM file with the web console's TLS key, unless --web-cert contains it", DefaultValueFactory = _ => "" };
+        var level = new Option<LogLevel>("--log-level", "-l") { Description = "minimum log level", DefaultValueFactory = _ => LogLevel.Information };
+        var root = new RootCommand("Run a SwarmOrleans node: a worker or a manager.")
         {
             stateDirectory, hostname, listenRemote, advertise, listenControl, joinAddress, joinToken, force, election, autolock, unlockKey, executor, engine,
             dataPath, dataPort, stopTasks, dockerApi, localApi, dockerName, dockerGroup, dockerSocket, plainRegistry, standby, metrics, web, webCertificate, webKey, level,
@@ -63,7 +63,7 @@ internal static class NodeCommand
         {
             if (given.GetValue(standby) && ((given.GetValue(dockerApi) is not { Length: > 0 } && given.GetValue(localApi) is null) || given.GetValue(joinAddress) is { Length: > 0 }))
             {
-                given.AddError("--standby: needs --listen-docker-api, through which the node is told what to join, and no --join-addr");
+                given.AddError("--standby: needs --listen-docker-api, and conflicts with --join-addr");
             }
         });
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
@@ -130,7 +130,7 @@ internal static class NodeCommand
         var engineSocket = engine is null ? null : DockerSocket("--docker-socket", engine).Path;
         if (sockets.Any(s => Path.GetFullPath(s.Path) == engineSocket))
         {
-            throw new FormatException($"--docker-socket: \"{engine}\" is a socket of this swarmd; give the Docker engine's");
+            throw new FormatException($"--docker-socket: \"{engine}\" is a socket of this swarmd; specify the Docker engine's socket");
         }
 
         return new DockerApiOptions(
@@ -168,7 +168,7 @@ internal static class NodeCommand
     {
         var option = new Option<string>("--data-path-addr")
         {
-            Description = "IPv4 address at which other nodes reach this one's containers, if it is another one",
+            Description = "IPv4 address for overlay (VXLAN) traffic; the node's address by default",
             DefaultValueFactory = _ => "",
         };
         option.Validators.Add(given =>
@@ -185,7 +185,7 @@ internal static class NodeCommand
     {
         var option = new Option<uint>("--data-path-port")
         {
-            Description = "UDP port for packets between the containers of different nodes",
+            Description = "UDP port for overlay (VXLAN) traffic",
             DefaultValueFactory = _ => Agent.Networks.NetworkCarrier.DefaultPort,
         };
         option.Validators.Add(given =>
@@ -202,7 +202,7 @@ internal static class NodeCommand
     {
         var option = new Option<int>("--election-timeout")
         {
-            Description = "milliseconds without a leader after which a manager stands for election; longer on busy machines and slow networks, the same on all managers",
+            Description = "Raft election timeout in milliseconds; raise it for busy machines or slow networks, equally on all managers",
             DefaultValueFactory = _ => 300,
         };
         option.Validators.Add(given =>

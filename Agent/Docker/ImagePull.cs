@@ -57,7 +57,7 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
             parameters, RegistryAuth.Parse(spec.PullOptions?.RegistryAuth), answer, cancellationToken));
         if (answer.Message is { } error)
         {
-            throw new TaskException($"image {spec.Image} cannot be pulled: {error}");
+            throw new TaskException($"cannot pull image {spec.Image}: {error}");
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         }
     }
 
-    [LoggerMessage(6110, LogLevel.Warning, "image {Image} could not be looked up, the one that is here is used: {Reason}")]
+    [LoggerMessage(6110, LogLevel.Warning, "cannot pull image {Image}, using the local copy: {Reason}")]
     private partial void LogOldImage(string image, string reason);
 
     // Progress<T> would report later, on another thread.

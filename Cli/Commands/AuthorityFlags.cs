@@ -8,11 +8,11 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary>Flags of <c>cluster update</c> that concern the cluster's certificate authority.</summary>
 internal sealed class AuthorityFlags
 {
-    private readonly Option<string?> _expiry = new("--certexpiry") { Description = "validity of node certificates, at least 30m" };
-    private readonly Option<bool> _rotate = new("--rotate-ca") { Description = "replace the root CA while everything runs" };
-    private readonly Option<string?> _certificate = new("--ca-cert") { Description = "file with the root CA certificate to change to, PEM" };
-    private readonly Option<string?> _key = new("--ca-key") { Description = "file with its key, PEM; without it, an external CA must have it" };
-    private readonly Option<string[]> _external = new("--external-ca") { Description = "protocol=cfssl,url=https://…[,cacert=FILE]; may be repeated, \"\" for none" };
+    private readonly Option<string?> _expiry = new("--certexpiry") { Description = "validity period of node certificates, at least 30m" };
+    private readonly Option<bool> _rotate = new("--rotate-ca") { Description = "rotate the root CA without downtime" };
+    private readonly Option<string?> _certificate = new("--ca-cert") { Description = "PEM file with the new root CA certificate" };
+    private readonly Option<string?> _key = new("--ca-key") { Description = "PEM file with the new root CA key; omit it when an external CA holds the key" };
+    private readonly Option<string[]> _external = new("--external-ca") { Description = "external CA, protocol=cfssl,url=https://…[,cacert=FILE]; \"\" removes all" };
 
     public void AddTo(Command command)
     {
@@ -70,7 +70,7 @@ internal sealed class AuthorityFlags
                     hasProtocol = true;
                     break;
                 case "protocol":
-                    throw new CommandException($"--external-ca: protocol \"{value}\" is not known, only cfssl is");
+                    throw new CommandException($"--external-ca: unsupported protocol \"{value}\"; use cfssl");
                 case "url":
                     authority.Url = value;
                     break;
@@ -85,7 +85,7 @@ internal sealed class AuthorityFlags
 
         return hasProtocol && authority.Url.Length > 0
             ? authority
-            : throw new CommandException("--external-ca: protocol=… and url=… must be given");
+            : throw new CommandException("--external-ca: protocol=… and url=… are required");
     }
 
     private static ByteString Read(string flag, string file)
@@ -96,7 +96,7 @@ internal sealed class AuthorityFlags
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException($"{flag}: {file} cannot be read: {e.Message}");
+            throw new CommandException($"{flag}: cannot read {file}: {e.Message}");
         }
     }
 }

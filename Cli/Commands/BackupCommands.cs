@@ -13,9 +13,9 @@ internal static class BackupCommands
     public static Command Backup(GlobalOptions globals)
     {
         var file = new Argument<string>("FILE");
-        var passphrase = PassphraseOption("the unlock key is taken without it");
-        var stale = new Option<bool>("--stale") { Description = "without a leader, save the state that this manager has; it may be old" };
-        var command = new Command("backup", "Write the whole state of the cluster, encrypted, to a file") { file, passphrase, stale };
+        var passphrase = PassphraseOption("defaults to the cluster's unlock key");
+        var stale = new Option<bool>("--stale") { Description = "allow a backup without quorum, from this manager's possibly stale state" };
+        var command = new Command("backup", "Write an encrypted backup of the cluster state to a file") { file, passphrase, stale };
         command.SetAction(async (result, cancellationToken) =>
         {
             var path = result.GetValue(file)!;
@@ -56,7 +56,7 @@ internal static class BackupCommands
         var file = new Argument<string>("FILE");
         var passphrase = PassphraseOption("or the unlock key that the cluster had when the backup was made");
         passphrase.Required = true;
-        var command = new Command("restore", "Restore a backup into an empty cluster; the old workers reconnect by themselves") { file, passphrase };
+        var command = new Command("restore", "Restore a backup into an empty cluster; existing workers reconnect automatically") { file, passphrase };
         command.SetAction(async (result, cancellationToken) =>
         {
             using var call = new Backups.BackupsClient(globals.Connect(result)).Restore(cancellationToken: cancellationToken);
@@ -86,7 +86,7 @@ internal static class BackupCommands
             WarnOfCredentials(globals.Error, restored);
             var backup = restored.Backup;
             globals.Output.WriteLine(
-                $"cluster {backup.ClusterId} as of {backup.CreatedAt.ToDateTimeOffset():u} is restored; the manager starts anew and, if the cluster was auto-locked, needs its unlock key");
+                $"cluster {backup.ClusterId} as of {backup.CreatedAt.ToDateTimeOffset():u} is restored; the manager restarts and, if the cluster was auto-locked, needs its unlock key");
         });
         return command;
     }

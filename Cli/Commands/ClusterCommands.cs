@@ -9,7 +9,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl cluster</c>.</summary>
 internal static class ClusterCommands
 {
-    public static Command Create(GlobalOptions globals) => new("cluster", "Cluster settings and join tokens")
+    public static Command Create(GlobalOptions globals) => new("cluster", "Manage the cluster")
     {
         List(globals), Inspect(globals), Update(globals), LockingCommands.UnlockKey(globals), LockingCommands.Unlock(globals),
         BackupCommands.Backup(globals), BackupCommands.Restore(globals), ClusterStatusCommand.Create(globals),
@@ -17,7 +17,7 @@ internal static class ClusterCommands
 
     private static Command List(GlobalOptions globals)
     {
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "ids only" };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
         var command = new Command("ls", "List clusters") { quiet };
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -93,10 +93,10 @@ internal static class ClusterCommands
     {
         var waiting = nodes.Where(n => rotation.WaitsFor.Contains(n.Id)).OrderBy(Lookup.NameOf, StringComparer.Ordinal).ToList();
         output.WriteLine();
-        output.WriteLine($"The root CA is being replaced: {nodes.Count - waiting.Count} of {nodes.Count} nodes have a certificate of the new one.");
+        output.WriteLine($"Root CA rotation in progress: {nodes.Count - waiting.Count} of {nodes.Count} nodes have a certificate from the new CA.");
         foreach (var node in waiting)
         {
-            output.WriteLine($"  waits for {Lookup.NameOf(node)} ({node.Id}), which is {Text.Upper(node.Status?.State ?? NodeStatus.Types.State.Unknown)}");
+            output.WriteLine($"  waiting for {Lookup.NameOf(node)} ({node.Id}), which is {Text.Upper(node.Status?.State ?? NodeStatus.Types.State.Unknown)}");
         }
 
         if (waiting.Exists(n => n.Status?.State == NodeStatus.Types.State.Down))
@@ -108,15 +108,15 @@ internal static class ClusterCommands
     private static Command Update(GlobalOptions globals)
     {
         var name = new Argument<string>("CLUSTER");
-        var history = new Option<long?>("--taskhistory") { Description = "old tasks kept per slot; negative for all" };
-        var heartbeat = new Option<string?>("--heartbeatperiod") { Description = "time between heartbeats" };
-        var dynamicPorts = new Option<string?>("--dynamic-ports") { Description = "range for published ports without a number, FIRST-LAST" };
-        var rotate = new Option<string?>("--rotate-join-token") { Description = "worker or manager" };
-        var approval = new Option<bool?>("--join-approval") { Description = "let new nodes wait until node accept lets them in; =false to end it" };
-        var limit = new Option<string?>("--data-limit") { Description = "size of the swarm's data past which new objects are refused, such as 512m; 0 for none" };
+        var history = new Option<long?>("--taskhistory") { Description = "task history limit per slot; negative for no limit" };
+        var heartbeat = new Option<string?>("--heartbeatperiod") { Description = "interval between agent heartbeats" };
+        var dynamicPorts = new Option<string?>("--dynamic-ports") { Description = "range of automatically assigned published ports, FIRST-LAST" };
+        var rotate = new Option<string?>("--rotate-join-token") { Description = "rotate a join token: worker or manager" };
+        var approval = new Option<bool?>("--join-approval") { Description = "require approval of new nodes with node accept; =false to disable" };
+        var limit = new Option<string?>("--data-limit") { Description = "maximum size of the cluster state, such as 512m; 0 for no limit" };
         var strategy = new Option<string?>("--placement-strategy") { Description = "default placement strategy of services: spread or binpack" };
         var revisions = new Option<uint?>("--revision-history") { Description = "number of revisions to keep per service; 0 for the default of 10" };
-        var command = new Command("update", "Change a cluster's settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, strategy, revisions };
+        var command = new Command("update", "Update cluster settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, strategy, revisions };
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -155,7 +155,7 @@ internal static class ClusterCommands
                 null => new KeyRotation(),
                 "worker" => new KeyRotation { WorkerJoinToken = true },
                 "manager" => new KeyRotation { ManagerJoinToken = true },
-                var other => throw new CommandException($"--rotate-join-token: \"{other}\" is neither worker nor manager"),
+                var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
             locking.Apply(result, spec, rotation);
             var request = new UpdateClusterRequest { ClusterId = cluster.Id, ClusterVersion = cluster.Meta.Version, Spec = spec, Rotation = rotation };

@@ -10,7 +10,7 @@ internal static class ClusterStatusCommand
 {
     public static Command Create(GlobalOptions globals)
     {
-        var command = new Command("status", "Show the managers: which one leads, which answer, and how far each replica is behind");
+        var command = new Command("status", "Show the Raft leader, and each manager's reachability and replication lag");
         command.SetAction(async (result, cancellationToken) =>
         {
             var status = await globals.StatusClient(result).GetClusterStatusAsync(new GetClusterStatusRequest(), cancellationToken: cancellationToken);
@@ -36,7 +36,7 @@ internal static class ClusterStatusCommand
             if (status.DataBytes > 0)
             {
                 globals.Output.WriteLine();
-                globals.Output.WriteLine($"The swarm's data has {Text.Size(status.DataBytes)}{(status.DataLimitBytes > 0 ? $" of at most {Text.Size(status.DataLimitBytes)}" : "")}.");
+                globals.Output.WriteLine($"Cluster state size: {Text.Size(status.DataBytes)}{(status.DataLimitBytes > 0 ? $" of at most {Text.Size(status.DataLimitBytes)}" : "")}.");
             }
 
             foreach (var manager in status.Managers.Where(m => m.Problem.Length > 0))
@@ -49,7 +49,7 @@ internal static class ClusterStatusCommand
             {
                 globals.Output.WriteLine();
                 globals.Output.WriteLine(
-                    $"No leader: {status.Managers.Count(m => m.IsReachable)} of {status.Managers.Count} managers answer, {(status.Managers.Count / 2) + 1} are needed. Tasks keep running, but nothing can be changed.");
+                    $"No leader: {status.Managers.Count(m => m.IsReachable)} of {status.Managers.Count} managers are reachable, and quorum needs {(status.Managers.Count / 2) + 1}. Tasks keep running, but nothing can be changed.");
             }
         });
         return command;

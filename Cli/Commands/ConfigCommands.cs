@@ -7,7 +7,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl config</c>. Their content is shown as JSON.</summary>
 internal static class ConfigCommands
 {
-    public static Command Create(GlobalOptions globals) => new("config", "Configs: small files for tasks")
+    public static Command Create(GlobalOptions globals) => new("config", "Manage configs")
     {
         List(globals), Store(globals), Inspect(globals), Remove(globals),
     };
@@ -30,7 +30,7 @@ internal static class ConfigCommands
         var file = new PayloadSource();
         var labels = Payloads.LabelOption();
         var templating = Payloads.TemplatingOption();
-        var command = new Command("create", "Store a config") { name, labels, templating };
+        var command = new Command("create", "Create a config from a file or standard input") { name, labels, templating };
         file.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -49,7 +49,7 @@ internal static class ConfigCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show configs", "CONFIG", async (result, name, cancellationToken) =>
+        return SeveralNames.Command(globals, "inspect", "Show details of configs", "CONFIG", async (result, name, cancellationToken) =>
         {
             var config = await Lookup.ConfigAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -65,7 +65,7 @@ internal static class ConfigCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove configs that no service uses", "CONFIG", async (result, name, cancellationToken) =>
+        var command = SeveralNames.Command(globals, "remove", "Remove unused configs", "CONFIG", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var config = await Lookup.ConfigAsync(client, name, cancellationToken);

@@ -11,14 +11,14 @@ internal static class ExplainCommands
     public static Command Task(GlobalOptions globals)
     {
         var id = new Argument<string>("TASK");
-        var limit = new Option<string>("--nodes") { Description = "number of nodes to show, at most 1000; nodes that come closest to running the task are first", DefaultValueFactory = _ => "20" };
-        var command = new Command("explain", "Say why a task does not run, node by node and rule by rule") { id, limit };
+        var limit = new Option<string>("--nodes") { Description = "number of nodes to show, at most 1000, best candidates first", DefaultValueFactory = _ => "20" };
+        var command = new Command("explain", "Explain why a task is not running, per node and placement rule") { id, limit };
         command.SetAction(async (result, cancellationToken) =>
         {
             var most = Quantities.Whole("--nodes", result.GetValue(limit)!);
             if (most is 0 or > 1000)
             {
-                throw new CommandException("--nodes: between 1 and 1000 nodes can be shown");
+                throw new CommandException("--nodes: must be between 1 and 1000");
             }
 
             var task = await Lookup.TaskAsync(globals.Client(result), result.GetValue(id)!, cancellationToken);
@@ -39,7 +39,7 @@ internal static class ExplainCommands
     public static Command Service(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var command = new Command("explain", "Say what a service waits for: its tasks, its update, its restarts, its networks") { name };
+        var command = new Command("explain", "Explain why a service has not converged") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
             var service = await Lookup.ServiceAsync(globals.Client(result), result.GetValue(name)!, cancellationToken);

@@ -13,7 +13,7 @@ internal static class InputFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandException($"{field}: {file} cannot be read: {e.Message}");
+            throw new CommandException($"{field}: cannot read {file}: {e.Message}");
         }
     }
 }

@@ -16,7 +16,7 @@ internal static class ListCommand
         Func<T, string[]> rowOf)
         where T : IMessage
     {
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "ids only" };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
         var command = new Command("ls", $"List {plural}") { quiet };
         command.SetAction(async (result, cancellationToken) =>
         {

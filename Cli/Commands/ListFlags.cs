@@ -6,19 +6,19 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>--filter</c>, <c>--format</c> and <c>--quiet</c> of a list, as Docker's lists have them.</summary>
 internal sealed class ListFlags
 {
-    public const string FormatHelp = "table, json, a Go template for each item, or \"table TEMPLATE\", as Docker's lists have them";
+    public const string FormatHelp = "output format: table, json, a Go template, or \"table TEMPLATE\"";
 
     private readonly string[] _known;
 
     private readonly Option<string[]> _filter;
     private readonly Option<string?> _format = new("--format") { Description = FormatHelp };
-    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "ids only" };
+    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "only show IDs" };
 
     /// <param name="known">What can be filtered by.</param>
     public ListFlags(params string[] known)
     {
         _known = known;
-        _filter = new Option<string[]>("--filter", "-f") { Description = $"NAME=VALUE, with one of the names {string.Join(", ", known)}" };
+        _filter = new Option<string[]>("--filter", "-f") { Description = $"filter by NAME=VALUE, where NAME is one of {string.Join(", ", known)}" };
     }
 
     public void AddTo(Command command)
@@ -35,7 +35,7 @@ internal sealed class ListFlags
     /// <summary>The values that each name may have.</summary>
     /// <exception cref="InvalidValueException">A filter is not of the form, or its name is not known.</exception>
     public ILookup<string, string> Filters(ParseResult result) => KeyValues.Parse("--filter", result.GetValue(_filter) ?? []).ToLookup(
-        f => _known.Contains(f.Key) ? f.Key : throw new InvalidValueException("--filter", f.Key, $"is not known here; use {string.Join(", ", _known)}"),
+        f => _known.Contains(f.Key) ? f.Key : throw new InvalidValueException("--filter", f.Key, $"is not a valid filter; use {string.Join(", ", _known)}"),
         f => f.Value,
         StringComparer.Ordinal);
 

@@ -10,8 +10,8 @@ internal static class LockingCommands
     public static Command UnlockKey(GlobalOptions globals)
     {
         var name = new Argument<string>("CLUSTER") { DefaultValueFactory = _ => "default" };
-        var rotate = new Option<bool>("--rotate") { Description = "replace the key first; the old one opens no manager that has seen the change" };
-        var command = new Command("unlock-key", "Show the key that opens locked managers") { name, rotate };
+        var rotate = new Option<bool>("--rotate") { Description = "rotate the unlock key, then show the new one" };
+        var command = new Command("unlock-key", "Show the unlock key") { name, rotate };
         command.SetAction(async (result, cancellationToken) =>
         {
             if (result.GetValue(rotate))
@@ -20,7 +20,7 @@ internal static class LockingCommands
                 var cluster = await Lookup.ClusterAsync(client, result.GetValue(name)!, cancellationToken);
                 if (cluster.Spec.EncryptionConfig?.AutoLockManagers != true)
                 {
-                    throw new CommandException("managers are not auto-locked: there is no key to replace");
+                    throw new CommandException("managers are not auto-locked: there is no key to rotate");
                 }
 
                 await client.UpdateClusterAsync(
@@ -41,7 +41,7 @@ internal static class LockingCommands
 
     public static Command Unlock(GlobalOptions globals)
     {
-        var command = new Command("unlock", "Open a manager that is locked; the key comes through standard input");
+        var command = new Command("unlock", "Unlock a manager, reading the key from standard input");
         command.SetAction(async (result, cancellationToken) =>
         {
             using var input = new StreamReader(globals.OpenInput());
@@ -63,9 +63,9 @@ internal static class LockingCommands
 /// <summary>The flags of <c>cluster update</c> that concern keys.</summary>
 internal sealed class LockingFlags
 {
-    private readonly Option<bool?> _autolock = new("--autolock") { Description = "lock managers when they stop, so that each start needs the unlock key; =false to end it" };
-    private readonly Option<bool> _rotateUnlockKey = new("--rotate-unlock-key") { Description = "replace the unlock key" };
-    private readonly Option<bool> _rotateDataKey = new("--rotate-data-key") { Description = "replace the key that encrypts the managers' log and snapshots" };
+    private readonly Option<bool?> _autolock = new("--autolock") { Description = "require the unlock key to start a manager; =false to disable" };
+    private readonly Option<bool> _rotateUnlockKey = new("--rotate-unlock-key") { Description = "rotate the unlock key" };
+    private readonly Option<bool> _rotateDataKey = new("--rotate-data-key") { Description = "rotate the key that encrypts the Raft log and snapshots" };
 
     public void AddTo(Command command)
     {

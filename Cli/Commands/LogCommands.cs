@@ -11,11 +11,11 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl service logs</c> and <c>swarmctl task logs</c>.</summary>
 internal sealed class LogCommands
 {
-    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "follow the logs, with those of new tasks" };
+    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "follow log output, including new tasks" };
     private readonly Option<string> _tail = new("--tail") { Description = "number of lines to show from the end of each task's log, or all", DefaultValueFactory = _ => "all" };
-    private readonly Option<string?> _since = new("--since") { Description = "show lines since a time (2030-01-01T12:00:00+02:00) or for a duration (10m)" };
-    private readonly Option<bool> _timestamps = new("--timestamps", "-t") { Description = "show when each line was written" };
-    private readonly Option<bool> _details = new("--details") { Description = "show what the log driver adds" };
+    private readonly Option<string?> _since = new("--since") { Description = "show logs since a timestamp (2030-01-01T12:00:00+02:00) or relative time (10m)" };
+    private readonly Option<bool> _timestamps = new("--timestamps", "-t") { Description = "show timestamps" };
+    private readonly Option<bool> _details = new("--details") { Description = "show extra attributes from the log driver" };
     private readonly Argument<string[]> _names;
     private readonly GlobalOptions _globals;
 
@@ -25,7 +25,7 @@ internal sealed class LogCommands
         _names = new Argument<string[]>(argument) { Arity = ArgumentArity.OneOrMore };
     }
 
-    public static Command OfServices(GlobalOptions globals) => new LogCommands(globals, "SERVICE").Create("Show what the tasks of services write", async (client, names, stop) =>
+    public static Command OfServices(GlobalOptions globals) => new LogCommands(globals, "SERVICE").Create("Show the logs of services", async (client, names, stop) =>
     {
         var selector = new LogSelector();
         foreach (var name in names)
@@ -36,7 +36,7 @@ internal sealed class LogCommands
         return selector;
     });
 
-    public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK").Create("Show what tasks write", async (client, names, stop) =>
+    public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK").Create("Show the logs of tasks", async (client, names, stop) =>
     {
         var selector = new LogSelector();
         foreach (var name in names)
@@ -101,7 +101,7 @@ internal sealed class LogCommands
             // The last n lines are -n-1: zero means all.
             options.Tail = long.TryParse(tail, NumberStyles.None, CultureInfo.InvariantCulture, out var lines) && lines < long.MaxValue
                 ? -lines - 1
-                : throw new CommandException($"--tail: \"{tail}\" is neither a number of lines nor \"all\"");
+                : throw new CommandException($"--tail: \"{tail}\" must be a number of lines or \"all\"");
         }
 
         if (result.GetValue(_since) is { } since)

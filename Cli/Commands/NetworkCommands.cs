@@ -8,7 +8,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl network</c>.</summary>
 internal static class NetworkCommands
 {
-    public static Command Create(GlobalOptions globals) => new("network", "Networks that tasks are attached to")
+    public static Command Create(GlobalOptions globals) => new("network", "Manage networks")
     {
         List(globals), CreateNetwork(globals), Inspect(globals), Remove(globals),
     };
@@ -28,18 +28,18 @@ internal static class NetworkCommands
     private static Command CreateNetwork(GlobalOptions globals)
     {
         var name = new Argument<string?>("NAME") { Arity = ArgumentArity.ZeroOrOne };
-        var named = new Option<string?>("--name") { Description = "name of the network, if it is not the argument" };
-        var driver = new Option<string?>("--driver", "-d") { Description = "overlay unless given" };
-        var addresses = new Option<string?>("--ipam-driver") { Description = "driver that gives out addresses" };
-        var subnets = new Option<string[]>("--subnet") { Description = "subnet, such as 10.1.0.0/16" };
-        var gateways = new Option<string[]>("--gateway") { Description = "gateway of the subnet given at the same place" };
-        var ranges = new Option<string[]>("--ip-range") { Description = "range of the subnet given at the same place from which addresses are taken" };
-        var options = new Option<string[]>("--opts", "--opt", "-o") { Description = "option of the driver, key or key=value" };
+        var named = new Option<string?>("--name") { Description = "network name (alternative to the argument)" };
+        var driver = new Option<string?>("--driver", "-d") { Description = "network driver; overlay by default" };
+        var addresses = new Option<string?>("--ipam-driver") { Description = "IP address management (IPAM) driver" };
+        var subnets = new Option<string[]>("--subnet") { Description = "subnet in CIDR format, such as 10.1.0.0/16" };
+        var gateways = new Option<string[]>("--gateway") { Description = "gateway of the corresponding --subnet" };
+        var ranges = new Option<string[]>("--ip-range") { Description = "range to allocate addresses from, within the corresponding --subnet" };
+        var options = new Option<string[]>("--opts", "--opt", "-o") { Description = "driver option, key or key=value" };
         var labels = Payloads.LabelOption();
-        var isInternal = new Option<bool>("--internal") { Description = "without a way to the outside" };
-        var isAttachable = new Option<bool>("--attachable") { Description = "containers outside of services may be attached" };
-        var isIngress = new Option<bool>("--ingress") { Description = "the network that published ports go through" };
-        var hasIpv6 = new Option<bool>("--ipv6") { Description = "with IPv6 addresses" };
+        var isInternal = new Option<bool>("--internal") { Description = "restrict external access to the network" };
+        var isAttachable = new Option<bool>("--attachable") { Description = "allow standalone containers to attach" };
+        var isIngress = new Option<bool>("--ingress") { Description = "create the ingress network for the routing mesh" };
+        var hasIpv6 = new Option<bool>("--ipv6") { Description = "enable IPv6" };
         var command = new Command("create", "Create a network")
         {
             name, named, driver, addresses, subnets, gateways, ranges, options, labels, isInternal, isAttachable, isIngress, hasIpv6,
@@ -48,7 +48,7 @@ internal static class NetworkCommands
         {
             if (result.GetValue(name) is null == result.GetValue(named) is null)
             {
-                throw new CommandException("the network needs one name, as the argument or by --name");
+                throw new CommandException("specify exactly one network name, as the argument or with --name");
             }
 
             var spec = new NetworkSpec
@@ -114,7 +114,7 @@ internal static class NetworkCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show networks", "NETWORK", async (result, name, cancellationToken) =>
+        return SeveralNames.Command(globals, "inspect", "Show details of networks", "NETWORK", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var found = await Lookup.NetworkAsync(client, name, cancellationToken);
@@ -156,7 +156,7 @@ internal static class NetworkCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove networks that nothing uses", "NETWORK", async (result, name, cancellationToken) =>
+        var command = SeveralNames.Command(globals, "remove", "Remove unused networks", "NETWORK", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var network = await Lookup.NetworkAsync(client, name, cancellationToken);

@@ -13,13 +13,13 @@ internal static class NodeCommands
 {
     private const int MaxAttempts = 10;
 
-    public static Command Create(GlobalOptions globals) => new("node", "Nodes: managers and workers")
+    public static Command Create(GlobalOptions globals) => new("node", "Manage nodes")
     {
         List(globals),
         Inspect(globals),
         Drain(globals),
-        SetAvailability(globals, "pause", Availability.Pause, "was already paused", "Place no more tasks on nodes"),
-        SetAvailability(globals, "activate", Availability.Active, "is already active", "Place tasks on nodes again"),
+        SetAvailability(globals, "pause", Availability.Pause, "was already paused", "Stop scheduling new tasks on nodes"),
+        SetAvailability(globals, "activate", Availability.Active, "is already active", "Resume scheduling tasks on nodes"),
         NodeUpdateCommand.Create(globals),
         RoleCommands.Promote(globals),
         RoleCommands.Demote(globals),
@@ -29,7 +29,7 @@ internal static class NodeCommands
 
     private static Command List(GlobalOptions globals)
     {
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "ids only" };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
         var command = new Command("ls", "List nodes") { quiet };
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -93,8 +93,8 @@ internal static class NodeCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        var all = new Option<bool>("--all", "-a") { Description = "old tasks too" };
-        var command = SeveralNames.Command(globals, "inspect", "Show nodes and their tasks", "NODE", async (result, name, cancellationToken) =>
+        var all = new Option<bool>("--all", "-a") { Description = "include stopped tasks" };
+        var command = SeveralNames.Command(globals, "inspect", "Show details and tasks of nodes", "NODE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var node = await Lookup.NodeAsync(client, name, cancellationToken);
@@ -152,7 +152,7 @@ internal static class NodeCommands
             Description = "stop all tasks at once, instead of following each service's update settings",
         };
         var dryRun = PlanOutput.DryRun();
-        var command = SeveralNames.Command(globals, "drain", "Move nodes' tasks elsewhere and place no more there", "NODE", (result, name, cancellationToken) =>
+        var command = SeveralNames.Command(globals, "drain", "Move all tasks off nodes and stop scheduling on them", "NODE", (result, name, cancellationToken) =>
             result.GetValue(dryRun)
                 ? PlanOutput.PlanDrainAsync(globals, result, name, result.GetValue(force), cancellationToken)
                 : SetAsync(globals.Client(result), name, Availability.Drain, "was already drained", result.GetValue(force), cancellationToken));
@@ -208,19 +208,19 @@ internal static class NodeCommands
     private static Command Accept(GlobalOptions globals) => SeveralNames.Command(
         globals,
         "accept",
-        "Let new nodes in that wait for approval",
+        "Approve nodes that are waiting to join",
         "NODE",
         (result, name, cancellationToken) => ChangeAsync(
             globals.Client(result),
             name,
             spec => spec.Membership = spec.Membership == NodeSpec.Types.Membership.Pending
                 ? NodeSpec.Types.Membership.Accepted
-                : throw new CommandException($"Node {name} is accepted already"),
+                : throw new CommandException($"Node {name} is already accepted"),
             cancellationToken));
 
     private static Command Remove(GlobalOptions globals)
     {
-        var force = new Option<bool>("--force", "-f") { Description = "although they are not down" };
+        var force = new Option<bool>("--force", "-f") { Description = "remove nodes even if they are not down" };
         var command = SeveralNames.Command(globals, "remove", "Remove nodes", "NODE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);

@@ -9,8 +9,8 @@ internal sealed class NodeUpdateCommand
     private readonly Option<string[]> _labels = new("--label") { Description = "label key=value; replaces all labels" };
     private readonly Option<string[]> _added = new("--label-add") { Description = "add or change a label: key[=value]" };
     private readonly Option<string[]> _removed = new("--label-rm") { Description = "remove a label" };
-    private readonly Option<string?> _availability = new("--availability") { Description = "active, pause or drain" };
-    private readonly Option<string?> _role = new("--role") { Description = "worker or manager" };
+    private readonly Option<string?> _availability = new("--availability") { Description = "node availability: active, pause or drain" };
+    private readonly Option<string?> _role = new("--role") { Description = "rotate a join token: worker or manager" };
 
     public static Command Create(GlobalOptions globals)
     {
@@ -18,7 +18,7 @@ internal sealed class NodeUpdateCommand
         var name = new Argument<string>("NODE");
         options._availability.AcceptOnlyFromAmong("active", "pause", "drain");
         options._role.AcceptOnlyFromAmong("worker", "manager");
-        var command = new Command("update", "Change a node's labels, availability or role")
+        var command = new Command("update", "Update a node's labels, availability or role")
         {
             name, options._labels, options._added, options._removed, options._availability, options._role,
         };

@@ -9,8 +9,8 @@ internal sealed class PayloadSource
     // More than any payload may have: the manager refuses it, and says what the limit is.
     private const int Most = 1 << 20;
 
-    private readonly Argument<string?> _argument = new("FILE") { Description = "file to read the data from; standard input without it, and for -", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<string?> _option = new("--file", "-f") { Description = "the same as an option" };
+    private readonly Argument<string?> _argument = new("FILE") { Description = "file to read; - or omitted for standard input", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Option<string?> _option = new("--file", "-f") { Description = "file to read (alternative to the argument)" };
 
     public void AddTo(Command command)
     {
@@ -23,7 +23,7 @@ internal sealed class PayloadSource
         var (first, second) = (result.GetValue(_argument), result.GetValue(_option));
         if (first is not null && second is not null)
         {
-            throw new CommandException($"--file: the data comes from {first} already");
+            throw new CommandException($"--file: conflicts with the file argument {first}");
         }
 
         var file = first ?? second;

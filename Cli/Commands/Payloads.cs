@@ -12,7 +12,7 @@ internal static class Payloads
 
     public static Option<string[]> LabelOption() => new("--label", "-l") { Description = "label, key=value" };
 
-    public static Option<string?> TemplatingOption() => new("--template-driver") { Description = "golang: the data is a template that each task's node expands" };
+    public static Option<string?> TemplatingOption() => new("--template-driver") { Description = "template driver: golang expands the data for each task" };
 
     public static Annotations Annotations(string name, IEnumerable<string> labels)
     {

@@ -12,7 +12,7 @@ internal static class PlanOutput
 {
     private const int MaxRows = 100;
 
-    public static Option<bool> DryRun() => new("--dry-run") { Description = "show what would be started where, replaced and stopped, and change nothing" };
+    public static Option<bool> DryRun() => new("--dry-run") { Description = "show which tasks would start, stop or be replaced, without changing anything" };
 
     public static async Task PlanAsync(GlobalOptions globals, ParseResult result, PlanServiceRequest request, CancellationToken cancellationToken)
     {

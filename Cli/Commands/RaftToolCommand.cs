@@ -10,7 +10,7 @@ internal static class RaftToolCommand
 
     public static Command Create()
     {
-        var command = new Command("raft-tool", "Decrypt and show the log of a stopped manager on this machine: dump-wal, dump-snapshot, dump-object KIND")
+        var command = new Command("raft-tool", "Decrypt and dump the Raft data of a stopped local manager: dump-wal, dump-snapshot, dump-object KIND")
         {
             TreatUnmatchedTokensAsErrors = false,
         };
@@ -27,7 +27,7 @@ internal static class RaftToolCommand
     private static string Find() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Prepend(AppContext.BaseDirectory)
             .Select(directory => Path.Combine(directory, Daemon)).FirstOrDefault(p => Path.IsPathRooted(p) && File.Exists(p))
-        ?? throw new CommandException($"{Daemon}, which reads the log, is neither beside swarmctl nor in the path");
+        ?? throw new CommandException($"cannot find {Daemon} next to swarmctl or on PATH; raft-tool needs it");
 
     private static Process Start(ProcessStartInfo start)
     {
@@ -37,7 +37,7 @@ internal static class RaftToolCommand
         }
         catch (System.ComponentModel.Win32Exception e)
         {
-            throw new CommandException($"{start.FileName} could not be started: {e.Message}");
+            throw new CommandException($"cannot start {start.FileName}: {e.Message}");
         }
     }
 }

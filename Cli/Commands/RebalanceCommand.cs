@@ -12,7 +12,7 @@ internal static class RebalanceCommand
     public static Command Create(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var dryRun = new Option<bool>("--dry-run") { Description = "show what would be moved, and move nothing" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "show which tasks would move, without moving them" };
         var command = new Command("rebalance", "Spread a service's tasks evenly over the nodes, once") { name, dryRun };
         command.SetAction(async (result, cancellationToken) =>
         {

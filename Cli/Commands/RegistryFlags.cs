@@ -7,8 +7,8 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary>How nodes get at a service's image.</summary>
 internal sealed class RegistryFlags
 {
-    private readonly Option<bool> _auth = new("--with-registry-auth") { Description = "give the nodes the credentials that \"docker login\" has stored here for the image's registry" };
-    private readonly Option<bool> _resolve = new("--no-resolve-image") { Description = "is always so: each node asks the registry when it starts a task" };
+    private readonly Option<bool> _auth = new("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };
+    private readonly Option<bool> _resolve = new("--no-resolve-image") { Description = "no effect, accepted for Docker compatibility: each node resolves the tag when a task starts" };
 
     public void AddTo(Command command)
     {
@@ -30,7 +30,7 @@ internal sealed class RegistryFlags
         }
         else
         {
-            await globals.Error.WriteLineAsync($"Warning: no credentials are stored here for {RegistryCredentials.RegistryOf(container.Image)}; nodes pull {container.Image} without any");
+            await globals.Error.WriteLineAsync($"Warning: no registry credentials found for {RegistryCredentials.RegistryOf(container.Image)}; nodes will pull {container.Image} anonymously");
         }
     }
 }

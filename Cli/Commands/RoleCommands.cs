@@ -7,10 +7,10 @@ namespace SwarmOrleans.Cli.Commands;
 internal static class RoleCommands
 {
     public static Command Promote(GlobalOptions globals) =>
-        SetRole(globals, "promote", NodeRole.Manager, "is already a manager", "Make workers managers, without touching their tasks");
+        SetRole(globals, "promote", NodeRole.Manager, "is already a manager", "Promote workers to managers; their tasks keep running");
 
     public static Command Demote(GlobalOptions globals) =>
-        SetRole(globals, "demote", NodeRole.Worker, "is already a worker", "Make managers workers, without touching their tasks");
+        SetRole(globals, "demote", NodeRole.Worker, "is already a worker", "Demote managers to workers; their tasks keep running");
 
     private static Command SetRole(GlobalOptions globals, string verb, NodeRole role, string already, string description) =>
         SeveralNames.Command(globals, verb, description, "NODE", (result, name, cancellationToken) => NodeCommands.ChangeAsync(

@@ -10,17 +10,17 @@ namespace SwarmOrleans.Cli.Commands;
 internal static class RolloutCommands
 {
     public static Command Pause(GlobalOptions globals) =>
-        Steer(globals, "pause", "Hold a service's update: what is under way goes on, no further task is replaced", RolloutAction.Pause);
+        Steer(globals, "pause", "Pause a rolling update after the replacements in progress", RolloutAction.Pause);
 
     public static Command Resume(GlobalOptions globals) =>
-        Steer(globals, "resume", "Let a paused update go on; failures until now are forgiven", RolloutAction.Resume);
+        Steer(globals, "resume", "Resume a paused update and reset its failure count", RolloutAction.Resume);
 
     public static Command RollBack(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var to = new Option<string>("--to") { Description = "number of the revision, as \"service revisions\" shows it; else the previous spec" };
+        var to = new Option<string>("--to") { Description = "revision number from \"service revisions\"; the previous spec by default" };
         var wait = new WaitFlags();
-        var command = new Command("rollback", "Go back to an earlier spec of a service") { name, to };
+        var command = new Command("rollback", "Roll a service back to an earlier spec") { name, to };
         wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -49,7 +49,7 @@ internal static class RolloutCommands
     public static Command Revisions(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var command = new Command("revisions", "List the specs that a service can go back to, the present one last") { name };
+        var command = new Command("revisions", "List the revisions of a service, oldest first") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);

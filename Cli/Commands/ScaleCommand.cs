@@ -10,7 +10,7 @@ internal static class ScaleCommand
     {
         var targets = new Argument<string[]>("SERVICE=REPLICAS") { Arity = ArgumentArity.OneOrMore };
         var wait = new WaitFlags();
-        var command = new Command("scale", "Change the number of tasks of replicated services") { targets };
+        var command = new Command("scale", "Scale replicated services") { targets };
         wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {

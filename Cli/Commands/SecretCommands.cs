@@ -7,7 +7,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl secret</c>. What they hold is never shown.</summary>
 internal static class SecretCommands
 {
-    public static Command Create(GlobalOptions globals) => new("secret", "Secrets: files that only the tasks which need them see")
+    public static Command Create(GlobalOptions globals) => new("secret", "Manage secrets")
     {
         List(globals), Store(globals), Inspect(globals), Remove(globals),
     };
@@ -30,8 +30,8 @@ internal static class SecretCommands
         var file = new PayloadSource();
         var labels = Payloads.LabelOption();
         var templating = Payloads.TemplatingOption();
-        var driver = new Option<string?>("--driver", "-d") { Description = "driver that knows the data" };
-        var command = new Command("create", "Store a secret") { name, labels, templating, driver };
+        var driver = new Option<string?>("--driver", "-d") { Description = "secret driver" };
+        var command = new Command("create", "Create a secret from a file or standard input") { name, labels, templating, driver };
         file.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -57,7 +57,7 @@ internal static class SecretCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show secrets", "SECRET", async (result, name, cancellationToken) =>
+        return SeveralNames.Command(globals, "inspect", "Show details of secrets, without their data", "SECRET", async (result, name, cancellationToken) =>
         {
             var secret = await Lookup.SecretAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -73,7 +73,7 @@ internal static class SecretCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove secrets that no service uses", "SECRET", async (result, name, cancellationToken) =>
+        var command = SeveralNames.Command(globals, "remove", "Remove unused secrets", "SECRET", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var secret = await Lookup.SecretAsync(client, name, cancellationToken);

@@ -12,7 +12,7 @@ internal static class ServiceCommands
 {
     public static Command Create(GlobalOptions globals)
     {
-        var command = new Command("service", "Services: what should run")
+        var command = new Command("service", "Manage services")
         {
             List(globals), ServiceCreateCommand.Create(globals), Inspect(globals), ServiceUpdateCommand.Create(globals), ScaleCommand.Create(globals), Remove(globals), Ps(globals),
             RolloutCommands.Pause(globals), RolloutCommands.Resume(globals), RolloutCommands.RollBack(globals), RolloutCommands.Revisions(globals),
@@ -24,7 +24,7 @@ internal static class ServiceCommands
 
     private static Command List(GlobalOptions globals)
     {
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "ids only" };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
         var command = new Command("ls", "List services") { quiet };
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -96,8 +96,8 @@ internal static class ServiceCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        var all = new Option<bool>("--all", "-a") { Description = "old tasks too" };
-        var command = SeveralNames.Command(globals, "inspect", "Show services and their tasks", "SERVICE", async (result, name, cancellationToken) =>
+        var all = new Option<bool>("--all", "-a") { Description = "include stopped tasks" };
+        var command = SeveralNames.Command(globals, "inspect", "Show details and tasks of services", "SERVICE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var service = await Lookup.ServiceAsync(client, name, cancellationToken);
@@ -119,7 +119,7 @@ internal static class ServiceCommands
     private static Command Ps(GlobalOptions globals)
     {
         var names = new Argument<string[]>("SERVICE") { Arity = ArgumentArity.OneOrMore };
-        var all = new Option<bool>("--all", "-a") { Description = "old tasks too" };
+        var all = new Option<bool>("--all", "-a") { Description = "include stopped tasks" };
         var command = new Command("ps", "List the tasks of services") { names, all };
         command.SetAction(async (result, cancellationToken) =>
         {

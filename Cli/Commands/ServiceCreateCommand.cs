@@ -8,9 +8,9 @@ internal static class ServiceCreateCommand
 {
     public static Command Create(GlobalOptions globals)
     {
-        var image = new Argument<string[]>("IMAGE") { Description = "image, if --image does not give it; all that follows are arguments of its command", Arity = ArgumentArity.ZeroOrMore };
-        var name = new Option<string?>("--name") { Description = "name of the service; one is made up without it" };
-        var mode = new Option<string>("--mode") { Description = "replicated, global, replicated-job or global-job", DefaultValueFactory = _ => "replicated" };
+        var image = new Argument<string[]>("IMAGE") { Description = "image (alternative to --image), followed by the container's arguments", Arity = ArgumentArity.ZeroOrMore };
+        var name = new Option<string?>("--name") { Description = "service name; generated if omitted" };
+        var mode = new Option<string>("--mode") { Description = "service mode: replicated, global, replicated-job or global-job", DefaultValueFactory = _ => "replicated" };
         var (flags, networks, files) = (new ServiceFlags(isUpdate: false), new NetworkFlags(isUpdate: false), new FileFlags(isUpdate: false));
         var (registry, wait, dryRun) = (new RegistryFlags(), new WaitFlags(), PlanOutput.DryRun());
         var command = new Command("create", "Create a service") { image, name, mode, dryRun };
@@ -53,7 +53,7 @@ internal static class ServiceCreateCommand
     {
         if (words.Length > 0 && (container.Image.Length > 0 || (words.Length > 1 && container.Args.Count > 0)))
         {
-            throw new CommandException($"\"{words[0]}\": {(container.Image.Length > 0 ? "the image is given by --image already" : "arguments are given by --args already")}");
+            throw new CommandException($"\"{words[0]}\": {(container.Image.Length > 0 ? "conflicts with --image" : "conflicts with --args")}");
         }
 
         if (words is [var image, .. var arguments])
@@ -64,7 +64,7 @@ internal static class ServiceCreateCommand
 
         if (container.Image.Length == 0)
         {
-            throw new CommandException("--image is mandatory: no image is given, neither by it nor as the first argument");
+            throw new CommandException("--image is mandatory unless the image is the first argument");
         }
     }
 
@@ -85,7 +85,7 @@ internal static class ServiceCreateCommand
                 spec.GlobalJob = new GlobalJob();
                 break;
             default:
-                throw new CommandException($"--mode: \"{mode}\" is neither replicated, global, replicated-job nor global-job");
+                throw new CommandException($"--mode: \"{mode}\" must be replicated, global, replicated-job or global-job");
         }
     }
 }

@@ -11,10 +11,10 @@ internal static class ServiceUpdateCommand
     {
         var name = new Argument<string>("SERVICE");
         var force = new Option<bool>("--force") { Description = "replace all tasks even if nothing has changed" };
-        var rollback = new Option<bool>("--rollback") { Description = "go back to the previous spec" };
+        var rollback = new Option<bool>("--rollback") { Description = "roll back to the previous spec" };
         var (flags, networks, files) = (new ServiceFlags(isUpdate: true), new NetworkFlags(isUpdate: true), new FileFlags(isUpdate: true));
         var (registry, wait, dryRun) = (new RegistryFlags(), new WaitFlags(), PlanOutput.DryRun());
-        var command = new Command("update", "Change a service") { name, force, rollback, dryRun };
+        var command = new Command("update", "Update a service") { name, force, rollback, dryRun };
         flags.AddTo(command);
         networks.AddTo(command);
         files.AddTo(command);
@@ -36,7 +36,7 @@ internal static class ServiceUpdateCommand
 
             if (result.GetValue(rollback) != spec.Equals(service.Spec))
             {
-                throw new CommandException(result.GetValue(rollback) ? "--rollback: cannot be given together with flags that change the service" : "no changes detected");
+                throw new CommandException(result.GetValue(rollback) ? "--rollback: conflicts with flags that change the service" : "no changes detected");
             }
 
             await CapabilityCheck.RequireAsync(client, CapabilityCheck.NeededFor(service.Spec, spec), cancellationToken);

@@ -8,15 +8,15 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl task</c>.</summary>
 internal static class TaskCommands
 {
-    public static Command Create(GlobalOptions globals) => new("task", "Tasks: single runs of services")
+    public static Command Create(GlobalOptions globals) => new("task", "Manage tasks")
     {
         List(globals), Inspect(globals), ExplainCommands.Task(globals), LogCommands.OfTasks(globals), Remove(globals),
     };
 
     private static Command List(GlobalOptions globals)
     {
-        var all = new Option<bool>("--all", "-a") { Description = "old tasks too, and those that hold addresses for docker run" };
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "ids only" };
+        var all = new Option<bool>("--all", "-a") { Description = "include stopped tasks and network attachments of standalone containers" };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
         var command = new Command("ls", "List tasks") { all, quiet };
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -51,7 +51,7 @@ internal static class TaskCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show tasks", "TASK", async (result, id, cancellationToken) =>
+        return SeveralNames.Command(globals, "inspect", "Show details of tasks", "TASK", async (result, id, cancellationToken) =>
         {
             var client = globals.Client(result);
             var task = await Lookup.TaskAsync(client, id, cancellationToken);
@@ -84,7 +84,7 @@ internal static class TaskCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Delete tasks' objects; their services make others", "TASK", async (result, id, cancellationToken) =>
+        var command = SeveralNames.Command(globals, "remove", "Remove tasks; their services create replacements", "TASK", async (result, id, cancellationToken) =>
         {
             var client = globals.Client(result);
             var task = await Lookup.TaskAsync(client, id, cancellationToken);

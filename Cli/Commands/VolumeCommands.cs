@@ -12,7 +12,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl volume</c>: cluster volumes.</summary>
 internal static class VolumeCommands
 {
-    public static Command Create(GlobalOptions globals) => new("volume", "Cluster volumes")
+    public static Command Create(GlobalOptions globals) => new("volume", "Manage cluster volumes")
     {
         List(globals), CreateVolume(globals), Inspect(globals), Remove(globals),
     };
@@ -32,14 +32,14 @@ internal static class VolumeCommands
     private static Command CreateVolume(GlobalOptions globals)
     {
         var name = new Argument<string>("NAME");
-        var driver = new Option<string>("--driver", "-d") { Description = "driver that makes the volume", Required = true };
-        var options = new Option<string[]>("--opts") { Description = "option of the driver, key=value" };
-        var group = new Option<string>("--group") { Description = "group that mounts can ask for", DefaultValueFactory = _ => "" };
-        var scope = new Option<string>("--scope") { Description = "single or multi: nodes that use it at once", DefaultValueFactory = _ => "single" };
-        var sharing = new Option<string>("--sharing") { Description = "none, readonly, onewriter or all", DefaultValueFactory = _ => "none" };
-        var type = new Option<string>("--type") { Description = "mount or block", DefaultValueFactory = _ => "mount" };
-        var required = new Option<string?>("--required-bytes") { Description = "least capacity" };
-        var limit = new Option<string?>("--limit-bytes") { Description = "most capacity" };
+        var driver = new Option<string>("--driver", "-d") { Description = "volume driver", Required = true };
+        var options = new Option<string[]>("--opts") { Description = "driver option, key=value" };
+        var group = new Option<string>("--group") { Description = "volume group that mounts can refer to", DefaultValueFactory = _ => "" };
+        var scope = new Option<string>("--scope") { Description = "access scope: single or multi (node)", DefaultValueFactory = _ => "single" };
+        var sharing = new Option<string>("--sharing") { Description = "access sharing: none, readonly, onewriter or all", DefaultValueFactory = _ => "none" };
+        var type = new Option<string>("--type") { Description = "access type: mount or block", DefaultValueFactory = _ => "mount" };
+        var required = new Option<string?>("--required-bytes") { Description = "minimum capacity" };
+        var limit = new Option<string?>("--limit-bytes") { Description = "maximum capacity" };
         var secrets = new Option<string[]>("--secret") { Description = "secret for the driver, key=SECRET" };
         var labels = Payloads.LabelOption();
         var command = new Command("create", "Create a cluster volume") { name, driver, options, group, scope, sharing, type, required, limit, secrets, labels };
@@ -75,7 +75,7 @@ internal static class VolumeCommands
             {
                 "single" => Scope.SingleNode,
                 "multi" => Scope.MultiNode,
-                _ => throw new CommandException($"--scope: \"{scope}\" is neither single nor multi"),
+                _ => throw new CommandException($"--scope: \"{scope}\" must be single or multi"),
             },
             Sharing = sharing switch
             {
@@ -83,7 +83,7 @@ internal static class VolumeCommands
                 "readonly" => Sharing.ReadOnly,
                 "onewriter" => Sharing.OneWriter,
                 "all" => Sharing.All,
-                _ => throw new CommandException($"--sharing: \"{sharing}\" is neither none, readonly, onewriter nor all"),
+                _ => throw new CommandException($"--sharing: \"{sharing}\" must be none, readonly, onewriter or all"),
             },
         };
         switch (type)
@@ -95,7 +95,7 @@ internal static class VolumeCommands
                 mode.Block = new VolumeAccessMode.Types.BlockVolume();
                 return mode;
             default:
-                throw new CommandException($"--type: \"{type}\" is neither mount nor block");
+                throw new CommandException($"--type: \"{type}\" must be mount or block");
         }
     }
 
@@ -115,7 +115,7 @@ internal static class VolumeCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
+        return SeveralNames.Command(globals, "inspect", "Show details of cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
         {
             var volume = await Lookup.VolumeAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -141,7 +141,7 @@ internal static class VolumeCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var force = new Option<bool>("--force", "-f") { Description = "forget them, whatever their driver makes of it" };
+        var force = new Option<bool>("--force", "-f") { Description = "remove volumes without waiting for their driver" };
         var command = SeveralNames.Command(globals, "remove", "Remove cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);

@@ -10,8 +10,8 @@ namespace SwarmOrleans.Cli.Commands;
 /// </summary>
 internal sealed class WaitFlags
 {
-    private readonly Option<bool> _detach = new("--detach", "-d") { Description = "return at once; without a terminal that is so unless --detach=false is given" };
-    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "wait without showing how far it is" };
+    private readonly Option<bool> _detach = new("--detach", "-d") { Description = "do not wait for the service to converge; the default when output is not a terminal" };
+    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "do not show progress" };
 
     public void AddTo(Command command)
     {
@@ -42,7 +42,7 @@ internal sealed class WaitFlags
         }
         catch (Exception e) when (cancellationToken.IsCancellationRequested && e is OperationCanceledException or Grpc.Core.RpcException)
         {
-            await globals.Error.WriteLineAsync($"The managers go on with it. \"swarmctl service ps {serviceId}\" shows how far they are.");
+            await globals.Error.WriteLineAsync($"The operation continues in the background. Run \"swarmctl service ps {serviceId}\" to check progress.");
         }
     }
 

@@ -33,7 +33,7 @@ internal static class ListFunctions
         ? $"{new string(' ', Length(arguments[1]))}{text}{new string(' ', Length(arguments[2]))}"
         : "";
 
-    private static int Length(object? value) => value is long and >= 0 and <= TextTemplate.MaxOutput and var length ? (int)length : throw new TemplateException("a length must be a whole number");
+    private static int Length(object? value) => value is long and >= 0 and <= TextTemplate.MaxOutput and var length ? (int)length : throw new TemplateException("a length must be an integer");
 
     private static JsonNode? Json(object? value) => value switch
     {

@@ -27,7 +27,7 @@ internal sealed class ConvergenceWatch(TimeProvider time)
             _ when progress.HasConverged && progress.IsJob => new ConvergenceLook(progress, "the job is complete", Outcome.Done),
             _ when progress.HasConverged && left <= TimeSpan.Zero => new ConvergenceLook(progress, "the service has converged", Outcome.Done),
             State.RollbackStarted => new ConvergenceLook(progress, $"rolling back: {service.UpdateStatus.Message}", Outcome.None),
-            _ => new ConvergenceLook(progress, progress.HasConverged ? "waiting to see whether the tasks stay" : "", Outcome.None),
+            _ => new ConvergenceLook(progress, progress.HasConverged ? "verifying that the tasks are stable" : "", Outcome.None),
         };
     }
 

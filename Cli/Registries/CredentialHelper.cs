@@ -16,7 +16,7 @@ internal static class CredentialHelper
         var start = new ProcessStartInfo(program, ["get"]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         try
         {
-            using var process = Process.Start(start) ?? throw new CommandException($"--with-registry-auth: {program} could not be started");
+            using var process = Process.Start(start) ?? throw new CommandException($"--with-registry-auth: cannot start credential helper {program}");
             await process.StandardInput.WriteAsync(registry);
             process.StandardInput.Close();
             var errors = process.StandardError.ReadToEndAsync(cancellationToken);
@@ -28,7 +28,7 @@ internal static class CredentialHelper
         }
         catch (Win32Exception e)
         {
-            throw new CommandException($"--with-registry-auth: {program}, which Docker's configuration names, could not be started: {e.Message}");
+            throw new CommandException($"--with-registry-auth: cannot start credential helper {program}: {e.Message}");
         }
     }
 }

@@ -45,7 +45,7 @@ internal sealed class RegistryCredentials(string directory, Func<string, string,
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
         {
-            throw new CommandException($"--with-registry-auth: {path} cannot be read: {e.Message}");
+            throw new CommandException($"--with-registry-auth: cannot read {path}: {e.Message}");
         }
     }
 

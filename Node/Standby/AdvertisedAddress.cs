@@ -105,7 +105,7 @@ internal static class AdvertisedAddress
             }
         }
 
-        throw new MembershipException($"manager {peers[0]} cannot be reached: {failure!.Message}", failure);
+        throw new MembershipException($"cannot reach manager {peers[0]}: {failure!.Message}", failure);
     }
 
     private static IEnumerable<(string Name, IPAddress Address)> Interfaces() => NetworkInterface.GetAllNetworkInterfaces()

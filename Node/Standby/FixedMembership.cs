@@ -5,7 +5,7 @@ namespace SwarmOrleans.Daemon.Standby;
 /// <summary>A node whose flags say which cluster it belongs to: it would be there again after its next start.</summary>
 internal sealed class FixedMembership : IMembership
 {
-    private const string Refusal = "this node was started without --standby, its flags say where it belongs: stop it, and run swarmd leave to take it out of its swarm";
+    private const string Refusal = "this node was started without --standby, so its flags determine its membership: stop it and run swarmd leave to leave the swarm";
 
     public Task<string> CreateAsync(SwarmCreation creation, CancellationToken cancellationToken) => throw new MembershipException(Refusal);
 

@@ -133,7 +133,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     {
         if (_stay is not null)
         {
-            throw new MembershipException("this node is entering a swarm already");
+            throw new MembershipException("this node is already joining a swarm");
         }
 
         _file.Save(entered, addresses);
@@ -233,13 +233,13 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         return new NetworkRanges { Pools = [.. creation.AddressPools], SubnetSize = creation.SubnetSize, DataPathPort = creation.DataPathPort };
     }
 
-    [LoggerMessage(7040, LogLevel.Information, "this node belongs to no swarm: docker swarm init or docker swarm join enters one")]
+    [LoggerMessage(7040, LogLevel.Information, "this node is not part of a swarm: run docker swarm init or docker swarm join")]
     private partial void LogStandingBy();
 
-    [LoggerMessage(7041, LogLevel.Error, "this node cannot go on in its swarm: {Reason}; docker swarm leave --force takes it out")]
+    [LoggerMessage(7041, LogLevel.Error, "this node is no longer a swarm member: {Reason}; run docker swarm leave --force")]
     private partial void LogRemoved(string reason);
 
-    [LoggerMessage(7042, LogLevel.Warning, "a join was refused: {Reason}")]
+    [LoggerMessage(7042, LogLevel.Warning, "join refused: {Reason}")]
     private partial void LogRefusedToken(string reason);
 
     [LoggerMessage(7043, LogLevel.Warning, "ignoring --advertise-remote-api: this manager is in the Raft group as {Address}; demote it to change its address")]

@@ -83,14 +83,14 @@ public sealed class BadInputTests
         await RefusedAsync(swarm, "invalid memory value", [.. create, "--name", "a", "--memory-reservation", "1m"]);
         await RefusedAsync(swarm, "restart-delay cannot be negative", [.. create, "--name", "a", "--restart-delay=-1s"]);
         await RefusedAsync(swarm, "not a duration", [.. create, "--name", "a", "--update-delay", "soon"]);
-        await RefusedAsync(swarm, "endpoint.ports[0].publish_mode: no node of this swarm carries the routing mesh", [.. create, "--name", "a", "--publish", "published=80,target=80"]);
+        await RefusedAsync(swarm, "endpoint.ports[0].publish_mode: no node of this swarm provides the routing mesh", [.. create, "--name", "a", "--publish", "published=80,target=80"]);
         Assert.Empty((await swarm.DoAsync("service", "ls", "-q")).Trim());
         await swarm.DoAsync([.. create, "--name", "a", "--replicas", "0"]);
         await RefusedAsync(swarm, "name conflicts with an existing object", [.. create, "--name", "A"]);
         await RefusedAsync(swarm, "no changes detected", "service", "update", "a", "--replicas", "0");
         await RefusedAsync(swarm, "service b not found", "service", "rm", "b");
         swarm.Contact = "nobody";
-        await RefusedAsync(swarm, "no manager answers at the control socket", "node", "ls");
+        await RefusedAsync(swarm, "cannot connect to the manager's control socket", "node", "ls");
     }
 
     private static async Task RefusedAsync(TestSwarm swarm, string message, params string[] arguments)

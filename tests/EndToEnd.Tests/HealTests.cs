@@ -114,7 +114,7 @@ public sealed class HealTests
         Assert.True(watch.Elapsed < TimeSpan.FromSeconds(5), $"the refusal took {watch.Elapsed}");
         Assert.Contains("no leader", write.StandardError, StringComparison.Ordinal);
         Assert.Equal(12, (await swarm.RunningAsync("web")).Count);
-        Assert.Contains("1 of 3 managers answer, 2 are needed", await swarm.DoAsync("cluster", "status"), StringComparison.Ordinal);
+        Assert.Contains("1 of 3 managers are reachable, and quorum needs 2", await swarm.DoAsync("cluster", "status"), StringComparison.Ordinal);
     }
 
     private static async Task<TestSwarm> TwelveTasksAsync()

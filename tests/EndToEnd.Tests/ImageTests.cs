@@ -58,7 +58,7 @@ public sealed class ImageTests
         await swarm.DoAsync("service", "update", "web", "--force");
         await swarm.UntilAsync("another task", async () => (await swarm.RunningAsync("web")) is [var next] && next.Id != before);
         await RunsAsync("new");
-        Assert.Contains("the one that is here is used", swarm["m1"].Log, StringComparison.Ordinal);
+        Assert.Contains("using the local copy", swarm["m1"].Log, StringComparison.Ordinal);
 
         // On the node the tag goes on meaning what it meant.
         async Task PublishAsync(string content)

@@ -25,7 +25,7 @@ public sealed class OverlayNetworkTests
         // The manager's own agent alone, which runs processes: what they cannot have is refused with the way out.
         string[] web = ["--image", Image, "--command", "/bin/busybox", "--args", "httpd", "--args", "-f", "--args", "-p", "--args", "80"];
         var refused = await swarm.TryAsync(["service", "create", "--name", "web", "--network", "shop", .. web]);
-        Assert.Contains("cannot be on shop: name the network host, or add a node with a Docker engine first", refused.StandardError, StringComparison.Ordinal);
+        Assert.Contains("cannot attach to shop: use the network host, or add a node with a Docker engine first", refused.StandardError, StringComparison.Ordinal);
         refused = await swarm.TryAsync(["service", "create", "--name", "open", "--publish", "8080:80", .. web]);
         Assert.Contains("publish port 80 with mode=host", refused.StandardError, StringComparison.Ordinal);
 

@@ -20,7 +20,7 @@ public sealed class ReadmeSessionTests
         await swarm.DoAsync("service", "create", "--name", "redis", "--image", "redis:3.0.5");
         await swarm.UntilAsync("pending", async () => (await swarm.RunAsync("service", "inspect", "redis"))
             .Contains("no container engine on 1 node", StringComparison.Ordinal));
-        Assert.Contains("the service names no command that it could run as a process", await swarm.RunAsync("service", "explain", "redis"), StringComparison.Ordinal);
+        Assert.Contains("the service has no command to run as a host process", await swarm.RunAsync("service", "explain", "redis"), StringComparison.Ordinal);
     }
 
     internal static async Task SessionAsync(TestSwarm swarm, string[] command)

@@ -41,7 +41,7 @@ public sealed class StockEngineTests
 
         // Its agent asks at once. Later tries are up to eight seconds apart: a node that needs them would be DOWN for longer than in a swarm of engines.
         await swarm.UntilAsync("its node is READY again", async () => !(await swarm.RunAsync("node", "ls")).Contains(" DOWN ", StringComparison.Ordinal), seconds: 20);
-        await swarm.UntilAsync("one root", async () => !(await swarm.DoAsync("cluster", "inspect", "default")).Contains("being replaced", StringComparison.Ordinal));
+        await swarm.UntilAsync("one root", async () => !(await swarm.DoAsync("cluster", "inspect", "default")).Contains("rotation in progress", StringComparison.Ordinal));
         await swarm.UntilAsync("a task on the network again", async () => (await swarm.RunningAsync("web")).Count == 1);
         Assert.DoesNotContain("REJECTED", await swarm.DoAsync("service", "ps", "-a", "web"), StringComparison.Ordinal);
     }

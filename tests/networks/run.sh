@@ -174,7 +174,7 @@ encrypted() {
   is "packets are shorter" "$(inside 1 asker 'cat /sys/class/net/eth0/mtu')" $(($(mtu_of_link) - 110))
 
   swarm service create --name nowhere --image "$image" --network secret --constraint node.hostname==h2 > /dev/null
-  until_true 30 "no task on a node without WireGuard" explains nowhere 'cannot encrypt'
+  until_true 30 "no task on a node without WireGuard" explains nowhere 'WireGuard is unavailable'
   is "its engine has no such network" "$(engine 2 network ls -q --filter name=secret)" ''
   end "$lab/agent2.pid"
   start_agent 2

@@ -12,16 +12,16 @@ internal sealed class FileFlags
 
     private readonly Option<string[]> _secrets;
     private readonly Option<string[]> _configs;
-    private readonly Option<string[]> _removedSecrets = SpecFlags.Option<string[]>("--secret-rm --rm-secret", "secret that the tasks get no more");
-    private readonly Option<string[]> _removedConfigs = SpecFlags.Option<string[]>("--config-rm --rm-config", "config that the tasks get no more");
-    private readonly Option<string?> _credentials = new("--credential-spec") { Description = "credentials of a Windows container, config://NAME, file://FILE or registry://KEY" };
+    private readonly Option<string[]> _removedSecrets = SpecFlags.Option<string[]>("--secret-rm --rm-secret", "remove a secret");
+    private readonly Option<string[]> _removedConfigs = SpecFlags.Option<string[]>("--config-rm --rm-config", "remove a config");
+    private readonly Option<string?> _credentials = new("--credential-spec") { Description = "Windows credential spec, config://NAME, file://FILE or registry://KEY" };
     private readonly bool _isUpdate;
 
     public FileFlags(bool isUpdate)
     {
         _isUpdate = isUpdate;
-        _secrets = SpecFlags.Option<string[]>(isUpdate ? "--secret-add --add-secret" : "--secret", $"secret for the tasks, {Form}");
-        _configs = SpecFlags.Option<string[]>(isUpdate ? "--config-add --add-config" : "--config", $"config for the tasks, {Form}");
+        _secrets = SpecFlags.Option<string[]>(isUpdate ? "--secret-add --add-secret" : "--secret", $"secret to mount, {Form}");
+        _configs = SpecFlags.Option<string[]>(isUpdate ? "--config-add --add-config" : "--config", $"config to mount, {Form}");
     }
 
     public void AddTo(Command command)
@@ -101,7 +101,7 @@ internal sealed class FileFlags
         var (kind, name) = end < 0 ? ("", "") : (text[..end], text[(end + 3)..]);
         if (name.Length == 0 || kind is not ("file" or "registry" or "config"))
         {
-            throw new InvalidValueException("--credential-spec", text, "is neither config://NAME, file://FILE nor registry://KEY");
+            throw new InvalidValueException("--credential-spec", text, "must be config://NAME, file://FILE or registry://KEY");
         }
 
         if (kind != "config")

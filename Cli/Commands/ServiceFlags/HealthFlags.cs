@@ -11,7 +11,7 @@ internal static class HealthFlags
 
     public static void AddTo(SpecFlags flags)
     {
-        var none = SpecFlags.Option<bool>("--no-healthcheck", "check no health, whatever the image says");
+        var none = SpecFlags.Option<bool>("--no-healthcheck", "disable the image's health check");
         void Add(string name, string description, Action<HealthConfig, string, string> apply)
         {
             var option = SpecFlags.Option<string>(name, description);
@@ -19,20 +19,20 @@ internal static class HealthFlags
             {
                 if (result.GetValue(none))
                 {
-                    throw new CommandException($"{name}: cannot be given together with --no-healthcheck");
+                    throw new CommandException($"{name}: conflicts with --no-healthcheck");
                 }
 
                 apply(Of(spec), name, result.GetValue(option) ?? "");
             });
         }
 
-        Add("--health-cmd", "command line that fails while a container is not healthy; \"\" for the image's", (h, _, v) =>
+        Add("--health-cmd", "health check command; \"\" for the image's", (h, _, v) =>
             SpecFlags.Replace(h.Test, v.Length == 0 ? [] : ["CMD-SHELL", v]));
-        Add("--health-interval", "time between checks", (h, f, v) => h.Interval = Durations.Parse(f, v));
-        Add("--health-timeout", "time that a check may take", (h, f, v) => h.Timeout = Durations.Parse(f, v));
-        Add("--health-retries", "checks that fail in a row before a container is not healthy", (h, f, v) => h.Retries = int.CreateSaturating(Quantities.Whole(f, v)));
-        Add("--health-start-period", "time to start, in which failed checks do not count", (h, f, v) => h.StartPeriod = Durations.Parse(f, v));
-        Add("--health-start-interval", "time between checks while a container starts", (h, f, v) => h.StartInterval = Durations.Parse(f, v));
+        Add("--health-interval", "time between health checks", (h, f, v) => h.Interval = Durations.Parse(f, v));
+        Add("--health-timeout", "timeout of one health check", (h, f, v) => h.Timeout = Durations.Parse(f, v));
+        Add("--health-retries", "consecutive failed health checks before a container is unhealthy", (h, f, v) => h.Retries = int.CreateSaturating(Quantities.Whole(f, v)));
+        Add("--health-start-period", "start-up period in which failed health checks do not count", (h, f, v) => h.StartPeriod = Durations.Parse(f, v));
+        Add("--health-start-interval", "time between health checks during the start period", (h, f, v) => h.StartInterval = Durations.Parse(f, v));
         flags.Add(none, (result, spec) => ContainerFlags.Of(spec).Healthcheck = result.GetValue(none) ? new HealthConfig { Test = { None } } : null);
     }
 

@@ -19,7 +19,7 @@ internal sealed class MountFlags
         [
             (SpecFlags.Option<string[]>("--bind", "bind mount, source:target"), MountType.Bind, (f, v) => ShortMounts.Pair(f, MountType.Bind, v)),
             (SpecFlags.Option<string[]>("--volume", "anonymous volume at target"), MountType.Volume, (_, v) => new Mount { Type = MountType.Volume, Target = v }),
-            (SpecFlags.Option<string[]>("--tmpfs", "memory file system, target[:size=,mode=,ro,rw,exec,noexec]"), MountType.Tmpfs, ShortMounts.Tmpfs),
+            (SpecFlags.Option<string[]>("--tmpfs", "tmpfs mount, target[:size=,mode=,ro,rw,exec,noexec]"), MountType.Tmpfs, ShortMounts.Tmpfs),
             (SpecFlags.Option<string[]>("--npipe", "named pipe, source:target"), MountType.Npipe, (f, v) => ShortMounts.Pair(f, MountType.Npipe, v)),
         ];
     }
@@ -45,7 +45,7 @@ internal sealed class MountFlags
             return;
         }
 
-        flags.Texts("--mount-rm", "mount to take away, by its target", (s, f, targets) =>
+        flags.Texts("--mount-rm", "remove a mount by its target path", (s, f, targets) =>
         {
             var list = ContainerFlags.Of(s).Mounts;
             foreach (var target in targets)
@@ -53,7 +53,7 @@ internal sealed class MountFlags
                 list.Remove(list.FirstOrDefault(m => m.Target == target) ?? throw new CommandException($"{f}: the service has no mount at {target}"));
             }
         });
-        flags.Texts("--mount-add", "mount to add, or to put in the place of the one with the same target", (s, f, values) =>
+        flags.Texts("--mount-add", "add a mount, or replace the one with the same target", (s, f, values) =>
         {
             var added = values.Select(v => Parse(f, v)).ToList();
             var list = ContainerFlags.Of(s).Mounts;

@@ -10,8 +10,8 @@ internal sealed class NetworkFlags(bool isUpdate)
     private const string Form = "NAME or name=,alias=,driver-opt=key=value";
 
     private readonly Option<string[]> _all = new("--network") { Description = $"network to attach tasks to, {Form}{(isUpdate ? "; replaces all" : "")}" };
-    private readonly Option<string[]> _removed = new("--network-rm") { Description = "network to take tasks off" };
-    private readonly Option<string[]> _added = new("--network-add") { Description = $"network to attach tasks to besides, {Form}" };
+    private readonly Option<string[]> _removed = new("--network-rm") { Description = "detach from a network" };
+    private readonly Option<string[]> _added = new("--network-add") { Description = $"attach to a network, {Form}" };
 
     public void AddTo(Command command)
     {

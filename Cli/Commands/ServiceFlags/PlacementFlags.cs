@@ -10,7 +10,7 @@ internal static class PlacementFlags
         AddNumbers(flags);
         flags.List("--constraint", "placement constraint, such as node.role==worker", s => Of(s).Constraints, (_, v) => [v], c => c);
         flags.List("--placement-pref", "placement preference, spread=node.labels.NAME", s => Of(s).Preferences, Preferences, Spell);
-        flags.Number("--replicas-max-per-node", "most tasks on one node; 0 for no limit", (s, _, v) => Of(s).MaxReplicas = v);
+        flags.Number("--replicas-max-per-node", "maximum tasks per node; 0 for no limit", (s, _, v) => Of(s).MaxReplicas = v);
         flags.Text(
             "--placement-strategy",
             "placement strategy: spread, binpack (needs a CPU or memory reservation) or default (the cluster's)",
@@ -19,15 +19,15 @@ internal static class PlacementFlags
 
     private static void AddNumbers(SpecFlags flags)
     {
-        var replicas = SpecFlags.Option<string>("--replicas", "number of tasks; of a job, number of completions");
-        var completions = SpecFlags.Option<string>("--total-completions", "tasks of a job in all");
-        var concurrent = SpecFlags.Option<string>("--max-concurrent", "tasks of a job at once; without a number of completions as many complete");
+        var replicas = SpecFlags.Option<string>("--replicas", "number of tasks; for a job, number of completions");
+        var completions = SpecFlags.Option<string>("--total-completions", "total number of job tasks to complete");
+        var concurrent = SpecFlags.Option<string>("--max-concurrent", "maximum concurrent job tasks; also the default number of completions");
         flags.Add(replicas, (field, spec, value) => SetReplicas(spec, field, Quantities.Whole(field, value ?? "")));
         flags.Add(completions, (result, spec) =>
         {
             var job = Job(spec, completions.Name);
             job.TotalCompletions = SpecFlags.IsGiven(result, replicas)
-                ? throw new CommandException($"{completions.Name}: the number of completions is given by --replicas already")
+                ? throw new CommandException($"{completions.Name}: conflicts with --replicas")
                 : Quantities.Whole(completions.Name, result.GetValue(completions) ?? "");
         });
         flags.Add(concurrent, (result, spec) =>
@@ -45,7 +45,7 @@ internal static class PlacementFlags
 
     private static IEnumerable<PlacementPreference> Preferences(string field, string text) => KeyValues.Parse(field, [text]).Select(p => p.Key == "spread"
         ? new PlacementPreference { Spread = new SpreadOver { SpreadDescriptor = p.Value } }
-        : throw new InvalidValueException(field, p.Key, "is not known, only spread"));
+        : throw new InvalidValueException(field, p.Key, "is not supported; use spread"));
 
     private static string Spell(PlacementPreference preference) => $"spread={preference.Spread?.SpreadDescriptor}";
 
@@ -62,7 +62,7 @@ internal static class PlacementFlags
                 (job.MaxConcurrent, job.TotalCompletions) = (job.MaxConcurrent == job.TotalCompletions ? replicas : job.MaxConcurrent, replicas);
                 break;
             default:
-                throw new CommandException($"{field}: only replicated services and jobs have a number of tasks");
+                throw new CommandException($"{field}: only replicated services and jobs can be scaled");
         }
     }
 

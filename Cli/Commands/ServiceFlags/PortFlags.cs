@@ -7,12 +7,12 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary>Ports that a service publishes, and how its name is resolved.</summary>
 internal static class PortFlags
 {
-    private const string Long = "port published for the service, [published:]target[/protocol] or published=,target=,protocol=,mode=";
+    private const string Long = "publish a port, [published:]target[/protocol] or published=,target=,protocol=,mode=";
 
     public static void AddTo(SpecFlags flags)
     {
         var all = SpecFlags.Option<string[]>("--publish -p", flags.IsUpdate ? $"{Long}; replaces all" : Long);
-        var named = SpecFlags.Option<string[]>("--ports", "port published on the task's node, name:port[/protocol][:nodeport[/protocol]]");
+        var named = SpecFlags.Option<string[]>("--ports", "publish a port in host mode, name:port[/protocol][:nodeport[/protocol]]");
 
         // Both may be given: the second adds to the first, and by itself replaces ports of the nodes only.
         flags.Add(all, (field, spec, values) => SpecFlags.Replace(Of(spec).Ports, values!.SelectMany(v => Ports.Parse(field, v))));
@@ -24,15 +24,15 @@ internal static class PortFlags
         if (flags.IsUpdate)
         {
             // Ports go first, so that one can be published in another way by the same command.
-            flags.Texts("--publish-rm", "port to publish no more, [published:]target[/protocol] or target=,published=,protocol=,mode=", (s, f, v) => Array.ForEach(v, t => Remove(s, f, t)));
-            flags.Texts("--publish-add", "port to publish besides, as --publish has it", Add);
+            flags.Texts("--publish-rm", "remove a published port, [published:]target[/protocol] or target=,published=,protocol=,mode=", (s, f, v) => Array.ForEach(v, t => Remove(s, f, t)));
+            flags.Texts("--publish-add", "add a published port (same syntax as --publish)", Add);
         }
 
-        flags.Text("--endpoint-mode", "vip or dnsrr: how the service's name is resolved", (s, f, v) => Of(s).Mode = v switch
+        flags.Text("--endpoint-mode", "service discovery mode: vip (virtual IP) or dnsrr (DNS round robin)", (s, f, v) => Of(s).Mode = v switch
         {
             "vip" => EndpointSpec.Types.ResolutionMode.Vip,
             "dnsrr" => EndpointSpec.Types.ResolutionMode.Dnsrr,
-            _ => throw new InvalidValueException(f, v, "is neither vip nor dnsrr"),
+            _ => throw new InvalidValueException(f, v, "must be vip or dnsrr"),
         });
     }
 

@@ -14,25 +14,25 @@ internal static class PrivilegeFlags
     public static void AddTo(SpecFlags flags)
     {
         AddCapabilities(flags);
-        flags.Texts("--security-opt", "no-new-privileges, seccomp=unconfined|FILE, apparmor=unconfined or label=disable|user:…|role:…|type:…|level:…; replaces all", (s, f, v) =>
+        flags.Texts("--security-opt", "security option: no-new-privileges, seccomp=unconfined|FILE, apparmor=unconfined or label=disable|user:…|role:…|type:…|level:…; replaces all", (s, f, v) =>
         {
             var credentials = ContainerFlags.Of(s).Privileges?.CredentialSpec;
             ContainerFlags.Of(s).Privileges = new Privileges { CredentialSpec = credentials };
             Array.ForEach(v, o => Set(ContainerFlags.Of(s).Privileges, f, o));
         });
-        flags.Map("--sysctl", "kernel setting of the containers' namespaces, key=value", s => ContainerFlags.Of(s).Sysctls);
-        flags.List("--ulimit", "limit of the container, NAME=SOFT[:HARD]", s => ContainerFlags.Of(s).Ulimits, (f, v) => [Ulimits.Parse(f, v)], u => u.Name);
-        flags.Text("--oom-score-adj", "how soon the kernel ends the tasks when memory is short, -1000 to 1000", (s, f, v) =>
+        flags.Map("--sysctl", "sysctl, key=value", s => ContainerFlags.Of(s).Sysctls);
+        flags.List("--ulimit", "ulimit, NAME=SOFT[:HARD]", s => ContainerFlags.Of(s).Ulimits, (f, v) => [Ulimits.Parse(f, v)], u => u.Name);
+        flags.Text("--oom-score-adj", "OOM killer score adjustment, -1000 to 1000", (s, f, v) =>
             ContainerFlags.Of(s).OomScoreAdj = Quantities.Signed(f, v) is >= -1000 and <= 1000 and var score ? score : throw new InvalidValueException(f, v, "is not between -1000 and 1000"));
-        flags.Number("--limit-pids", "processes that a container may have; 0 for no limit", (s, f, v) =>
-            ContainerFlags.Of(s).PidsLimit = v <= long.MaxValue ? (long)v : throw new InvalidValueException(f, $"{v}", "is more processes than there can be"));
+        flags.Number("--limit-pids", "maximum processes per container; 0 for no limit", (s, f, v) =>
+            ContainerFlags.Of(s).PidsLimit = v <= long.MaxValue ? (long)v : throw new InvalidValueException(f, $"{v}", "is too large"));
     }
 
     // One that is given and taken by the same command is given. In an update, one that was taken is given back before it is given, and the other way round.
     private static void AddCapabilities(SpecFlags flags)
     {
-        var added = SpecFlags.Option<string[]>("--cap-add --add-capability", "kernel capability that the container gets, or ALL");
-        var dropped = SpecFlags.Option<string[]>("--cap-drop --rm-capability", "kernel capability that the container loses, or ALL");
+        var added = SpecFlags.Option<string[]>("--cap-add --add-capability", "add a Linux capability, or ALL");
+        var dropped = SpecFlags.Option<string[]>("--cap-drop --rm-capability", "drop a Linux capability, or ALL");
         string[] Read(ParseResult result, Option<string[]> option) =>
             [.. (result.GetValue(option) ?? []).Select(c => Capabilities.Parse(SpecFlags.NameOf(result, option), c)).Distinct()];
 
@@ -76,7 +76,7 @@ internal static class PrivilegeFlags
                 Label(privileges.SelinuxContext ??= new SELinux(), value[..colon], value[(colon + 1)..]);
                 break;
             default:
-                throw new InvalidValueException(field, text, "is neither no-new-privileges, seccomp=unconfined|FILE, apparmor=unconfined nor label=disable|user:…|role:…|type:…|level:…");
+                throw new InvalidValueException(field, text, "must be no-new-privileges, seccomp=unconfined|FILE, apparmor=unconfined or label=disable|user:…|role:…|type:…|level:…");
         }
     }
 

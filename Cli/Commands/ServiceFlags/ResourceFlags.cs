@@ -7,13 +7,13 @@ internal static class ResourceFlags
 {
     public static void AddTo(SpecFlags flags)
     {
-        flags.Text("--cpu-limit --limit-cpu", "CPUs that a task may use", (s, f, v) => Limits(s).NanoCpus = Quantities.NanoCpus(f, v));
-        flags.Text("--cpu-reservation --reserve-cpu", "CPUs that a task's node must have free", (s, f, v) => Reservations(s).NanoCpus = Quantities.NanoCpus(f, v));
-        flags.Text("--memory-limit --limit-memory", "memory that a task may use", (s, f, v) => Limits(s).MemoryBytes = Sizes.Parse(f, v));
-        flags.Text("--memory-reservation --reserve-memory", "memory that a task's node must have free", (s, f, v) => Reservations(s).MemoryBytes = Sizes.Parse(f, v));
+        flags.Text("--cpu-limit --limit-cpu", "CPU limit per task", (s, f, v) => Limits(s).NanoCpus = Quantities.NanoCpus(f, v));
+        flags.Text("--cpu-reservation --reserve-cpu", "CPUs reserved per task", (s, f, v) => Reservations(s).NanoCpus = Quantities.NanoCpus(f, v));
+        flags.Text("--memory-limit --limit-memory", "memory limit per task", (s, f, v) => Limits(s).MemoryBytes = Sizes.Parse(f, v));
+        flags.Text("--memory-reservation --reserve-memory", "memory reserved per task", (s, f, v) => Reservations(s).MemoryBytes = Sizes.Parse(f, v));
         flags.List(
             "--generic-resources --generic-resource",
-            "resource that a task's node must have free, kind=number, commas between several",
+            "generic resource reservation, kind=number[,…]",
             s => Reservations(s).Generic,
             Generic,
             KindOf,

@@ -20,8 +20,8 @@ internal sealed class ServiceFlags
         ResourceFlags.AddTo(_flags);
         PolicyFlags.AddTo(_flags);
         _flags.Map("--label -l", "service label, key=value", s => s.Annotations.Labels);
-        _flags.Text("--log-driver", "driver of the tasks' logs", (s, _, v) => LogDriver(s).Name = v);
-        _flags.Texts("--log-opt", "option of the log driver, key=value; replaces all", SetLogOptions);
+        _flags.Text("--log-driver", "logging driver", (s, _, v) => LogDriver(s).Name = v);
+        _flags.Texts("--log-opt", "logging driver option, key=value; replaces all", SetLogOptions);
     }
 
     public void AddTo(Command command) => _flags.AddTo(command);

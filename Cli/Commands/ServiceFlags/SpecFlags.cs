@@ -124,7 +124,7 @@ internal sealed class SpecFlags(bool isUpdate)
         }
 
         var name = names.Split(' ').Last(n => n.StartsWith("--", StringComparison.Ordinal));
-        Texts($"{name}-rm", $"take away: {description}", (spec, field, values) =>
+        Texts($"{name}-rm", $"remove: {description}", (spec, field, values) =>
         {
             foreach (var value in values.Where(v => !remove(spec, v)))
             {

@@ -31,7 +31,7 @@ internal static class SpecDifference
             else if (field.IsRepeated)
             {
                 var (former, present) = (Items(before), Items(after));
-                foreach (var line in former.Except(present).Select(i => $"{place}: - {i}").Concat(present.Except(former).Select(i => $"{place}: + {i}")).DefaultIfEmpty($"{place}: in another order"))
+                foreach (var line in former.Except(present).Select(i => $"{place}: - {i}").Concat(present.Except(former).Select(i => $"{place}: + {i}")).DefaultIfEmpty($"{place}: reordered"))
                 {
                     yield return line;
                 }

@@ -13,7 +13,7 @@ namespace SwarmOrleans.Cli.Commands.Stacks;
 /// <summary><c>swarmctl stack</c>. Stacks have the labels that Docker gives them: either client works with those of the other.</summary>
 internal static class StackCommands
 {
-    public static Command Create(GlobalOptions globals) => new("stack", "Stacks: services from a stack file, deployed as one")
+    public static Command Create(GlobalOptions globals) => new("stack", "Manage stacks")
     {
         StackDeployCommand.Create(globals), Config(globals), List(globals), StackServicesCommand.Create(globals), StackTasksCommand.Create(globals), Remove(globals),
     };
@@ -21,8 +21,8 @@ internal static class StackCommands
     private static Command Config(GlobalOptions globals)
     {
         var input = new StackInput();
-        var command = new Command("config", "Show stack files as they are understood: joined, with anchors resolved and variables put in");
-        var isRaw = new Option<bool>("--skip-interpolation") { Description = "leave variables as they are written" };
+        var command = new Command("config", "Print the merged stack files, with anchors resolved and variables interpolated");
+        var isRaw = new Option<bool>("--skip-interpolation") { Description = "do not interpolate variables" };
         input.AddTo(command);
         command.Add(isRaw);
         command.SetAction(async (result, cancellationToken) =>
@@ -66,8 +66,8 @@ internal static class StackCommands
     private static Command Remove(GlobalOptions globals)
     {
         var name = new Argument<string[]>("STACK") { Arity = ArgumentArity.OneOrMore };
-        var detach = new Option<bool>("--detach", "-d") { Description = "return at once; --detach=false waits until all tasks have stopped", DefaultValueFactory = _ => true };
-        var command = new Command("rm", "Remove stacks with their services, networks, secrets and configs; volumes stay") { name, detach };
+        var detach = new Option<bool>("--detach", "-d") { Description = "return immediately; --detach=false waits until all tasks have stopped", DefaultValueFactory = _ => true };
+        var command = new Command("rm", "Remove stacks with their services, networks, secrets and configs; volumes are kept") { name, detach };
         command.Aliases.Add("remove");
         command.Aliases.Add("down");
         command.SetAction(async (result, cancellationToken) =>
@@ -88,7 +88,7 @@ internal static class StackCommands
                 }
             }
 
-            return kept.Count == 0 ? 0 : throw new CommandException($"others use what belongs to the stack: {string.Join(", ", kept)}");
+            return kept.Count == 0 ? 0 : throw new CommandException($"cannot remove objects that are in use outside the stack: {string.Join(", ", kept)}");
         });
         return command;
     }

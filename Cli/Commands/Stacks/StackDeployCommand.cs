@@ -19,13 +19,13 @@ internal static class StackDeployCommand
     {
         var name = new Argument<string>("STACK");
         var input = new StackInput();
-        var prune = new Option<bool>("--prune") { Description = "remove services of the stack that the files no longer have" };
-        var dryRun = new Option<bool>("--dry-run") { Description = "show what would change, field by field, and change nothing; the exit status is 2 when something would" };
-        var login = new Option<bool>("--with-registry-auth") { Description = "give the nodes the credentials that docker login has stored for the images' registries" };
-        var resolve = new Option<string>("--resolve-image") { Description = "when managers ask registries for the digests of images, to pin the services to them: never, changed or always", DefaultValueFactory = _ => "never" };
+        var prune = new Option<bool>("--prune") { Description = "remove services that are no longer in the stack files" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "show the changes without applying them; exits with status 2 if there are any" };
+        var login = new Option<bool>("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };
+        var resolve = new Option<string>("--resolve-image") { Description = "when to query the registry and pin images to their digests: never, changed or always", DefaultValueFactory = _ => "never" };
         resolve.AcceptOnlyFromAmong("never", "changed", "always");
         var wait = new StackWaitFlags();
-        var command = new Command("deploy", "Deploy a stack, or change it to what its files say") { name, prune, dryRun, login, resolve };
+        var command = new Command("deploy", "Deploy a new stack or update an existing one") { name, prune, dryRun, login, resolve };
         command.Aliases.Add("up");
         input.AddTo(command);
         wait.AddTo(command);
@@ -96,12 +96,12 @@ internal static class StackDeployCommand
             source.Report(globals.Error, reader.UsedVariables);
             if (stack.IgnoredKeys.Count > 0)
             {
-                await globals.Error.WriteLineAsync($"Warning: a swarm does not have these, they are ignored: {string.Join(", ", stack.IgnoredKeys)}");
+                await globals.Error.WriteLineAsync($"Warning: ignoring unsupported options: {string.Join(", ", stack.IgnoredKeys)}");
             }
 
             if (reader.MissingVariables.Count > 0)
             {
-                await globals.Error.WriteLineAsync($"Warning: these variables are not set, nothing stands in their place: {string.Join(", ", reader.MissingVariables.Order(StringComparer.Ordinal))}");
+                await globals.Error.WriteLineAsync($"Warning: unset variables default to an empty string: {string.Join(", ", reader.MissingVariables.Order(StringComparer.Ordinal))}");
             }
 
             foreach (var note in stack.Notes)

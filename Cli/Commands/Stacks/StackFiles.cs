@@ -34,24 +34,24 @@ internal sealed partial class StackFiles : IStackFiles
         using var handle = Open(path, ReadAtOnce);
         if (handle.IsInvalid)
         {
-            throw File.Exists(path) ? new IOException($"{path} cannot be read: {Marshal.GetLastPInvokeErrorMessage()}") : new FileNotFoundException($"{path} is missing");
+            throw File.Exists(path) ? new IOException($"cannot read {path}: {Marshal.GetLastPInvokeErrorMessage()}") : new FileNotFoundException($"{path} is missing");
         }
 
         using var file = new FileStream(handle, FileAccess.Read);
         if (!file.CanSeek)
         {
-            throw new IOException($"{path} is not an ordinary file");
+            throw new IOException($"{path} is not a regular file");
         }
 
         if (file.Length > limit)
         {
-            throw new IOException($"{path} has {file.Length} bytes; at most {limit} are read");
+            throw new IOException($"{path} has {file.Length} bytes; the limit is {limit}");
         }
 
         // A device has no length, and may never end.
         var content = new byte[file.Length];
         file.ReadExactly(content);
-        return file.ReadByte() < 0 ? content : throw new IOException($"{path} is not an ordinary file");
+        return file.ReadByte() < 0 ? content : throw new IOException($"{path} is not a regular file");
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -13,16 +13,16 @@ internal sealed class StackInput
 
     private readonly Option<string[]> _files = new("--compose-file", "-c")
     {
-        Description = "stack file, or - for standard input; later ones add to earlier ones",
+        Description = "Compose file, or - for standard input; several files are merged in order",
         Required = true,
     };
 
     private readonly Option<string[]> _variables = new("--env-file")
     {
-        Description = "file with variables for the stack file; by default .env beside it. Variables of the shell win",
+        Description = "file of variables for interpolation; .env next to the stack file by default. The environment takes precedence",
     };
 
-    private readonly Option<bool> _noVariables = new("--no-env-file") { Description = "read no .env file, as Docker does" };
+    private readonly Option<bool> _noVariables = new("--no-env-file") { Description = "do not read the .env file" };
 
     public void AddTo(Command command)
     {

@@ -13,7 +13,7 @@ internal static class StackTasksCommand
     {
         var stack = new Argument<string>("STACK");
         var flags = new ListFlags("id", "name", "label", "service", "node", "desired-state");
-        var isWhole = new Option<bool>("--no-trunc") { Description = "with --format and --quiet: whole ids, digests and errors" };
+        var isWhole = new Option<bool>("--no-trunc") { Description = "do not truncate IDs, digests and errors (with --format or --quiet)" };
         var command = new Command("ps", "List the tasks of a stack") { stack, isWhole };
         flags.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
@@ -59,7 +59,7 @@ internal static class StackTasksCommand
             DesiredStates = { given["desired-state"].Select(StateOf) },
             NodeIds =
             {
-                given["node"].Select(name => nodes.FirstOrDefault(n => n.Id == name || Lookup.NameOf(n) == name)?.Id ?? throw new InvalidValueException("--filter", name, "is no node")),
+                given["node"].Select(name => nodes.FirstOrDefault(n => n.Id == name || Lookup.NameOf(n) == name)?.Id ?? throw new InvalidValueException("--filter", name, "is not a node")),
             },
         };
         ListFlags.AddLabels(filter.Labels, given["label"]);
@@ -68,7 +68,7 @@ internal static class StackTasksCommand
 
     private static TaskState StateOf(string word) => Enum.GetValues<TaskState>().Where(s => s.ToString().Equals(word, StringComparison.OrdinalIgnoreCase)).ToList() is [var state]
         ? state
-        : throw new InvalidValueException("--filter", word, "is no state of a task; use running, shutdown or accepted");
+        : throw new InvalidValueException("--filter", word, "is not a task state; use running, shutdown or accepted");
 
     private static (string, ulong, string) PlaceOf(SwarmTask task) => (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : "");
 

@@ -13,8 +13,8 @@ internal sealed class StackWaitFlags
 
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Option<bool> _detach = new("--detach", "-d") { Description = "return at once" };
-    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "wait without showing how far it is" };
+    private readonly Option<bool> _detach = new("--detach", "-d") { Description = "return immediately instead of waiting for the services to converge" };
+    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "do not show progress" };
 
     public void AddTo(Command command)
     {
@@ -39,7 +39,7 @@ internal sealed class StackWaitFlags
         }
         catch (Exception e) when (cancellationToken.IsCancellationRequested && e is OperationCanceledException or Grpc.Core.RpcException)
         {
-            await globals.Error.WriteLineAsync($"The managers go on with it. \"swarmctl stack ps {stack}\" shows how far they are.");
+            await globals.Error.WriteLineAsync($"The deployment continues in the background. Run \"swarmctl stack ps {stack}\" to check progress.");
             return;
         }
 
@@ -107,7 +107,7 @@ internal sealed class StackWaitFlags
         }
         catch (Exception e) when (e is Grpc.Core.RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            lines.Add("(its node does not give its log)");
+            lines.Add("(logs are unavailable from the node)");
         }
 
         return lines;

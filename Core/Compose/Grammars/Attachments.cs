@@ -28,7 +28,7 @@ internal static class Attachments
                     attachment.DriverAttachmentOpts[name] = setting;
                     break;
                 default:
-                    throw new InvalidValueException(field, key, "is not known; use name, alias, driver-opt");
+                    throw new InvalidValueException(field, key, "is unknown; use name, alias, driver-opt");
             }
         }
 

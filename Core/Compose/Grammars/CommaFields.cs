@@ -54,6 +54,6 @@ internal static class CommaFields
             value.Append('"');
         }
 
-        throw new InvalidValueException(field, text, "has a quote that is not closed");
+        throw new InvalidValueException(field, text, "has an unterminated quote");
     }
 }

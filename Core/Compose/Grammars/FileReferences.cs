@@ -31,7 +31,7 @@ internal sealed record FileReference(string Source, string? Target = null, strin
                 "uid" => reference with { Uid = value },
                 "gid" => reference with { Gid = value },
                 "mode" => reference with { Mode = FileModes.Parse(field, value) },
-                _ => throw new InvalidValueException(field, key, "is not known; use source, target, uid, gid, mode"),
+                _ => throw new InvalidValueException(field, key, "is unknown; use source, target, uid, gid, mode"),
             };
         }
 

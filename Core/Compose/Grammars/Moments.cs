@@ -25,7 +25,7 @@ internal static partial class Moments
 
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
             ? Timestamp.FromDateTimeOffset(time)
-            : throw new InvalidValueException(field, text, "is neither a time such as 2030-01-01T12:00:00Z nor a duration such as 10m");
+            : throw new InvalidValueException(field, text, "must be a time such as 2030-01-01T12:00:00Z or a duration such as 10m");
     }
 
     [GeneratedRegex(@"^[0-9]{2,12}(?:\.[0-9]{1,9})?\z")]

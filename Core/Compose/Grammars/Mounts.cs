@@ -19,7 +19,7 @@ internal static class Mounts
             switch (key)
             {
                 case "type":
-                    mount.Type = Word<MountType>(field, value, "is neither bind, volume, tmpfs, npipe nor cluster");
+                    mount.Type = Word<MountType>(field, value, "must be bind, volume, tmpfs, npipe or cluster");
                     break;
                 case "source" or "src":
                     mount.Source = value;
@@ -31,12 +31,12 @@ internal static class Mounts
                     mount.Readonly = Flag(field, key, value);
                     break;
                 case "consistency":
-                    mount.Consistency = Word<Mount.Types.Consistency>(field, value, "is neither default, consistent, cached nor delegated");
+                    mount.Consistency = Word<Mount.Types.Consistency>(field, value, "must be default, consistent, cached or delegated");
                     break;
                 default:
                     if (!SetBind(field, mount, key, value) && !SetVolume(field, mount, key, value) && !SetTmpfs(field, mount, key, value))
                     {
-                        throw new InvalidValueException(field, key, $"is not known; use {Keys}");
+                        throw new InvalidValueException(field, key, $"is unknown; use {Keys}");
                     }
 
                     break;
@@ -66,7 +66,7 @@ internal static class Mounts
                     "disabled" => (true, false, false),
                     "writable" => (false, true, false),
                     "readonly" => (false, false, true),
-                    _ => throw new InvalidValueException(field, value, "is neither enabled, disabled, writable nor readonly"),
+                    _ => throw new InvalidValueException(field, value, "must be enabled, disabled, writable or readonly"),
                 };
                 return true;
             default:
@@ -125,7 +125,7 @@ internal static class Mounts
             : null;
         var wrong = mount.Target.Length == 0 ? "has no target"
             : foreign is not null ? $"has {foreign}-… options, which a mount of type {mount.Type.ToString().ToLowerInvariant()} does not take"
-            : mount.BindOptions is { Readonlynonrecursive: true } or { Readonlyforcerecursive: true } && !mount.Readonly ? "says how a read-only mount is recursive, but is not readonly"
+            : mount.BindOptions is { Readonlynonrecursive: true } or { Readonlyforcerecursive: true } && !mount.Readonly ? "sets a bind-recursive mode that requires readonly"
             : mount.BindOptions is { Readonlyforcerecursive: true, Propagation: not Propagation.Rprivate } ? "has bind-recursive=readonly, which needs bind-propagation=rprivate"
             : null;
         if (wrong is not null)
@@ -142,6 +142,6 @@ internal static class Mounts
     {
         "" or "true" or "1" => true,
         "false" or "0" => false,
-        _ => throw new InvalidValueException(field, $"{key}={text}", "is neither true nor false"),
+        _ => throw new InvalidValueException(field, $"{key}={text}", "must be true or false"),
     };
 }

@@ -101,11 +101,11 @@ internal static class Ports
                     {
                         "ingress" => PublishMode.Ingress,
                         "host" => PublishMode.Host,
-                        _ => throw new InvalidValueException(field, value, "is neither ingress nor host"),
+                        _ => throw new InvalidValueException(field, value, "must be ingress or host"),
                     };
                     break;
                 default:
-                    throw new InvalidValueException(field, key, "is not known; use name, target, published, protocol, mode");
+                    throw new InvalidValueException(field, key, "is unknown; use name, target, published, protocol, mode");
             }
         }
 
@@ -118,7 +118,7 @@ internal static class Ports
         var first = Number(field, dash < 0 ? text : text[..dash]);
         var last = dash < 0 ? first : Number(field, text[(dash + 1)..]);
         return first > 0 && first <= last ? [.. Enumerable.Range((int)first, (int)(last - first) + 1).Select(n => (uint)n)]
-            : throw new InvalidValueException(field, text, first == 0 ? "is not a port between 1 and 65535" : "ends before it begins");
+            : throw new InvalidValueException(field, text, first == 0 ? "is not a port between 1 and 65535" : "is a descending port range");
     }
 
     private static (uint Port, Protocol Protocol) PortOf(string field, string text)
@@ -136,6 +136,6 @@ internal static class Ports
         "tcp" => Protocol.Tcp,
         "udp" => Protocol.Udp,
         "sctp" => Protocol.Sctp,
-        _ => throw new InvalidValueException(field, text, "is neither tcp, udp nor sctp"),
+        _ => throw new InvalidValueException(field, text, "must be tcp, udp or sctp"),
     };
 }

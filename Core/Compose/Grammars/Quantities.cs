@@ -7,11 +7,11 @@ internal static class Quantities
 {
     public static ulong Whole(string field, string text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
         ? value
-        : throw new InvalidValueException(field, text, "is not a whole number of at least 0");
+        : throw new InvalidValueException(field, text, "is not a non-negative integer");
 
     public static long Signed(string field, string text) => long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)
         ? value
-        : throw new InvalidValueException(field, text, "is not a whole number");
+        : throw new InvalidValueException(field, text, "is not an integer");
 
     public static float Ratio(string field, string text) => float.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
         ? value

@@ -47,7 +47,7 @@ internal static class ShellWords
 
         if (quote != '\0')
         {
-            throw new InvalidValueException(field, text, "has a quote that is not closed");
+            throw new InvalidValueException(field, text, "has an unterminated quote");
         }
 
         return word is null ? words : [.. words, word.ToString()];

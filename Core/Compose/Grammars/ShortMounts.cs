@@ -39,7 +39,7 @@ internal static class ShortMounts
                     others.Add(key);
                     break;
                 default:
-                    throw new InvalidValueException(field, word, "is neither size=, mode=, ro, rw, exec nor noexec");
+                    throw new InvalidValueException(field, word, "must be size=, mode=, ro, rw, exec or noexec");
             }
         }
 

@@ -17,7 +17,7 @@ internal static class Sizes
 
         return value <= long.MaxValue >> (10 * exponent)
             ? (long)(value * (1L << (10 * exponent)))
-            : throw new InvalidValueException(field, text, "is more bytes than there can be");
+            : throw new InvalidValueException(field, text, "is too large");
     }
 
     // k, kb and kib are the same.

@@ -32,7 +32,7 @@ internal static class TextFiles
         {
             var text = encoding.GetString(bytes[mark..]);
             return text.Contains('\0', StringComparison.Ordinal)
-                ? throw new InvalidValueException(field, file, "has a zero byte, as UTF-16 without a byte-order mark does; save it as UTF-8")
+                ? throw new InvalidValueException(field, file, "contains a NUL byte (UTF-16 without a byte-order mark?); save it as UTF-8")
                 : text;
         }
         catch (DecoderFallbackException e)

@@ -18,7 +18,7 @@ internal static class AttachmentReader
             StackList { Items.Count: > 0 } list => list.Items.Select(v => (Name: service.TextOf("networks", v), Map: (MapReader?)null, v.Place)),
             StackMap { Entries.Count: > 0 } => service.Named("networks").Select(n => (n.Name, Map: n.Value is StackScalar { IsNull: true } ? null : service.MapOf($"networks.{n.Name}", n.Value), n.Value.Place)),
             null or StackList or StackMap => [(Name: DeclaredObjects.DefaultNetwork, Map: null, service.Place)],
-            var other => throw new StackFileException(other.Place, "networks: must be a list of names, or names with their options"),
+            var other => throw new StackFileException(other.Place, "networks: must be a list or a mapping"),
         };
         return networks.Select(n => Attach(key, declared.UseNetwork(n.Name, n.Place), n.Map)).DistinctBy(a => a.Target).OrderBy(a => a.Target, StringComparer.Ordinal);
     }

@@ -133,7 +133,7 @@ internal sealed class ContainerReader(string stack, DeclaredObjects declared, St
             [("config", { } config)] => new Privileges.Types.CredentialSpec { Config = declared.ConfigName(config, map.Place) },
             [("file", { } file)] => new Privileges.Types.CredentialSpec { File = file },
             [("registry", { } registry)] => new Privileges.Types.CredentialSpec { Registry = registry },
-            _ => throw new StackFileException(map.Place, "credential_spec: one of config, file and registry must be given"),
+            _ => throw new StackFileException(map.Place, "credential_spec: one of config, file and registry is required"),
         };
     }
 }

@@ -17,7 +17,7 @@ internal static class DeployReader
         var mode = deploy.Text("mode") ?? "replicated";
         if (replicas is not null && mode is "global" or "global-job")
         {
-            throw new StackFileException(deploy.Value("replicas")!.Place, "deploy.replicas: a global service has one task on each node");
+            throw new StackFileException(deploy.Value("replicas")!.Place, "deploy.replicas: cannot be used with a global service");
         }
 
         replicas ??= scale;
@@ -36,7 +36,7 @@ internal static class DeployReader
                 spec.GlobalJob = new GlobalJob();
                 break;
             default:
-                throw new StackFileException(deploy.Value("mode")!.Place, $"deploy.mode: \"{mode}\" is not known; use replicated, global, replicated-job, global-job");
+                throw new StackFileException(deploy.Value("mode")!.Place, $"deploy.mode: \"{mode}\" is unknown; use replicated, global, replicated-job, global-job");
         }
     }
 
@@ -87,7 +87,7 @@ internal static class DeployReader
                 Condition = Condition.OnFailure,
                 MaxAttempts = attempts.Length == 0 ? 0 : service.ParseOf("restart", new StackScalar(service.Place, attempts, true), Quantities.Whole),
             },
-            _ => throw new StackFileException(service.Value("restart")!.Place, $"restart: \"{restart}\" is not known; use no, always, unless-stopped or on-failure[:TIMES]"),
+            _ => throw new StackFileException(service.Value("restart")!.Place, $"restart: \"{restart}\" is unknown; use no, always, unless-stopped or on-failure[:TIMES]"),
         };
     }
 

@@ -18,7 +18,7 @@ internal sealed class EnvironmentReader(StackHome files, Func<string, string?> v
         foreach (var value in service.List("env_file", orOne: true))
         {
             var entry = value is StackMap ? service.MapOf("env_file", value) : null;
-            var path = entry is null ? service.TextOf("env_file", value) : entry.Text("path") ?? throw new StackFileException(value.Place, "env_file: a path must be given");
+            var path = entry is null ? service.TextOf("env_file", value) : entry.Text("path") ?? throw new StackFileException(value.Place, "env_file: a path is required");
             var isRequired = entry?.Flag("required") ?? true;
             entry?.Text("format");
             entry?.End();

@@ -92,9 +92,9 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackH
         {
             Type = map.Word(
                 "type", ("bind", MountType.Bind), ("volume", MountType.Volume), ("tmpfs", MountType.Tmpfs), ("npipe", MountType.Npipe), ("cluster", MountType.Cluster))
-                ?? throw new StackFileException(map.Place, "volumes: a type must be given"),
+                ?? throw new StackFileException(map.Place, "volumes: a type is required"),
             Source = map.Text("source") ?? "",
-            Target = map.Text("target") is { Length: > 0 } target ? target : throw new StackFileException(map.Place, "volumes: a target must be given"),
+            Target = map.Text("target") is { Length: > 0 } target ? target : throw new StackFileException(map.Place, "volumes: a target is required"),
             Readonly = map.Flag("read_only") ?? false,
         };
         map.Text("consistency");

@@ -34,7 +34,7 @@ internal static class PortReader
 
     private static IReadOnlyList<PortConfig> Long(MapReader map)
     {
-        var target = map.Text("target") ?? throw new StackFileException(map.Place, "ports: a target must be given");
+        var target = map.Text("target") ?? throw new StackFileException(map.Place, "ports: a target is required");
         var ports = map.ParseOf("ports", new StackScalar(map.Place, $"{map.Text("published") ?? "0"}:{target}/{map.Text("protocol") ?? "tcp"}", true), Ports.Parse);
         var mode = map.Word("mode", ("ingress", PortConfig.Types.PublishMode.Ingress), ("host", PortConfig.Types.PublishMode.Host)) ?? default;
         foreach (var port in ports)

@@ -58,7 +58,7 @@ internal static class ResourceReader
     private static GenericResource Generic(MapReader reservations, StackValue value)
     {
         var resource = reservations.MapOf("generic_resources", value);
-        var spec = resource.Map("discrete_resource_spec") ?? throw new StackFileException(value.Place, "generic_resources: a discrete_resource_spec must be given");
+        var spec = resource.Map("discrete_resource_spec") ?? throw new StackFileException(value.Place, "generic_resources: a discrete_resource_spec is required");
         var discrete = new DiscreteGenericResource { Kind = spec.Text("kind") ?? "", Value = (long)(spec.Whole("value") ?? 0) };
         spec.End();
         resource.End();

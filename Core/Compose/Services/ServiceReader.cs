@@ -25,10 +25,10 @@ internal sealed class ServiceReader(string stack, DeclaredObjects declared, Stac
 
     public ServiceSpec Read(string key, MapReader service)
     {
-        service.Refuse("extends", "a stack file cannot take services from others; give the files one after the other with -c");
-        service.Refuse("volumes_from", "name the volume under volumes: at the top of the file, and in each service that shares it");
-        service.Refuse("volume_driver", "give the driver with the volume, under volumes: at the top of the file");
-        var image = service.Text("image") is { Length: > 0 } given ? given : throw new StackFileException(service.Place, $"services.{key}: an image must be given; a swarm does not build one");
+        service.Refuse("extends", "not supported in stack files; merge files by repeating -c");
+        service.Refuse("volumes_from", "declare a top-level volume and mount it in each service");
+        service.Refuse("volume_driver", "set the driver in the top-level volumes section");
+        var image = service.Text("image") is { Length: > 0 } given ? given : throw new StackFileException(service.Place, $"services.{key}: an image is required; stack deploy does not build images");
         var deploy = service.Map("deploy") ?? new MapReader(new StackMap(service.Place, []), new Substitution(valueOf), service.Warnings);
         var limits = deploy.Map("resources");
         var spec = new ServiceSpec

@@ -124,7 +124,7 @@ internal sealed class DeclaredObjects
         }
 
         var map = service.MapOf(section, value);
-        var source = map.Text("source") ?? throw new StackFileException(map.Place, $"{section}: a source must be given");
+        var source = map.Text("source") ?? throw new StackFileException(map.Place, $"{section}: a source is required");
         var file = new FileTarget
         {
             Name = map.Text("target") is { Length: > 0 } target ? target : source,

@@ -58,7 +58,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         "true" or "yes" or "on" or "y" => true,
         "false" or "no" or "off" or "n" => false,
-        var text => throw new StackFileException(value.Place, $"{key}: \"{text}\" is neither true nor false"),
+        var text => throw new StackFileException(value.Place, $"{key}: \"{text}\" must be true or false"),
     };
 
     public ulong? Whole(string key) => Value(key) is { } value ? ParseOf(key, value, Quantities.Whole) : null;
@@ -101,13 +101,13 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
             }
         }
 
-        throw new StackFileException(value.Place, $"{key}: \"{text}\" is not known; use {string.Join(", ", words.Select(w => w.Word))}");
+        throw new StackFileException(value.Place, $"{key}: \"{text}\" is unknown; use {string.Join(", ", words.Select(w => w.Word))}");
     }
 
     public MapReader? Map(string key) => Value(key) is { } value ? MapOf(key, value) : null;
 
     public MapReader MapOf(string key, StackValue value) =>
-        value is StackMap inner ? new MapReader(inner, variables, warnings) : throw new StackFileException(value.Place, $"{key}: must hold keys and values");
+        value is StackMap inner ? new MapReader(inner, variables, warnings) : throw new StackFileException(value.Place, $"{key}: must be a mapping");
 
     /// <summary>Items of a list; a single value is a list of one where <paramref name="orOne"/> allows it.</summary>
     public IEnumerable<StackValue> List(string key, bool orOne = false) => Value(key) switch
@@ -125,7 +125,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         null => [],
         StackMap inner => inner.Entries.Select(e => (e.Key, e.Value)),
-        var other => throw new StackFileException(other.Place, $"{key}: must hold names and what belongs to them"),
+        var other => throw new StackFileException(other.Place, $"{key}: must be a mapping"),
     };
 
     /// <summary>Names with texts, as a map or as a list of <c>name=text</c>. A name without text has none.</summary>
@@ -136,7 +136,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
             null => [],
             StackMap inner => inner.Entries.Select(e => (e.Key, Text: e.Value is StackScalar { IsNull: true } ? null : PairText(key, e))),
             StackList list => list.Items.Select(v => Split(TextOf(key, v), separator)),
-            var other => throw new StackFileException(other.Place, $"{key}: must be names with texts, or a list of name{separator}text"),
+            var other => throw new StackFileException(other.Place, $"{key}: must be a mapping, or a list of name{separator}value"),
         })
         {
             yield return entry;
@@ -147,7 +147,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         if (value is not StackScalar scalar)
         {
-            throw new StackFileException(value.Place, $"{key}: must be a single value");
+            throw new StackFileException(value.Place, $"{key}: must be a scalar");
         }
 
         try
@@ -192,7 +192,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
             if (!_known.Contains(entry.Key) && !entry.Key.StartsWith(Extension, StringComparison.Ordinal))
             {
                 var hint = Spelling.Nearest(entry.Key, _known) is { } nearest ? $"; did you mean \"{nearest}\"?" : "";
-                throw new StackFileException(entry.Place, $"the key \"{entry.Key}\" is not known here{hint}");
+                throw new StackFileException(entry.Place, $"unknown key \"{entry.Key}\"{hint}");
             }
         }
     }
@@ -211,13 +211,13 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
 
         if (plain.Text.ToLowerInvariant() is "true" or "false")
         {
-            throw new StackFileException(plain.Place, $"{field}: must be text, a number or nothing; write \"{plain.Text}\" in quotes");
+            throw new StackFileException(plain.Place, $"{field}: must be a string, a number or null; write \"{plain.Text}\" in quotes");
         }
 
         var number = PlainNumbers.Spell(plain.Text) ?? plain.Text;
         if (number != plain.Text)
         {
-            warnings.Note(plain.Place, $"{field}: {plain.Text} is a number, which is written {number}; put it in quotes to keep it as it is");
+            warnings.Note(plain.Place, $"{field}: {plain.Text} is read as the number {number}; quote it to keep it unchanged");
             return number;
         }
 

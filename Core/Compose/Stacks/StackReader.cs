@@ -39,7 +39,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
         CheckVersion(file);
         file.Text("name");
         file.Ignore("", "models");
-        file.Refuse("include", "give the files one after the other with -c");
+        file.Refuse("include", "merge files by repeating -c");
         var declared = new DeclaredObjects(stack, file);
         var reader = new ServiceReader(stack, declared, _home, valueOf);
         var services = file.Named("services").Select(s => reader.Read(s.Name, file.MapOf($"services.{s.Name}", s.Value))).ToList();
@@ -65,7 +65,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     {
         if (file.Text("version") is { Length: > 0 } version && version.Split('.')[0] != "3")
         {
-            throw new StackFileException(file.Value("version")!.Place, $"version: \"{version}\" is not served; use 3.0 to 3.13, or leave the version out");
+            throw new StackFileException(file.Value("version")!.Place, $"version: \"{version}\" is not supported; use 3.0 to 3.13, or omit the version");
         }
     }
 
@@ -172,7 +172,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
 
         if (variable is not null)
         {
-            return ByteString.CopyFromUtf8(valueOf(variable) ?? throw new StackFileException(map.Place, $"the variable {variable}, which the {kind} \"{declared.Key}\" is made of, is not set"));
+            return ByteString.CopyFromUtf8(valueOf(variable) ?? throw new StackFileException(map.Place, $"variable {variable}, the source of {kind} \"{declared.Key}\", is not set"));
         }
 
         try
@@ -181,7 +181,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StackFileException(map.Place, $"the file of the {kind} \"{declared.Key}\" cannot be read: {e.Message}");
+            throw new StackFileException(map.Place, $"cannot read the file of {kind} \"{declared.Key}\": {e.Message}");
         }
     }
 }

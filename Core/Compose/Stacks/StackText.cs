@@ -37,7 +37,7 @@ public static class StackText
         StackMap map => new YamlMappingNode(map.Entries.SelectMany(e => (YamlNode[])[new YamlScalarNode(e.Key), Node(e.Value, variables)])),
         StackList list => new YamlSequenceNode(list.Items.Select(i => Node(i, variables))),
         StackScalar scalar => Scalar(scalar, variables),
-        _ => throw new StackFileException(value.Place, "this kind of value is not known"),
+        _ => throw new StackFileException(value.Place, "unknown value type"),
     };
 
     private static YamlScalarNode Scalar(StackScalar scalar, Substitution? variables)

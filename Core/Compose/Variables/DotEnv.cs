@@ -43,7 +43,7 @@ internal static class DotEnv
         if (text.Length > 0 && text[0] is '"' or '\'')
         {
             var end = text.IndexOf(text[0], 1);
-            var value = end > 0 ? text[1..end] : throw new StackFileException(place, "a quote is not closed");
+            var value = end > 0 ? text[1..end] : throw new StackFileException(place, "unterminated quote");
             return text[0] == '"' ? value.Replace("\\n", "\n", StringComparison.Ordinal) : value;
         }
 

@@ -180,5 +180,5 @@ internal sealed class Substitution(Func<string, string?> valueOf)
     }
 
     private static FormatException Invalid(string text) =>
-        new($"\"{text}\" is no valid use of a variable; write $$ for a dollar sign");
+        new($"\"{text}\" has invalid interpolation syntax; write $$ for a dollar sign");
 }

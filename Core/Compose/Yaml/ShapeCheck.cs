@@ -45,7 +45,7 @@ internal sealed class ShapeCheck(string file, int maxDepth)
 
         if (isKey == true && isCollection)
         {
-            throw new StackFileException(At(node), "a key must be text");
+            throw new StackFileException(At(node), "a key must be a string");
         }
 
         _open.Push(!isKey);

@@ -26,7 +26,7 @@ internal sealed class YamlFile
         var start = new Place(file, 1, 1);
         if (content.Length > LargestFile)
         {
-            throw new StackFileException(start, $"the file has {content.Length} bytes; at most {LargestFile} are read");
+            throw new StackFileException(start, $"the file has {content.Length} bytes; the limit is {LargestFile}");
         }
 
         string text;
@@ -39,7 +39,7 @@ internal sealed class YamlFile
             throw new StackFileException(start, e.Message);
         }
 
-        return new YamlFile(file).Read(text) is StackMap map ? map : throw new StackFileException(start, "the file must hold keys and values, like \"services:\"");
+        return new YamlFile(file).Read(text) is StackMap map ? map : throw new StackFileException(start, "the top level must be a mapping, with keys like \"services:\"");
     }
 
     private StackValue Read(string text)
@@ -53,7 +53,7 @@ internal sealed class YamlFile
             {
                 1 => Convert(stream.Documents[0].RootNode, 0),
                 0 => throw new StackFileException(new Place(_file, 1, 1), "the file is empty"),
-                _ => throw new StackFileException(At(stream.Documents[1].RootNode.Start), "the file holds several documents; use one file for each"),
+                _ => throw new StackFileException(At(stream.Documents[1].RootNode.Start), "multiple YAML documents are not supported; use one file for each"),
             };
         }
         catch (YamlException e)
@@ -70,7 +70,7 @@ internal sealed class YamlFile
         var lines = text.Split('\n');
         if (text.StartsWith("```", StringComparison.Ordinal))
         {
-            return (1, 1, "the text is wrapped in ```, as in a Markdown page; take those lines out");
+            return (1, 1, "the file is wrapped in a Markdown code fence; remove the ``` lines");
         }
 
         var failed = (int)Math.Clamp(failure.Start.Line - 1, 0, lines.Length - 1);
@@ -78,12 +78,12 @@ internal sealed class YamlFile
             : Array.FindIndex(lines, failed, l => l.AsSpan(0, l.Length - l.AsSpan().TrimStart().Length).Contains('\t') && l.AsSpan().Trim().Length > 0);
         if (tab >= 0)
         {
-            return (tab + 1, lines[tab].IndexOf('\t', StringComparison.Ordinal) + 1, "the line is indented with a tab; YAML takes spaces only");
+            return (tab + 1, lines[tab].IndexOf('\t', StringComparison.Ordinal) + 1, "the line is indented with a tab; YAML requires spaces");
         }
 
         var near = Array.FindIndex(lines, Math.Max(0, failed - 1), l => l.Contains('\u00a0', StringComparison.Ordinal));
         near = near >= 0 ? near : Array.FindLastIndex(lines, failed, l => l.Contains(":\u00a0", StringComparison.Ordinal));
-        return near >= 0 ? (near + 1, lines[near].IndexOf('\u00a0', StringComparison.Ordinal) + 1, "the line has a no-break space, which YAML takes as a letter; write an ordinary one") : (0, 0, "");
+        return near >= 0 ? (near + 1, lines[near].IndexOf('\u00a0', StringComparison.Ordinal) + 1, "the line has a no-break space; replace it with a regular space") : (0, 0, "");
     }
 
     private StackValue Convert(YamlNode node, int depth)
@@ -91,7 +91,7 @@ internal sealed class YamlFile
         var place = At(node.Start);
         if (++_values > MostValues)
         {
-            throw new StackFileException(place, $"with its aliases the file has more than {MostValues} values");
+            throw new StackFileException(place, $"the file has more than {MostValues} values after alias expansion");
         }
 
         if (depth > MaxDepth)
@@ -104,7 +104,7 @@ internal sealed class YamlFile
             YamlScalarNode scalar => new StackScalar(place, scalar.Value ?? "", scalar.Style is not (ScalarStyle.Any or ScalarStyle.Plain) || scalar.Tag == "tag:yaml.org,2002:str"),
             YamlSequenceNode list => new StackList(place, [.. list.Children.Select(c => Convert(c, depth + 1))]),
             YamlMappingNode map => ConvertMap(place, map, depth),
-            _ => throw new StackFileException(place, "this kind of value is not known"),
+            _ => throw new StackFileException(place, "unknown value type"),
         };
     }
 
@@ -115,7 +115,7 @@ internal sealed class YamlFile
         var merged = new List<StackMap>();
         foreach (var (key, value) in map.Children)
         {
-            var name = key is YamlScalarNode { Value: { } text } ? text : throw new StackFileException(At(key.Start), "a key must be text");
+            var name = key is YamlScalarNode { Value: { } text } ? text : throw new StackFileException(At(key.Start), "a key must be a string");
             var converted = Convert(value, depth + 1);
             if (name == MergeKey)
             {

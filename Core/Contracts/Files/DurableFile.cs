@@ -45,7 +45,7 @@ public static partial class DurableFile
         using var handle = new SafeFileHandle(Open(directory, DirectoryFlag.Of(RuntimeInformation.ProcessArchitecture)), ownsHandle: true);
         if (handle.IsInvalid || Sync(handle) != 0)
         {
-            throw new IOException($"{directory}: flushing to the disk failed with error {Marshal.GetLastPInvokeError()}");
+            throw new IOException($"{directory}: fsync failed with errno {Marshal.GetLastPInvokeError()}");
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed class TemplateParser(List<Token> tokens)
                 Close();
                 return new Jump(word == "break" ? Flow.Break : Flow.Continue);
             case "define" or "template" or "block":
-                throw new TemplateException($"{word} is not served: a template is one text");
+                throw new TemplateException($"{word} is not supported: named templates are unavailable");
             default:
                 var pipeline = ParsePipeline();
                 Close();

@@ -41,7 +41,7 @@ internal sealed class TemplateRun
     {
         if (Output.Length + text.Length > TextTemplate.MaxOutput)
         {
-            throw new TemplateException($"the template makes more than {TextTemplate.MaxOutput} characters");
+            throw new TemplateException($"the template output exceeds {TextTemplate.MaxOutput} characters");
         }
 
         Output.Append(text);

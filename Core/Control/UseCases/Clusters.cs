@@ -45,7 +45,7 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
     {
         if (id.Length == 0 || version is null)
         {
-            throw UseCaseException.Invalid("cluster_id and cluster_version must be given");
+            throw UseCaseException.Invalid("cluster_id and cluster_version are required");
         }
 
         ClusterSpecValidator.Validate(spec);
@@ -124,5 +124,5 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
     }
 
     private static Cluster Find(StoreView view, string id) =>
-        id.Length == 0 ? throw UseCaseException.Invalid("cluster_id: must be given") : view.Find<Cluster>(id) ?? throw UseCaseException.NotFound("cluster", id);
+        id.Length == 0 ? throw UseCaseException.Invalid("cluster_id is required") : view.Find<Cluster>(id) ?? throw UseCaseException.NotFound("cluster", id);
 }

@@ -81,13 +81,13 @@ internal static class Commits
                 UseCaseError.InvalidArgument,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the change is too large: it has {length} bytes, and at most {TransactionLimit.MaxBytes} bytes ({TransactionLimit.MaxBytes >> 20} MiB) can be changed at once"));
+                    $"the change is too large: it has {length} bytes, and the transaction limit is {TransactionLimit.MaxBytes} bytes ({TransactionLimit.MaxBytes >> 20} MiB)"));
         }
 
         return view.Cluster?.Spec?.DataLimitBytes is > 0 and var limit && DataSize.AddedBy(transaction, view) is > 0 and var added && view.Size + added > limit
             ? throw UseCaseException.Precondition(string.Create(
                 CultureInfo.InvariantCulture,
-                $"no room for {added} more bytes: the swarm's data has {view.Size} bytes, and its limit is {limit}. Remove what is no longer needed, or raise the limit: swarmctl cluster update default --data-limit SIZE"))
+                $"cannot store {added} more bytes: the cluster state has {view.Size} bytes, and its limit is {limit}. Remove unused objects, or raise the limit: swarmctl cluster update default --data-limit SIZE"))
             : transaction;
     }
 
@@ -98,9 +98,9 @@ internal static class Commits
         CommitOutcome.Committed => null,
         CommitOutcome.Conflict => result.Conflict,
         CommitOutcome.Unavailable => throw new UseCaseException(
-            UseCaseError.Unavailable, "the swarm has no leader: nothing was changed; make sure that more than half of the managers are online").Because(ErrorReason.NoLeader),
+            UseCaseError.Unavailable, "the swarm has no leader: nothing was changed; quorum requires that more than half of the managers are online").Because(ErrorReason.NoLeader),
         _ => throw new UseCaseException(
-            UseCaseError.Unavailable, "the outcome is unknown: the change may or may not have been made; look before trying again"),
+            UseCaseError.Unavailable, "the outcome is unknown: the change may or may not have been committed; check before retrying"),
     };
 
     public static UseCaseException Refusal(StoreConflict conflict) => new UseCaseException(ErrorOf(conflict.Reason), conflict.Message).Because(conflict.Reason switch

@@ -37,7 +37,7 @@ public sealed class Configs(ISwarmStore store, IIdSource ids)
     {
         if (version is null || spec is null)
         {
-            throw UseCaseException.Invalid("config_version and spec must be given");
+            throw UseCaseException.Invalid("config_version and spec are required");
         }
 
         var next = Find(await store.ViewAsync(cancellationToken), id).Clone();

@@ -19,7 +19,7 @@ public sealed class Explanations(ISwarmStore store, TimeProvider time)
 
         if (id.Length == 0)
         {
-            throw UseCaseException.Invalid("task_id: must be given");
+            throw UseCaseException.Invalid("task_id is required");
         }
 
         var view = await store.ViewAsync(cancellationToken);
@@ -33,7 +33,7 @@ public sealed class Explanations(ISwarmStore store, TimeProvider time)
     {
         if (id.Length == 0)
         {
-            throw UseCaseException.Invalid("service_id: must be given");
+            throw UseCaseException.Invalid("service_id is required");
         }
 
         var view = await store.ViewAsync(cancellationToken);

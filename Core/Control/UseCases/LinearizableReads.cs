@@ -19,7 +19,7 @@ public static class LinearizableReads
         catch (NotLeaderException)
         {
             throw new UseCaseException(
-                UseCaseError.Unavailable, "the swarm does not have a leader: make sure that more than half of the managers are online").Because(ErrorReason.NoLeader);
+                UseCaseError.Unavailable, "the swarm does not have a leader: quorum requires that more than half of the managers are online").Because(ErrorReason.NoLeader);
         }
     }
 }

@@ -25,12 +25,12 @@ public sealed class NetworkAttachments(ISwarmStore store, IIdSource ids, TimePro
     {
         if (config is not { Target.Length: > 0 })
         {
-            throw UseCaseException.Invalid("config.target: a network must be given");
+            throw UseCaseException.Invalid("config.target: a network is required");
         }
 
         if (containerId.Length == 0)
         {
-            throw UseCaseException.Invalid("container_id: must be given");
+            throw UseCaseException.Invalid("container_id is required");
         }
 
         if (config.CalculateSize() + containerId.Length > LargestConfig)
@@ -42,7 +42,7 @@ public sealed class NetworkAttachments(ISwarmStore store, IIdSource ids, TimePro
         {
             if (!Cidr.TryParseAddress(config.Addresses[i], out _) && Cidr.TryParse(config.Addresses[i]) is null)
             {
-                throw UseCaseException.Invalid($"config.addresses[{i}]: {config.Addresses[i]} is no address");
+                throw UseCaseException.Invalid($"config.addresses[{i}]: {config.Addresses[i]} is not an IP address");
             }
         }
 
@@ -83,7 +83,7 @@ public sealed class NetworkAttachments(ISwarmStore store, IIdSource ids, TimePro
     {
         if (attachmentId.Length == 0)
         {
-            throw UseCaseException.Invalid("attachment_id: must be given");
+            throw UseCaseException.Invalid("attachment_id is required");
         }
 
         var view = await store.ViewAsync(cancellationToken);

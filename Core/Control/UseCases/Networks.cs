@@ -112,5 +112,5 @@ public sealed class Networks(ISwarmStore store, IIdSource ids)
         task.ServiceId.Length > 0 && view.Find<Service>(task.ServiceId) is not { PendingDelete: false };
 
     private static Network Find(StoreView view, string id) =>
-        id.Length == 0 ? throw UseCaseException.Invalid("network_id: must be given") : view.Find<Network>(id) ?? throw UseCaseException.NotFound("network", id);
+        id.Length == 0 ? throw UseCaseException.Invalid("network_id is required") : view.Find<Network>(id) ?? throw UseCaseException.NotFound("network", id);
 }

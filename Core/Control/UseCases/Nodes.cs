@@ -41,7 +41,7 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
     {
         if (id.Length == 0 || version is null || spec is null)
         {
-            throw UseCaseException.Invalid("node_id, node_version and spec must be given");
+            throw UseCaseException.Invalid("node_id, node_version and spec are required");
         }
 
         var view = await store.ViewAsync(cancellationToken);
@@ -167,7 +167,7 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
     }
 
     private static Node Find(StoreView view, string id) =>
-        id.Length == 0 ? throw UseCaseException.Invalid("node_id: must be given") : view.Find<Node>(id) ?? throw UseCaseException.NotFound("node", id);
+        id.Length == 0 ? throw UseCaseException.Invalid("node_id is required") : view.Find<Node>(id) ?? throw UseCaseException.NotFound("node", id);
 }
 
 /// <summary>How the managers of the group are.</summary>

@@ -42,7 +42,7 @@ public sealed class Secrets(ISwarmStore store, IIdSource ids)
     {
         if (version is null || spec is null)
         {
-            throw UseCaseException.Invalid("secret_version and spec must be given");
+            throw UseCaseException.Invalid("secret_version and spec are required");
         }
 
         var next = Find(await store.ViewAsync(cancellationToken), id).Clone();

@@ -54,7 +54,7 @@ internal static class ServiceRebalances
                 }),
             },
             Reason = plan is { Moves.Count: 0, Reason: "", LookAgainAt: { } at }
-                ? string.Create(CultureInfo.InvariantCulture, $"no node is open to it before {at:yyyy-MM-dd'T'HH:mm:ss'Z'}: one is new, or a task of the service failed there lately")
+                ? string.Create(CultureInfo.InvariantCulture, $"no node is eligible before {at:yyyy-MM-dd'T'HH:mm:ss'Z'}: a node joined recently, or a task of the service recently failed on it")
                 : plan.Reason,
         };
     }

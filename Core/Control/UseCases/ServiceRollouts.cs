@@ -37,7 +37,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
         ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceVersion is null)
         {
-            throw UseCaseException.Invalid("service_version: the version that the change is based on must be given");
+            throw UseCaseException.Invalid("service_version is required");
         }
 
         var view = await store.ViewAsync(cancellationToken);
@@ -72,10 +72,10 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
 
         return request.Rollout switch
         {
-            RolloutAction.Pause => Rollouts.Pause(service) ?? throw Refused($"rollout: no update of service {service.Id} is under way"),
+            RolloutAction.Pause => Rollouts.Pause(service) ?? throw Refused($"rollout: no update of service {service.Id} is in progress"),
             RolloutAction.Resume => Rollouts.Resume(service) ?? throw Refused($"rollout: no update of service {service.Id} is paused"),
             RolloutAction.Rebalance => ServiceRebalances.Request(service, view.Cluster, Timestamp.FromDateTimeOffset(time.GetUtcNow())),
-            _ => throw UseCaseException.Invalid($"rollout: {request.Rollout} is not known"),
+            _ => throw UseCaseException.Invalid($"rollout: {request.Rollout} is unknown"),
         };
     }
 

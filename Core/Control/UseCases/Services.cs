@@ -99,7 +99,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceId.Length == 0 || request.ServiceVersion is null)
         {
-            throw UseCaseException.Invalid("service_id and service_version: the service and the version that the update is based on must be given");
+            throw UseCaseException.Invalid("service_id and service_version are required");
         }
 
         var cursor = _cursor;
@@ -178,5 +178,5 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     private Timestamp Now() => Timestamp.FromDateTimeOffset(time.GetUtcNow());
 
     private static Service Find(StoreView view, string id) =>
-        id.Length == 0 ? throw UseCaseException.Invalid("service_id: must be given") : view.Find<Service>(id) ?? throw UseCaseException.NotFound("service", id);
+        id.Length == 0 ? throw UseCaseException.Invalid("service_id is required") : view.Find<Service>(id) ?? throw UseCaseException.NotFound("service", id);
 }

@@ -64,5 +64,5 @@ public sealed class Tasks(ISwarmStore store)
     }
 
     private static SwarmTask Find(StoreView view, string id) =>
-        id.Length == 0 ? throw UseCaseException.Invalid("task_id: must be given") : view.Find<SwarmTask>(id) ?? throw UseCaseException.NotFound("task", id);
+        id.Length == 0 ? throw UseCaseException.Invalid("task_id is required") : view.Find<SwarmTask>(id) ?? throw UseCaseException.NotFound("task", id);
 }

@@ -47,7 +47,7 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>
     {
         if (id.Length == 0 || version is null || spec is null)
         {
-            throw UseCaseException.Invalid("volume_id, volume_version and spec must be given");
+            throw UseCaseException.Invalid("volume_id, volume_version and spec are required");
         }
 
         var next = Find(await store.ViewAsync(cancellationToken), id).Clone();
@@ -104,5 +104,5 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>
     }
 
     private static Volume Find(StoreView view, string id) =>
-        id.Length == 0 ? throw UseCaseException.Invalid("volume_id: must be given") : view.Find<Volume>(id) ?? throw UseCaseException.NotFound("volume", id);
+        id.Length == 0 ? throw UseCaseException.Invalid("volume_id is required") : view.Find<Volume>(id) ?? throw UseCaseException.NotFound("volume", id);
 }

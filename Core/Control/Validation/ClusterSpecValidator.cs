@@ -11,7 +11,7 @@ internal static class ClusterSpecValidator
     {
         if (spec is null)
         {
-            throw UseCaseException.Invalid("spec: a cluster spec must be given");
+            throw UseCaseException.Invalid("spec: a cluster spec is required");
         }
 
         if (spec.CaConfig?.NodeCertExpiry?.ToTimeSpan() < RootCa.MinNodeValidity)

@@ -14,7 +14,7 @@ internal static class PayloadValidator
     {
         if (spec is null)
         {
-            throw UseCaseException.Invalid("spec: a secret spec must be given");
+            throw UseCaseException.Invalid("spec: a secret spec is required");
         }
 
         Names.ValidateFile(spec.Annotations);
@@ -22,7 +22,7 @@ internal static class PayloadValidator
         {
             throw spec.Driver.Name.Length == 0
                 ? UseCaseException.Invalid("secret driver must have a name")
-                : UseCaseException.Unimplemented($"spec.driver: secret driver {spec.Driver.Name}: secret drivers are not served by this version");
+                : UseCaseException.Unimplemented($"spec.driver: secret driver {spec.Driver.Name}: secret drivers are not supported by this version");
         }
 
         Validate("secret", spec.Data, MaxSecret, spec.Templating);
@@ -32,7 +32,7 @@ internal static class PayloadValidator
     {
         if (spec is null)
         {
-            throw UseCaseException.Invalid("spec: a config spec must be given");
+            throw UseCaseException.Invalid("spec: a config spec is required");
         }
 
         Names.ValidateFile(spec.Annotations);

@@ -37,7 +37,7 @@ internal static class ProcessTasks
         {
             if (view.Find<Network>(attachment.Target) is { } network && network.DriverName() != NetworkFacts.Host)
             {
-                return $"task.networks[{index}].target: {Reason}, which have their machine's own network and cannot be on {network.DisplayName()}: name the network host, {OtherWay}";
+                return $"task.networks[{index}].target: {Reason}, which use the host network and cannot attach to {network.DisplayName()}: use the network host, {OtherWay}";
             }
         }
 
@@ -50,7 +50,7 @@ internal static class ProcessTasks
         {
             if (port.PublishMode == PortConfig.Types.PublishMode.Host && port.PublishedPort != port.TargetPort)
             {
-                return $"endpoint.ports[{index}].published_port: {Reason}, which open their ports themselves: it must be {port.TargetPort}, as target_port is, {OtherWay}";
+                return $"endpoint.ports[{index}].published_port: {Reason}, which have no port mapping: it must be {port.TargetPort}, the target port, {OtherWay}";
             }
         }
 

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Control.Validation;
 /// <summary>Refuses features that no part of the swarm provides: a task without them would run wrongly, or wait for ever.</summary>
 public static class ServedFeatures
 {
-    private const string NoVolumes = "cluster volumes are not served by this version: CSI plugins are not run";
+    private const string NoVolumes = "cluster volumes are not supported by this version: CSI plugins are not run";
 
     /// <exception cref="UseCaseException">Always: no driver would ever make the volume (CSI-1).</exception>
     public static void RefuseVolume(VolumeSpec spec) => throw UseCaseException.Unimplemented($"spec: {NoVolumes}");
@@ -37,7 +37,7 @@ public static class ServedFeatures
 
         var index = next.Endpoint.Ports.ToList().FindIndex(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress);
         throw UseCaseException.Precondition(
-            $"endpoint.ports[{index}].publish_mode: no node of this swarm carries the routing mesh of ingress ports; publish port {next.Endpoint.Ports[index].TargetPort} "
-            + "with mode=host, run swarmd as root beside a Docker engine, or let an engine join by itself (docker swarm join)");
+            $"endpoint.ports[{index}].publish_mode: no node of this swarm provides the routing mesh for ingress ports; publish port {next.Endpoint.Ports[index].TargetPort} "
+            + "with mode=host, run swarmd as root on a Docker host, or join a Docker engine as a worker (docker swarm join)");
     }
 }

@@ -14,7 +14,7 @@ public static class ServiceSpecValidator
     {
         if (spec is null)
         {
-            throw UseCaseException.Invalid("spec: a service spec must be given");
+            throw UseCaseException.Invalid("spec: a service spec is required");
         }
 
         Names.Validate(spec.Annotations);
@@ -87,12 +87,12 @@ public static class ServiceSpecValidator
         NotNegative(spec.Rebalance.CoolDown, "rebalance: cool-down");
         if (spec.ModeCase != ServiceSpec.ModeOneofCase.Replicated)
         {
-            throw UseCaseException.Invalid("rebalance: only replicated services are spread");
+            throw UseCaseException.Invalid("rebalance: only replicated services can be rebalanced");
         }
 
         if (spec.Task.Placement?.Strategy == Placement.Types.Strategy.Binpack)
         {
-            throw UseCaseException.Invalid("rebalance: a service with strategy binpack is packed, not spread");
+            throw UseCaseException.Invalid("rebalance: cannot be combined with placement strategy binpack");
         }
     }
 

@@ -65,7 +65,7 @@ internal static class TaskSpecValidator
         {
             if (resource.DiscreteResourceSpec is not { Kind.Length: > 0, Value: > 0 })
             {
-                throw UseCaseException.Invalid("reservation: generic resources must have a kind and a whole number above 0");
+                throw UseCaseException.Invalid("reservation: generic resources must have a kind and a positive integer value");
             }
         }
     }
@@ -113,7 +113,7 @@ internal static class TaskSpecValidator
         {
             if (preference.Spread is not { SpreadDescriptor.Length: > 0 })
             {
-                throw UseCaseException.Invalid("placement: a preference must say over what to spread, such as node.labels.datacenter");
+                throw UseCaseException.Invalid("placement: a preference needs a label to spread over, such as node.labels.datacenter");
             }
         }
     }

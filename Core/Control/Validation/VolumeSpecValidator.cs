@@ -9,7 +9,7 @@ internal static class VolumeSpecValidator
     {
         if (spec is null)
         {
-            throw UseCaseException.Invalid("spec: a volume spec must be given");
+            throw UseCaseException.Invalid("spec: a volume spec is required");
         }
 
         if (spec.Driver is not { Name.Length: > 0 })

@@ -34,7 +34,7 @@ internal static class WatchKinds
         Extension extension => new StoreObject { Extension = extension },
         Volume volume => new StoreObject { Volume = volume },
         Resource resource => new StoreObject { Resource = resource },
-        _ => throw new ArgumentException($"{item.Kind} is not for watchers", nameof(item)),
+        _ => throw new ArgumentException($"{item.Kind} cannot be watched", nameof(item)),
     };
 
     /// <summary>Annotations, in which custom indices are.</summary>

@@ -19,7 +19,7 @@ public sealed class Watches(ISwarmStore store)
         var after = request.ResumeFrom?.Index ?? store.Current.Version;
         if (after > store.Current.Version && after > (await store.ViewAsync(cancellationToken)).Version)
         {
-            throw UseCaseException.Invalid($"resume_from: version {after} is not reached yet");
+            throw UseCaseException.Invalid($"resume_from: version {after} is in the future");
         }
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -59,7 +59,7 @@ public sealed class Watches(ISwarmStore store)
         }
         catch (CompactedException e)
         {
-            throw UseCaseException.Precondition($"changes after version {e.Version} are no longer known: list the objects again and watch from there");
+            throw UseCaseException.Precondition($"changes after version {e.Version} are no longer available: list the objects again and restart the watch");
         }
     }
 

@@ -34,7 +34,7 @@ internal static class RoomHold
             Kind = Hold.Types.Kind.NoRoomToStartFirst,
             Count = (ulong)crowded.Count,
             ExampleTaskId = next.Id,
-            Text = $"no node has room for the new task beside the old one, which stops only when the new one runs; with {flag} stop-first the old one stops first",
+            Text = $"no node has capacity for the new task while the old one is running; use {flag} stop-first to stop the old one first",
         };
     }
 

@@ -87,7 +87,7 @@ public static class ServiceExplainer
     // A service with one task per node has none, and none that waits, when no node is one of its own: a constraint that is misspelt looks like that.
     private static string WhyNowhere(Service service, ServiceExplanation explanation, ExplainInput input) =>
         service.IsPerNode() && explanation is { Desired: 0, Holds.Count: 0 }
-            ? $"no node gets a task: {new NodeExaminer(new SwarmTask { ServiceId = service.Id, Spec = service.Spec.Task, Endpoint = service.Endpoint, Status = new SwarmTaskStatus() }, input).Explain(0).Text}"
+            ? $"no eligible node: {new NodeExaminer(new SwarmTask { ServiceId = service.Id, Spec = service.Spec.Task, Endpoint = service.Endpoint, Status = new SwarmTaskStatus() }, input).Explain(0).Text}"
             : "";
 
     private static string Summarize(ServiceExplanation explanation, bool isPerNode, string whyNowhere)
@@ -101,7 +101,7 @@ public static class ServiceExplainer
         [
             explanation.WaitsFor,
             whyNowhere,
-            explanation.PendingTasks.Count > 0 ? string.Create(CultureInfo.InvariantCulture, $"{explanation.Pending} tasks have no node: {explanation.PendingTasks[0].Reason}") : "",
+            explanation.PendingTasks.Count > 0 ? string.Create(CultureInfo.InvariantCulture, $"{explanation.Pending} tasks are unscheduled: {explanation.PendingTasks[0].Reason}") : "",
             explanation.Starting > 0 ? string.Create(CultureInfo.InvariantCulture, $"{explanation.Starting} tasks are starting") : "",
             .. explanation.Holds.Where(h => !IsNote(h, isPerNode)).Select(h => h.Text),
         ];
@@ -148,7 +148,7 @@ public static class ServiceExplainer
             var placement = new NodeExaminer(task, input).Explain(1);
             return placement switch
             {
-                { Nodes: 0 } => "the node that it was made for is no member of the swarm",
+                { Nodes: 0 } => "its preassigned node is not in the swarm",
                 { FittingNodes: > 0 } => "its node can run it: the scheduler has not placed it yet",
                 _ => $"its node cannot run it: {string.Join("; ", placement.ShownNodes[0].Refusals.Select(r => r.Detail))}",
             };

@@ -14,7 +14,7 @@ internal static class ServiceHolds
         var holds = new List<Hold?>();
         if (work.Service.PendingDelete)
         {
-            return [new Hold { Kind = Kind.Removal, Text = "the service is being removed: it goes when its tasks have stopped", Count = (ulong)work.Tasks.Count }];
+            return [new Hold { Kind = Kind.Removal, Text = "the service is being removed: waiting for its tasks to stop", Count = (ulong)work.Tasks.Count }];
         }
 
         AddUpdate(holds, work);
@@ -34,7 +34,7 @@ internal static class ServiceHolds
         var behind = (ulong)slots.Count(s => !tried.Contains(s.Key) && Array.Exists(s.Updatable, work.IsDirty));
         if (work.Service.UpdateStatus is { State: State.Paused or State.RollbackPaused } paused)
         {
-            holds.Add(new Hold { Kind = Kind.UpdatePaused, Text = $"{paused.Message}; \"service resume\" lets it go on", Count = behind });
+            holds.Add(new Hold { Kind = Kind.UpdatePaused, Text = $"{paused.Message}; run \"service resume\" to continue", Count = behind });
         }
         else if (run is { Done: false } && run.SpecVersion == work.SpecVersion)
         {
@@ -52,7 +52,7 @@ internal static class ServiceHolds
             underWay,
             s => s.TaskId,
             s => deadline > TimeSpan.Zero ? s.StartedAt?.ToDateTimeOffset() + deadline : null,
-            string.Create(CultureInfo.InvariantCulture, $"the new tasks do not run yet; {behind} slots are still to be updated")));
+            string.Create(CultureInfo.InvariantCulture, $"the new tasks are not running yet; {behind} slots are still to be updated")));
         var resting = run.Slots.Where(s => s.SettledAt is not null && s.SettledAt.ToDateTimeOffset() + delay > work.Now).ToList();
         if (behind > 0)
         {
@@ -61,14 +61,14 @@ internal static class ServiceHolds
                 resting,
                 s => s.TaskId,
                 s => s.SettledAt.ToDateTimeOffset() + delay,
-                string.Create(CultureInfo.InvariantCulture, $"the update waits between slots; {behind} slots are still to be updated")));
+                string.Create(CultureInfo.InvariantCulture, $"waiting for the update delay; {behind} slots are still to be updated")));
         }
         else if (underWay.Count == 0 && config.FailureAction != UpdateConfig.Types.FailureAction.Continue)
         {
             var monitor = UpdateWatch.Monitor(config);
             var watched = run.Slots.Where(s => s.SettledAt.ToDateTimeOffset() + monitor > work.Now).OrderByDescending(s => s.SettledAt).ToList();
             var end = watched.Count > 0 ? watched[0].SettledAt.ToDateTimeOffset() + monitor : (DateTimeOffset?)null;
-            holds.Add(Of(Kind.UpdateMonitor, watched, s => s.TaskId, _ => end, "all slots are updated; tasks that fail still count against the update"));
+            holds.Add(Of(Kind.UpdateMonitor, watched, s => s.TaskId, _ => end, "all slots are updated; monitoring the new tasks for failures"));
         }
     }
 
@@ -80,13 +80,13 @@ internal static class ServiceHolds
             starts.FindAll(s => s.NotBefore.ToDateTimeOffset() > work.Now),
             s => s.TaskId,
             s => s.NotBefore.ToDateTimeOffset(),
-            "the delay of the restart policy has not passed"));
+            "waiting for the restart delay"));
         holds.Add(Of(
             Kind.PredecessorStops,
             starts.FindAll(s => s.NotBefore.ToDateTimeOffset() <= work.Now),
             s => s.TaskId,
             s => s.GiveUpAt.ToDateTimeOffset(),
-            "the task before it in its slot has not stopped yet"));
+            "waiting for the slot's previous task to stop"));
     }
 
     private static void AddGivenUp(List<Hold?> holds, Workspace work)
@@ -99,8 +99,8 @@ internal static class ServiceHolds
             ended.FindAll(IsOutOfAttempts),
             t => t.Id,
             _ => null,
-            "failed as often as the restart policy allows; an update begins to count anew"));
-        holds.Add(Of(Kind.RestartCondition, ended.FindAll(t => !IsOutOfAttempts(t)), t => t.Id, _ => null, "ended, and the restart policy does not restart them"));
+            "reached the maximum restart attempts; an update resets the count"));
+        holds.Add(Of(Kind.RestartCondition, ended.FindAll(t => !IsOutOfAttempts(t)), t => t.Id, _ => null, "exited, and the restart policy does not restart them"));
     }
 
     // Said also while such a task happens to run; for a limit that is never reached, before any has failed.
@@ -119,7 +119,7 @@ internal static class ServiceHolds
             holds.Add(new Hold
             {
                 Kind = Kind.EndlessRestarts,
-                Text = $"tasks keep failing and are restarted for ever, since the restart policy sets no limit{error}",
+                Text = $"tasks are in a crash loop, and the restart policy sets no limit{error}",
                 Count = (ulong)failures.Count,
                 ExampleTaskId = last!.Id,
             });
@@ -135,10 +135,10 @@ internal static class ServiceHolds
 
     private static void AddRebalance(List<Hold?> holds, Workspace work)
     {
-        holds.Add(Of(Kind.RebalanceMoves, [.. work.Moves.All], m => m.TaskId, _ => null, "tasks are being moved towards balance"));
+        holds.Add(Of(Kind.RebalanceMoves, [.. work.Moves.All], m => m.TaskId, _ => null, "rebalance in progress"));
         if (work.Progress.Rebalance?.RestUntil is { } rest && rest.ToDateTimeOffset() > work.Now)
         {
-            holds.Add(new Hold { Kind = Kind.RebalanceRest, Text = "rebalancing pauses before it moves the next task", Until = rest });
+            holds.Add(new Hold { Kind = Kind.RebalanceRest, Text = "waiting for the rebalance cool-down", Until = rest });
         }
     }
 
@@ -153,7 +153,7 @@ internal static class ServiceHolds
             {
                 Kind = Kind.UnequippedNodes,
                 Count = (ulong)nodes.Count,
-                Text = string.Create(CultureInfo.InvariantCulture, $"{nodes.Count} nodes get no task, such as {nodes[0].DisplayName()}: {fit.LackOf(nodes[0])}"),
+                Text = string.Create(CultureInfo.InvariantCulture, $"{nodes.Count} nodes are not eligible, such as {nodes[0].DisplayName()}: {fit.LackOf(nodes[0])}"),
             });
         }
     }

@@ -29,13 +29,13 @@ public static class SpecWarnings
         return window > TimeSpan.Zero && policy.MaxAttempts * delay.TotalSeconds >= window.TotalSeconds
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"restart: a task that keeps failing is restarted for ever: with a delay of {Text(delay)}, {policy.MaxAttempts} restarts never fall into a window of {Text(window)}; give a longer window, or none")
+                $"restart: a failing task restarts indefinitely: with a delay of {Text(delay)}, {policy.MaxAttempts} restarts never fall into a window of {Text(window)}; lengthen or remove the window")
             : null;
     }
 
     private static string? UselessDelay(string field, UpdateConfig? config) =>
         config is { Parallelism: 0 } && config.Delay.Or(TimeSpan.Zero) is var delay && delay > TimeSpan.Zero
-            ? $"{field}: all tasks are replaced at once, so that the delay of {Text(delay)} between them has no effect; a parallelism of 1 replaces one after the other"
+            ? $"{field}: all tasks are replaced at once, so the delay of {Text(delay)} has no effect; set a parallelism of 1 to replace them one by one"
             : null;
 
     private static string Text(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.###}s");

@@ -68,9 +68,9 @@ public static class TaskExplainer
 
         return placement switch
         {
-            { Nodes: 0 } => $"node {task.NodeId}, which it was made for, is no member of the swarm",
-            { FittingNodes: > 0 } => $"node {nodeName}, which it was made for, can run it: the scheduler has not placed it yet",
-            _ => $"node {nodeName}, which it was made for, cannot run it: {string.Join("; ", placement.ShownNodes.SelectMany(n => n.Refusals).Select(r => r.Detail))}",
+            { Nodes: 0 } => $"preassigned node {task.NodeId} is not in the swarm",
+            { FittingNodes: > 0 } => $"preassigned node {nodeName} can run it: the scheduler has not placed it yet",
+            _ => $"preassigned node {nodeName} cannot run it: {string.Join("; ", placement.ShownNodes.SelectMany(n => n.Refusals).Select(r => r.Detail))}",
         };
     }
 
@@ -116,8 +116,8 @@ public static class TaskExplainer
         var isDelayed = start.NotBefore.ToDateTimeOffset() > input.Now;
         explanation.Until = isDelayed ? start.NotBefore : start.GiveUpAt;
         return isDelayed
-            ? $"it is ready, and starts when the delay of its restart has passed, at {Time(explanation.Until)}"
-            : $"it is ready, and starts when the task before it has stopped, at {Time(explanation.Until)} at the latest";
+            ? $"it is ready, and starts after the restart delay, at {Time(explanation.Until)}"
+            : $"it is ready, and starts when the previous task has stopped, at {Time(explanation.Until)} at the latest";
     }
 
     private static string NameOf(string nodeId, ExplainInput input) =>

@@ -22,9 +22,9 @@ public static class Rebalancer
         var strategy = spec.Placement?.Strategy is null or Placement.Types.Strategy.Default ? cluster?.Spec?.PlacementStrategy : spec.Placement.Strategy;
         return service switch
         {
-            _ when !service.IsReplicated() => "only replicated services are spread",
+            _ when !service.IsReplicated() => "only replicated services can be rebalanced",
             _ when strategy == Placement.Types.Strategy.Binpack && reserved is { NanoCpus: > 0 } or { MemoryBytes: > 0 } =>
-                "its tasks are packed, not spread",
+                "its placement strategy is binpack",
             _ when spec.Container?.Mounts.Any(StaysOnItsNode) == true => "its tasks use volumes that cannot move to another node",
             _ when spec.Restart?.Condition == RestartPolicy.Types.RestartCondition.None => "its restart policy does not allow tasks to run again",
             _ => "",

@@ -37,14 +37,14 @@ internal static class UpdateFailure
     {
         if (RollbackTarget.Of(work.Service, work.Progress) is not { } target)
         {
-            return "; there is no previous spec to go back to";
+            return "; there is no previous spec to roll back to";
         }
 
         // Another service may have taken a port since the update gave it up.
         var ports = work.AllocatePorts(target.Spec);
         if (ports.Refusal is not null)
         {
-            return $"; the previous spec cannot be put back: {ports.Refusal}";
+            return $"; cannot roll back to the previous spec: {ports.Refusal}";
         }
 
         RollBack(work, target, ports.Ports, cause);

@@ -51,7 +51,7 @@ public sealed class DockerControllerTests : IAsyncLifetime
     {
         _engine.PullAnswer = Denied;
         var error = await Assert.ThrowsAsync<TaskException>(() => Controller().PrepareAsync(Stop));
-        Assert.Equal((false, "image web:1 cannot be pulled: pull access denied"), (error.IsTemporary, error.Message));
+        Assert.Equal((false, "cannot pull image web:1: pull access denied"), (error.IsTemporary, error.Message));
         Assert.DoesNotContain("POST /containers/create", _engine.Calls);
     }
 

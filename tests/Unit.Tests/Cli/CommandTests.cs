@@ -69,9 +69,9 @@ public sealed class CommandTests : CommandLineTest
             RootCa = new RootCA { CaCert = ByteString.CopyFrom(root.CertificatePem), CaKey = ByteString.CopyFrom(root.KeyPem) },
         });
         await FailsAsync("\"cfssl\" is not of the form NAME=VALUE", "cluster", "update", "default", "--external-ca", "cfssl");
-        await FailsAsync("protocol \"acme\" is not known, only cfssl is", "cluster", "update", "default", "--external-ca", "protocol=acme,url=https://ca");
-        await FailsAsync("protocol=… and url=… must be given", "cluster", "update", "default", "--external-ca", "url=https://ca");
-        await FailsAsync("/nothing/there cannot be read", "cluster", "update", "default", "--external-ca", "protocol=cfssl,url=https://ca,cacert=/nothing/there");
+        await FailsAsync("protocol \"acme\"; use cfssl", "cluster", "update", "default", "--external-ca", "protocol=acme,url=https://ca");
+        await FailsAsync("protocol=… and url=… are required", "cluster", "update", "default", "--external-ca", "url=https://ca");
+        await FailsAsync("cannot read /nothing/there", "cluster", "update", "default", "--external-ca", "protocol=cfssl,url=https://ca,cacert=/nothing/there");
         await DoAsync("cluster", "update", "default", "--external-ca", "protocol=CFSSL, url=https://ca, profile=x");
         var external = Assert.Single(World.Store.Current.Cluster!.Spec.CaConfig.ExternalCas);
         Assert.Equal(("https://ca", "x"), (external.Url, external.Options["profile"]));
@@ -139,7 +139,7 @@ public sealed class CommandTests : CommandLineTest
         var job = (await CreateAsync("c", "--mode", "replicated-job", "--total-completions", "9", "--max-concurrent", "3")).ReplicatedJob;
         Assert.Equal((3UL, 9UL), (job.MaxConcurrent, job.TotalCompletions));
         Assert.NotNull((await CreateAsync("d", "--mode", "global-job")).GlobalJob);
-        await FailsAsync("is neither replicated, global", "service", "create", "--name", "e", "--image", "x", "--mode", "other");
+        await FailsAsync("must be replicated, global", "service", "create", "--name", "e", "--image", "x", "--mode", "other");
         await FailsAsync("--replicas", "service", "create", "--name", "e", "--image", "x", "--mode", "global", "--replicas", "2");
         await FailsAsync("--max-concurrent", "service", "create", "--name", "e", "--image", "x", "--max-concurrent", "2");
         var list = await DoAsync("service", "ls");
@@ -171,18 +171,18 @@ public sealed class CommandTests : CommandLineTest
     [InlineData("--ports", "80", "name:port")]
     [InlineData("--ports", "http:eighty", "is not a port")]
     [InlineData("--publish", "1:2:3", "[published:]target")]
-    [InlineData("--publish", "80/icmp", "neither tcp, udp nor sctp")]
-    [InlineData("--publish", "target=80,mode=both", "neither ingress nor host")]
-    [InlineData("--publish", "target=80,speed=1", "\"speed\" is not known")]
-    [InlineData("--mount", "type=disk,target=/x", "neither bind")]
+    [InlineData("--publish", "80/icmp", "must be tcp, udp or sctp")]
+    [InlineData("--publish", "target=80,mode=both", "must be ingress or host")]
+    [InlineData("--publish", "target=80,speed=1", "\"speed\" is unknown")]
+    [InlineData("--mount", "type=disk,target=/x", "must be bind")]
     [InlineData("--mount", "source=/x", "has no target")]
-    [InlineData("--mount", "target=/x,colour=red", "\"colour\" is not known")]
-    [InlineData("--tmpfs", "/x:fast", "neither size=")]
+    [InlineData("--mount", "target=/x,colour=red", "\"colour\" is unknown")]
+    [InlineData("--tmpfs", "/x:fast", "must be size=")]
     [InlineData("--bind", "/x", "source:target")]
-    [InlineData("--placement-pref", "pack=node.id", "only spread")]
-    [InlineData("--generic-resources", "gpu=many", "is not a whole number")]
+    [InlineData("--placement-pref", "pack=node.id", "use spread")]
+    [InlineData("--generic-resources", "gpu=many", "is not an integer")]
     [InlineData("--ulimit", "nofile", "key=value")]
-    [InlineData("--endpoint-mode", "magic", "neither vip nor dnsrr")]
+    [InlineData("--endpoint-mode", "magic", "must be vip or dnsrr")]
     public async Task BadFlags_AreNamed(string flag, string value, string message)
     {
         await FailsAsync(message, "service", "create", "--name", "web", "--image", "x", flag, value);

@@ -16,9 +16,9 @@ public sealed class DockerServiceFlagTests : CommandLineTest
         var made = await DoAsync("service", "create", "busybox:1");
         Assert.Matches("^[a-z]+_[a-z]+_[0-9a-f]{4}$", World.Store.Current.Find<Service>(made)!.Spec.Annotations.Name);
         await FailsAsync("--image is mandatory", "service", "create", "--name", "other");
-        await FailsAsync("\"y\": the image is given by --image already", "service", "create", "--image", "x", "y");
-        await FailsAsync("arguments are given by --args already", "service", "create", "--args", "a", "x", "b");
-        await FailsAsync("the command is given by --command already", "service", "create", "--command", "a", "--entrypoint", "b", "x");
+        await FailsAsync("\"y\": conflicts with --image", "service", "create", "--image", "x", "y");
+        await FailsAsync("conflicts with --args", "service", "create", "--args", "a", "x", "b");
+        await FailsAsync("conflicts with --command", "service", "create", "--command", "a", "--entrypoint", "b", "x");
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class DockerServiceFlagTests : CommandLineTest
         Assert.Equal(["-e", "-s", "-c"], ContainerOf(id).Args);
         await DoAsync("service", "update", "web", "-uroot", "--tty", "true", "--command", "", "--stop-signal", "");
         Assert.Equal(("root", true, ""), (ContainerOf(id).User, ContainerOf(id).Tty, Assert.Single(ContainerOf(id).Command)));
-        await FailsAsync("--rollback: cannot be given together", "service", "update", "web", "--image", "y", "--rollback");
+        await FailsAsync("--rollback: conflicts", "service", "update", "web", "--image", "y", "--rollback");
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class DockerServiceFlagTests : CommandLineTest
         var health = ContainerOf(id).Healthcheck;
         Assert.Equal(["CMD-SHELL", "test -f /ok"], health.Test);
         Assert.Equal((5L, 500_000_000, 4, 60L, 500_000_000), (health.Interval.Seconds, health.Timeout.Nanos, health.Retries, health.StartPeriod.Seconds, health.StartInterval.Nanos));
-        await FailsAsync("--health-cmd: cannot be given together with --no-healthcheck", "service", "update", "web", "--health-cmd", "true", "--no-healthcheck");
+        await FailsAsync("--health-cmd: conflicts with --no-healthcheck", "service", "update", "web", "--health-cmd", "true", "--no-healthcheck");
         await DoAsync("service", "update", "web", "--no-healthcheck");
         Assert.Equal(["NONE"], ContainerOf(id).Healthcheck.Test);
         await DoAsync("service", "update", "web", "--health-cmd", "true");
@@ -139,14 +139,14 @@ public sealed class DockerServiceFlagTests : CommandLineTest
     [InlineData("--cap-add", "a b", "is not a capability")]
     [InlineData("--dns", "here", "is not an IP address")]
     [InlineData("--host", "db", "host:address")]
-    [InlineData("--isolation", "vm", "neither default, process nor hyperv")]
-    [InlineData("--entrypoint", "a 'b", "has a quote that is not closed")]
+    [InlineData("--isolation", "vm", "must be default, process or hyperv")]
+    [InlineData("--entrypoint", "a 'b", "has an unterminated quote")]
     [InlineData("--oom-score-adj", "1001", "is not between -1000 and 1000")]
-    [InlineData("--security-opt", "fast", "is neither no-new-privileges")]
-    [InlineData("--credential-spec", "c", "is neither config://NAME")]
+    [InlineData("--security-opt", "fast", "must be no-new-privileges")]
+    [InlineData("--credential-spec", "c", "must be config://NAME")]
     [InlineData("--secret", "target=a", "has no source")]
     [InlineData("--network", "alias=a", "has no name")]
-    [InlineData("--limit-memory", "99999999999t", "is more bytes than there can be")]
+    [InlineData("--limit-memory", "99999999999t", "is too large")]
     [InlineData("--limit-cpu", "1e28", "is not a number of CPUs")]
     [InlineData("--restart-delay", "300000000h", "is longer than 292 years")]
     public async Task BadValues_AreNamedWithTheFlagAsTyped(string flag, string value, string message)

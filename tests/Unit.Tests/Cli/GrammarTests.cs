@@ -75,7 +75,7 @@ public sealed class GrammarTests
     [Theory]
     [InlineData("127.0.0.1:80:80", "published on all addresses")]
     [InlineData("80-82:80-81", "different lengths")]
-    [InlineData("82-80", "ends before it begins")]
+    [InlineData("82-80", "is a descending port range")]
     [InlineData("0", "between 1 and 65535")]
     [InlineData("65536", "is not a port")]
     [InlineData("published=80", "has no target")]
@@ -98,11 +98,11 @@ public sealed class GrammarTests
     [Theory]
     [InlineData("type=bind,source=/a,target=/b,volume-nocopy", "has volume-… options, which a mount of type bind does not take")]
     [InlineData("target=/b,tmpfs-size=1m", "has tmpfs-… options")]
-    [InlineData("target=/b,readonly=maybe", "neither true nor false")]
-    [InlineData("type=bind,source=/a,target=/b,bind-recursive=readonly", "is not readonly")]
+    [InlineData("target=/b,readonly=maybe", "must be true or false")]
+    [InlineData("type=bind,source=/a,target=/b,bind-recursive=readonly", "requires readonly")]
     [InlineData("type=bind,source=/a,target=/b,bind-propagation=7", "is not a propagation")]
     [InlineData("type=tmpfs,target=/b,tmpfs-mode=9", "is not a file mode")]
-    [InlineData("target=/b,\"source=a", "has a quote that is not closed")]
+    [InlineData("target=/b,\"source=a", "has an unterminated quote")]
     [InlineData("target=/b,source=\"a\"", "quote the whole field")]
     public void BadMounts_AreRefused(string text, string message) => Refused(() => Mounts.Parse("--mount", text), message);
 
@@ -144,7 +144,7 @@ public sealed class GrammarTests
     public void FilesThatCannotBeRead_AreNamedWithTheLine()
     {
         Refused(() => TextFiles.Decode("--env-file", "f", [.. "A=1\nB="u8, 0xe4]), "--env-file: \"f\" is not UTF-8 in line 2; save it as UTF-8");
-        Refused(() => TextFiles.Decode("--env-file", "f", Encoding.Unicode.GetBytes("A=1")), "has a zero byte");
+        Refused(() => TextFiles.Decode("--env-file", "f", Encoding.Unicode.GetBytes("A=1")), "contains a NUL byte");
         Refused(() => new Variables(_ => null).ParseFile("--env-file", "f", "A=1\nB C=2").ToList(), "--env-file: \"B C=2\" in line 2 of f is not of the form");
     }
 

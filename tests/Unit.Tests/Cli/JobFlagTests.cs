@@ -29,7 +29,7 @@ public sealed class JobFlagTests : CommandLineTest
 
     [Fact]
     public Task CompletionsGivenTwice_AreRefused() =>
-        FailsAsync("--total-completions: the number of completions is given by --replicas already", "service", "create", "--mode", "replicated-job", "--replicas", "3", "--total-completions", "2", "x");
+        FailsAsync("--total-completions: conflicts with --replicas", "service", "create", "--mode", "replicated-job", "--replicas", "3", "--total-completions", "2", "x");
 
     private (int AtOnce, int InAll) Numbers => World.Store.Current.All<Service>().Single().Spec.ReplicatedJob is var job ? ((int)job.MaxConcurrent, (int)job.TotalCompletions) : default;
 }

@@ -33,9 +33,9 @@ public sealed class LogCommandTests : CommandLineTest
             await DoAsync("-n", "task", "logs", "t1", "--follow", "--tail", "10", "--since", "2030-01-01T00:00:00Z", "--timestamps", "--details"));
         var options = new LogSubscriptionOptions { Follow = true, Tail = -11, Since = new Timestamp { Seconds = 1893456000 } };
         Assert.Equal(new SubscribeLogsRequest { Selector = new LogSelector { TaskIds = { "t1" } }, Options = options }, Logs.Request);
-        await FailsAsync("--tail: \"some\" is neither", "task", "logs", "t1", "--tail", "some");
+        await FailsAsync("--tail: \"some\" must be", "task", "logs", "t1", "--tail", "some");
         await FailsAsync("--since: \"soon\" is not a duration", "task", "logs", "t1", "--since", "soon");
-        await FailsAsync("--since: \"2030-99\" is neither", "task", "logs", "t1", "--since", "2030-99");
+        await FailsAsync("--since: \"2030-99\" must be", "task", "logs", "t1", "--since", "2030-99");
         Logs.Failure = "warning: incomplete log stream";
         await FailsAsync("warning: incomplete log stream", "task", "logs", "t1");
     }

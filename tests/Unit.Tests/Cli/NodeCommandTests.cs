@@ -40,7 +40,7 @@ public sealed class NodeCommandTests : CommandLineTest
         Assert.Contains("PENDING", await DoAsync("node", "ls"), StringComparison.Ordinal);
         await DoAsync("node", "accept", "n1");
         Assert.Equal(NodeSpec.Types.Membership.Accepted, World.Store.Current.Find<Node>("n1")!.Spec.Membership);
-        await FailsAsync("Node n1 is accepted already", "node", "accept", "n1");
+        await FailsAsync("Node n1 is already accepted", "node", "accept", "n1");
     }
 
     [Fact]

@@ -38,8 +38,8 @@ public sealed class ProgressTests : IDisposable
         Advance(2);
         _thread.Finish(wait);
         Assert.Equal(
-            "0 of 2 tasks running\n1 of 2 tasks running\nwaiting to see whether the tasks stay\n1 of 2 tasks running\ntask 1: exit 1\n"
-                + "waiting to see whether the tasks stay\n2 of 2 tasks running\nthe service has converged\n",
+            "0 of 2 tasks running\n1 of 2 tasks running\nverifying that the tasks are stable\n1 of 2 tasks running\ntask 1: exit 1\n"
+                + "verifying that the tasks are stable\n2 of 2 tasks running\nthe service has converged\n",
             _shown.ToString());
     }
 

@@ -31,7 +31,7 @@ public sealed class RegistryCredentialsTests : IDisposable
         Assert.Null(await FindAsync("r.example/x"));
         Assert.Null(await new RegistryCredentials(Path.Combine(_directory, "none"), NoHelper).FindAsync("x", TestContext.Current.CancellationToken));
         await File.WriteAllTextAsync(Path.Combine(_directory, "config.json"), "{", TestContext.Current.CancellationToken);
-        Assert.Contains("config.json cannot be read", (await Assert.ThrowsAsync<CommandException>(() => FindAsync("x"))).Message, StringComparison.Ordinal);
+        Assert.Contains("cannot read", (await Assert.ThrowsAsync<CommandException>(() => FindAsync("x"))).Message, StringComparison.Ordinal);
     }
 
     [Fact]

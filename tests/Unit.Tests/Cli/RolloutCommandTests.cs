@@ -54,7 +54,7 @@ public sealed class RolloutCommandTests : CommandLineTest
         Assert.Equal((State.RollbackStarted, "manually requested rollback to revision 1"), (service.UpdateStatus.State, service.UpdateStatus.Message));
         await FailsAsync("has no earlier revision 9", "service", "rollback", "web", "--to", "9");
         await FailsAsync("numbered from 1", "service", "rollback", "web", "--to", "0");
-        await FailsAsync("is not a whole number", "service", "rollback", "web", "--to", "first");
+        await FailsAsync("is not a non-negative integer", "service", "rollback", "web", "--to", "first");
     }
 
     [Fact]

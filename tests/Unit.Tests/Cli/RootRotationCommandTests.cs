@@ -29,9 +29,9 @@ public sealed class RootRotationCommandTests : CommandLineTest
             NodeOf("n3", "gamma", NodeStatus.Types.State.Ready, new NodeTLSInfo()));
 
         var text = await DoAsync("cluster", "inspect", "default");
-        Assert.Contains("The root CA is being replaced: 1 of 3 nodes", text, StringComparison.Ordinal);
-        Assert.Contains("waits for beta (n2), which is DOWN", text, StringComparison.Ordinal);
-        Assert.Contains("waits for gamma (n3), which is READY", text, StringComparison.Ordinal);
+        Assert.Contains("Root CA rotation in progress: 1 of 3 nodes", text, StringComparison.Ordinal);
+        Assert.Contains("waiting for beta (n2), which is DOWN", text, StringComparison.Ordinal);
+        Assert.Contains("waiting for gamma (n3), which is READY", text, StringComparison.Ordinal);
         Assert.DoesNotContain("alpha", text, StringComparison.Ordinal);
         Assert.Contains("swarmctl node rm", text, StringComparison.Ordinal);
         var rotation = (await World.Clusters.GetAsync("c", TestContext.Current.CancellationToken)).RootCa.RootRotation;

@@ -35,7 +35,7 @@ public sealed class ServiceFileFlagTests : CommandLineTest
             await DoAsync("service", "update", "plain", "--with-registry-auth", "--env-add", "A=1");
             Assert.Contains("\"username\":\"me\"", CredentialsOf(plain), StringComparison.Ordinal);
             await DoAsync("service", "create", "--name", "hub", "--with-registry-auth", "x");
-            Assert.Contains("no credentials are stored here for https://index.docker.io", LastError, StringComparison.Ordinal);
+            Assert.Contains("no registry credentials found for https://index.docker.io", LastError, StringComparison.Ordinal);
         }
         finally
         {

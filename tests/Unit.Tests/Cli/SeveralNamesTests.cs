@@ -54,7 +54,7 @@ public sealed class SeveralNamesTests : CommandLineTest
     public async Task Scale_ChangesSeveralServices_AfterAllNumbersWereRead()
     {
         var (a, b) = (await DoAsync("service", "create", "--name", "a", "--image", "x"), await DoAsync("service", "create", "--name", "b", "--image", "x"));
-        await FailsAsync("b: \"many\" is not a whole number", "service", "scale", "a=3", "b=many");
+        await FailsAsync("b: \"many\" is not a non-negative integer", "service", "scale", "a=3", "b=many");
         await FailsAsync("\"b\" is not of the form key=value", "service", "scale", "b");
         Assert.Equal([1UL, 1UL], new[] { a, b }.Select(Replicas));
         Assert.Equal($"{a}\n{b}", await DoAsync("service", "scale", "a=3", "b=0"));
@@ -69,7 +69,7 @@ public sealed class SeveralNamesTests : CommandLineTest
         await File.WriteAllBytesAsync(file, data, TestContext.Current.CancellationToken);
         var secret = await DoAsync("secret", "create", "--label", "a=b", "key", file);
         var config = await DoAsync("config", "create", "conf", file, "-l", "bare");
-        await FailsAsync("the data comes from", "config", "create", "other", file, "--file", file);
+        await FailsAsync("conflicts with the file argument", "config", "create", "other", file, "--file", file);
         File.Delete(file);
         Assert.Equal(data, World.Store.Current.Find<Secret>(secret)!.Spec.Data.ToByteArray());
         Assert.Equal(data, World.Store.Current.Find<Config>(config)!.Spec.Data.ToByteArray());

@@ -11,10 +11,10 @@ public sealed class StackFilesTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
-    [InlineData("/dev/zero", "/dev/zero is not an ordinary file")]
+    [InlineData("/dev/zero", "/dev/zero is not a regular file")]
     [InlineData("/", "/ is a directory")]
     [InlineData("/nowhere", "/nowhere is missing")]
-    [InlineData("/etc/passwd", "at most 1 are read")]
+    [InlineData("/etc/passwd", "the limit is 1")]
     public void OtherFiles_AreRefused(string path, string message) => Assert.Contains(message, Refusal(path), StringComparison.Ordinal);
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class StackFilesTests : IDisposable
         var path = Path.Combine(_directory, "pipe");
         using var made = Process.Start("mkfifo", [path]);
         await made.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.Contains("is not an ordinary file", Refusal(path), StringComparison.Ordinal);
+        Assert.Contains("is not a regular file", Refusal(path), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,7 +33,7 @@ public sealed class StackListTests : CommandLineTest
             await ServicesAsync("--format", "json", "--filter", $"id={web.Id}"));
         Assert.StartsWith("ID             NAME      MODE         REPLICAS               IMAGE     PORTS\n", await ServicesAsync("--format", "table", "--filter", "name=s_web"), StringComparison.Ordinal);
         Assert.Equal("s 2", await DoAsync("stack", "ls", "--format", "{{.Name}} {{.Services}}"));
-        await FailsAsync("--filter: \"colour\" is not known here; use id, name, label, mode", "stack", "services", "--filter", "colour=red", "s");
+        await FailsAsync("--filter: \"colour\" is not a valid filter; use id, name, label, mode", "stack", "services", "--filter", "colour=red", "s");
         await FailsAsync("--format: ", "stack", "services", "--format", "{{.Colour}}", "s");
     }
 
@@ -51,7 +51,7 @@ public sealed class StackListTests : CommandLineTest
         Assert.Equal("\"task: non-zero exit (137): out of memory\"", await TasksAsync("--no-trunc", "--filter", "desired-state=shutdown", "--format", "{{.Error}}"));
         Assert.Equal($"new{new string('0', 9)}\nold{new string('0', 9)}", await TasksAsync("-q"));
         Assert.Equal($"new{new string('0', 22)}\nold{new string('0', 22)}", await TasksAsync("-q", "--no-trunc"));
-        await FailsAsync("is no state of a task", "stack", "ps", "--filter", "desired-state=tired", "s");
+        await FailsAsync("is not a task state", "stack", "ps", "--filter", "desired-state=tired", "s");
     }
 
     private static PortConfig Port(uint published, uint target) => new() { PublishedPort = published, TargetPort = target };

@@ -37,8 +37,8 @@ public sealed class UpdateFlagsTests : CommandLineTest
         var spec = await SpecOfAsync(
             "service", "create", "--name", "a", "--image", "x", "--restart-max-attempts", "2", "--restart-window", "5s", "--restart-condition", "any");
         Assert.Equal(2UL, spec.Task.Restart.MaxAttempts);
-        Assert.StartsWith("Warning: restart: a task that keeps failing is restarted for ever", LastError, StringComparison.Ordinal);
-        Assert.Contains("restarted for ever", await DoAsync("service", "explain", "a"), StringComparison.Ordinal);
+        Assert.StartsWith("Warning: restart: a failing task restarts indefinitely", LastError, StringComparison.Ordinal);
+        Assert.Contains("restarts indefinitely", await DoAsync("service", "explain", "a"), StringComparison.Ordinal);
     }
 
     private async Task<ServiceSpec> SpecOfAsync(params string[] arguments)

@@ -13,7 +13,7 @@ public sealed class HostileFileTests
     [Theory]
     [InlineData("a: &a [x, x, x, x, x, x, x, x, x]\n", "{0}: &{0} [*{1}, *{1}, *{1}, *{1}, *{1}, *{1}, *{1}, *{1}, *{1}]\n", "more than 200000 values")]
     [InlineData("a: &a {k: x, l: x}\n", "{0}: &{0} {{k: *{1}, l: *{1}, m: *{1}, n: *{1}, o: *{1}, p: *{1}}}\n", "more than 200000 values")]
-    [InlineData("a: &a {k: x}\n", "{0}: &{0} {{? *{1} : x, ? [*{1}, *{1}] : x, ? [x, *{1}] : x}}\n", "a key must be text")]
+    [InlineData("a: &a {k: x}\n", "{0}: &{0} {{? *{1} : x, ? [*{1}, *{1}] : x, ? [x, *{1}] : x}}\n", "a key must be a string")]
     public void Aliases_ThatExpandWithoutEnd(string first, string next, string message)
     {
         var text = new StringBuilder(first);
@@ -26,7 +26,7 @@ public sealed class HostileFileTests
     }
 
     [Fact]
-    public void FilesOverTheLimit() => Assert.Contains("at most 10485760 are read", Refusal(new byte[(10 << 20) + 1]), StringComparison.Ordinal);
+    public void FilesOverTheLimit() => Assert.Contains("the limit is 10485760", Refusal(new byte[(10 << 20) + 1]), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("[")]

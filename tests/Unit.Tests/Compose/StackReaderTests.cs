@@ -9,20 +9,20 @@ public sealed class StackReaderTests
     private const string Web = "services:\n  web:\n    image: a:1\n";
 
     [Theory]
-    [InlineData("services:\n  web:\n    imagge: a\n    image: a\n", "f.yml:3:5: the key \"imagge\" is not known here; did you mean \"image\"?")]
-    [InlineData("services:\n  web:\n    command: run\n", "f.yml:3:5: services.web: an image must be given; a swarm does not build one")]
+    [InlineData("services:\n  web:\n    imagge: a\n    image: a\n", "f.yml:3:5: unknown key \"imagge\"; did you mean \"image\"?")]
+    [InlineData("services:\n  web:\n    command: run\n", "f.yml:3:5: services.web: an image is required; stack deploy does not build images")]
     [InlineData("services:\n  web:\n    image: a\n    networks: [bck]\nnetworks:\n  back:\n", "f.yml:4:16: the network \"bck\" is not declared under networks: there are back")]
     [InlineData("services:\n  web:\n    image: a\n    ports: [\"80:x\"]\n", "f.yml:4:13: ports: \"x\" is not a port")]
-    [InlineData("services:\n  web:\n    image: a\n    deploy: {replicas: many}\n", "f.yml:4:24: replicas: \"many\" is not a whole number of at least 0")]
-    [InlineData("services:\n  web:\n    image: a\n    environment: {DEBUG: yes, ON: true}\n", "f.yml:4:35: environment.ON: must be text, a number or nothing; write \"true\" in quotes")]
-    [InlineData("services:\n  web:\n    extends: base\n    image: a\n", "f.yml:3:5: extends: a stack file cannot take services from others; give the files one after the other with -c")]
-    [InlineData("version: \"2\"\n", "f.yml:1:10: version: \"2\" is not served; use 3.0 to 3.13, or leave the version out")]
-    [InlineData("- a\n", "f.yml:1:1: the file must hold keys and values, like \"services:\"")]
+    [InlineData("services:\n  web:\n    image: a\n    deploy: {replicas: many}\n", "f.yml:4:24: replicas: \"many\" is not a non-negative integer")]
+    [InlineData("services:\n  web:\n    image: a\n    environment: {DEBUG: yes, ON: true}\n", "f.yml:4:35: environment.ON: must be a string, a number or null; write \"true\" in quotes")]
+    [InlineData("services:\n  web:\n    extends: base\n    image: a\n", "f.yml:3:5: extends: not supported in stack files; merge files by repeating -c")]
+    [InlineData("version: \"2\"\n", "f.yml:1:10: version: \"2\" is not supported; use 3.0 to 3.13, or omit the version")]
+    [InlineData("- a\n", "f.yml:1:1: the top level must be a mapping, with keys like \"services:\"")]
     [InlineData("", "f.yml:1:1: the file is empty")]
-    [InlineData("```yaml\nservices:\n```\n", "f.yml:1:1: the text is wrapped in ```, as in a Markdown page; take those lines out")]
-    [InlineData("services:\n  web:\n\timage: a\n", "f.yml:3:1: the line is indented with a tab; YAML takes spaces only")]
-    [InlineData("services:\n  web:\n    image:\u00a0a\n    tty: true\n", "f.yml:3:11: the line has a no-break space, which YAML takes as a letter; write an ordinary one")]
-    [InlineData("version:\u00a0\"3\"\n\nservices:\n\n  web:\n    image: a\n", "f.yml:1:9: the line has a no-break space, which YAML takes as a letter; write an ordinary one")]
+    [InlineData("```yaml\nservices:\n```\n", "f.yml:1:1: the file is wrapped in a Markdown code fence; remove the ``` lines")]
+    [InlineData("services:\n  web:\n\timage: a\n", "f.yml:3:1: the line is indented with a tab; YAML requires spaces")]
+    [InlineData("services:\n  web:\n    image:\u00a0a\n    tty: true\n", "f.yml:3:11: the line has a no-break space; replace it with a regular space")]
+    [InlineData("version:\u00a0\"3\"\n\nservices:\n\n  web:\n    image: a\n", "f.yml:1:9: the line has a no-break space; replace it with a regular space")]
     public void Mistake_IsNamed_WithItsPlace(string text, string message) => Assert.Equal(message, Assert.Throws<StackFileException>(() => Read(text)).Message);
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class StackReaderTests
         Assert.Equal(("VERSION=1.1", 440u), (stack.Services[0].Task.Container.Env.Single(), stack.Services[0].Task.Container.Secrets.Single().File.Mode));
         Assert.Equal(
             [
-                "f.yml:4:28: environment.VERSION: 1.10 is a number, which is written 1.1; put it in quotes to keep it as it is",
+                "f.yml:4:28: environment.VERSION: 1.10 is read as the number 1.1; quote it to keep it unchanged",
                 "f.yml:5:33: mode: 440 is a decimal number here, the same as 0670; write 0440 for permissions",
             ],
             stack.Notes);

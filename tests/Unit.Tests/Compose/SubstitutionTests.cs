@@ -27,9 +27,9 @@ public sealed class SubstitutionTests
     [Theory]
     [InlineData("${NONE:?give one}", "the variable NONE must be set: give one")]
     [InlineData("${EMPTY:?}", "the variable EMPTY must be set")]
-    [InlineData("cost: 5$", "\"cost: 5$\" is no valid use of a variable; write $$ for a dollar sign")]
-    [InlineData("${A", "\"${A\" is no valid use of a variable; write $$ for a dollar sign")]
-    [InlineData("${1}", "\"${1}\" is no valid use of a variable; write $$ for a dollar sign")]
+    [InlineData("cost: 5$", "\"cost: 5$\" has invalid interpolation syntax; write $$ for a dollar sign")]
+    [InlineData("${A", "\"${A\" has invalid interpolation syntax; write $$ for a dollar sign")]
+    [InlineData("${1}", "\"${1}\" has invalid interpolation syntax; write $$ for a dollar sign")]
     public void BadUse_IsRefused(string text, string message) => Assert.Equal(message, Assert.Throws<FormatException>(() => New().Apply(text)).Message);
 
     private static Substitution New() => new(name => Set.GetValueOrDefault(name));

@@ -28,7 +28,7 @@ internal static class StackImages
         {
             try
             {
-                var (digest, platforms) = await (resolve ?? throw UseCaseException.Precondition("this manager asks no registries"))(
+                var (digest, platforms) = await (resolve ?? throw UseCaseException.Precondition("image resolution is unavailable on this manager"))(
                     services.Key, services.First().Task.Container.PullOptions?.RegistryAuth ?? "", stop);
                 foreach (var task in services.Select(s => s.Task))
                 {
@@ -39,7 +39,7 @@ internal static class StackImages
             }
             catch (UseCaseException e)
             {
-                warnings.Add($"image {services.Key} is not pinned, each node resolves it by itself: {e.Message}");
+                warnings.Add($"image {services.Key} is not pinned to a digest, so nodes may run different versions: {e.Message}");
             }
         });
         return [.. warnings.Order(StringComparer.Ordinal)];

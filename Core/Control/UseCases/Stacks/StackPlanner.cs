@@ -20,7 +20,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     {
         if (request.Name.Length == 0)
         {
-            throw UseCaseException.Invalid("name: the stack must have one");
+            throw UseCaseException.Invalid("name: a stack name is required");
         }
 
         foreach (var spec in request.Networks)

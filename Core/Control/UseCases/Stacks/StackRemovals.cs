@@ -15,7 +15,7 @@ public sealed class StackRemovals(ISwarmStore store)
     {
         if (string.IsNullOrEmpty(name))
         {
-            throw UseCaseException.Invalid("name: the stack must have one");
+            throw UseCaseException.Invalid("name: a stack name is required");
         }
 
         var changes = new List<StackChange>();

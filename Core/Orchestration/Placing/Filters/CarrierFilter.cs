@@ -4,9 +4,9 @@ namespace SwarmOrleans.Orchestration;
 
 /// <summary>The node is of the kind that carries the task's networks already (NET-10).</summary>
 internal sealed class CarrierFilter(string[] carried, NetworkCarriers carriers)
-    : PlacementFilter(PlacementRule.Carrier, "networks are carried by another kind of node than 1 node", "networks are carried by another kind of node than {0} nodes")
+    : PlacementFilter(PlacementRule.Carrier, "incompatible overlay driver on 1 node", "incompatible overlay driver on {0} nodes")
 {
-    public override string Asks => "a node of the kind that carries its networks";
+    public override string Asks => "the overlay driver that its networks already use";
 
     public static CarrierFilter? For(string[] carried, NetworkCarriers carriers) => carried.Length == 0 ? null : new CarrierFilter(carried, carriers);
 
@@ -17,6 +17,6 @@ internal sealed class CarrierFilter(string[] carried, NetworkCarriers carriers)
     }
 
     public override string Describe(NodeLoad node) => node.Node?.HasCarryingAgent() == true
-        ? "its agent carries networks, but the task's are carried by Docker engines that are members of the swarm themselves"
-        : "its engine is a member of the swarm itself, but the task's networks are carried by agents";
+        ? "it uses swarmd's overlay driver, but the task's networks use the driver of Docker engines that joined directly"
+        : "it is a Docker engine that joined directly, but the task's networks use swarmd's overlay driver";
 }

@@ -4,9 +4,9 @@ namespace SwarmOrleans.Orchestration;
 
 /// <summary>The node encrypts what the task's encrypted networks carry (NET-13). Docker engines that are members of the swarm themselves always do.</summary>
 internal sealed class EncryptionFilter(bool isIngress)
-    : PlacementFilter(PlacementRule.Encryption, "no encryption of networks on 1 node", "no encryption of networks on {0} nodes")
+    : PlacementFilter(PlacementRule.Encryption, "network encryption unavailable on 1 node", "network encryption unavailable on {0} nodes")
 {
-    public override string Asks => isIngress ? "a node that encrypts the network of published ports" : "a node that encrypts its networks";
+    public override string Asks => isIngress ? "support for an encrypted ingress network" : "support for encrypted overlay networks";
 
     public static EncryptionFilter? For(SwarmTask task) => task.Networks.Where(n => n.Network?.IsEncrypted() == true).ToList() is { Count: > 0 } encrypted
         ? new EncryptionFilter(encrypted.Exists(n => n.Network.IsIngress()))
@@ -15,6 +15,6 @@ internal sealed class EncryptionFilter(bool isIngress)
     public override bool Passes(NodeLoad node) => node.Node?.HasCarryingAgent() != true || (!isIngress && node.Node.CanEncrypt());
 
     public override string Describe(NodeLoad node) => isIngress
-        ? "its agent does not encrypt the network of published ports, which Docker engines do that are members of the swarm themselves"
-        : "its agent cannot encrypt: that takes the package wireguard-tools, and WireGuard in the kernel or the package wireguard-go";
+        ? "swarmd does not support an encrypted ingress network; only Docker engines that joined directly do"
+        : "WireGuard is unavailable: install wireguard-tools, and the kernel module or wireguard-go";
 }

@@ -26,6 +26,6 @@ internal sealed class EngineFilter(bool hasCommand, EngineCensus engines)
     public override string Describe(NodeLoad node) => Describe();
 
     public string Describe() => hasCommand
-        ? "it has no container engine, which other nodes have: it would run the command as a process of its machine"
-        : "it has no container engine, and the service names no command that it could run as a process";
+        ? "it has no container engine, which other nodes have: it would run the command as a host process"
+        : "it has no container engine, and the service has no command to run as a host process";
 }

@@ -61,7 +61,7 @@ internal sealed class PluginFilter(IReadOnlyList<(string Type, string Name)> plu
         node?.Description?.Engine is { } engine ? plugins.Where(p => !Has(engine, p)) : [];
 
     private static string Spell(IEnumerable<(string Type, string Name)> plugins) =>
-        string.Join(", ", plugins.Distinct().Select(p => $"{p.Type.ToLowerInvariant()} plugin {p.Name}{(p == Overlay ? " (agents that run as root beside a Docker engine have it, and Docker engines that are members of the swarm themselves)" : "")}"));
+        string.Join(", ", plugins.Distinct().Select(p => $"{p.Type.ToLowerInvariant()} plugin {p.Name}{(p == Overlay ? " (needs swarmd running as root on a Docker host, or a Docker engine that joined directly)" : "")}"));
 
     private static bool Has(EngineDescription engine, (string Type, string Name) plugin)
     {

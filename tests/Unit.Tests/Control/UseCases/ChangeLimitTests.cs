@@ -16,7 +16,7 @@ public sealed class ChangeLimitTests : IAsyncDisposable
     {
         var error = await Assert.ThrowsAsync<UseCaseException>(() => _world.Services.CreateAsync(WithText("huge", 10_000_000), ControlWorld.Stop));
         Assert.Equal(UseCaseError.InvalidArgument, error.Error);
-        Assert.Matches(@"it has 1000\d{4} bytes, and at most 8388608 bytes \(8 MiB\)", error.Message);
+        Assert.Matches(@"it has 1000\d{4} bytes, and the transaction limit is 8388608 bytes \(8 MiB\)", error.Message);
         Assert.Equal(0, _world.Store.Current.Count<Service>());
     }
 

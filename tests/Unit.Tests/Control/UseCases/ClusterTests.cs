@@ -18,7 +18,7 @@ public sealed class ClusterTests : IAsyncDisposable
     public async Task SettingsOutOfRange_AreRefused()
     {
         var cluster = await CreateAsync();
-        await InvalidAsync("a cluster spec must be given", () => _world.Clusters.UpdateAsync(cluster.Id, cluster.Meta.Version, null, null, Stop));
+        await InvalidAsync("a cluster spec is required", () => _world.Clusters.UpdateAsync(cluster.Id, cluster.Meta.Version, null, null, Stop));
         await InvalidAsync("cluster_id and cluster_version", () => _world.Clusters.UpdateAsync(cluster.Id, null, cluster.Spec, null, Stop));
         await InvalidAsync("minimum certificate expiry time is 30m0s", () => UpdateAsync(s => s.CaConfig = new CAConfig { NodeCertExpiry = Minutes(29) }));
         await InvalidAsync("heartbeat time period cannot be a negative duration", () => UpdateAsync(s => s.Dispatcher = new DispatcherConfig { HeartbeatPeriod = Minutes(-1) }));

@@ -19,7 +19,7 @@ public sealed class DataLimitTests : IAsyncDisposable
         var config = await _world.CreateConfigAsync("large", new string('x', 40_000));
         Assert.InRange(_world.Store.Current.Size, 40_000, 45_000);
 
-        const string Refusal = "its limit is 50000. Remove what is no longer needed, or raise the limit: swarmctl cluster update default --data-limit SIZE";
+        const string Refusal = "its limit is 50000. Remove unused objects, or raise the limit: swarmctl cluster update default --data-limit SIZE";
         await ControlWorld.RefusedAsync(UseCaseError.FailedPrecondition, Refusal, () => _world.CreateSecretAsync("second", new string('x', 20_000)));
         await ControlWorld.RefusedAsync(UseCaseError.FailedPrecondition, Refusal, () => _world.UpdateServiceAsync(service, s => s.Replicated.Replicas = 50));
         await ControlWorld.RefusedAsync(UseCaseError.FailedPrecondition, Refusal, () => _world.UpdateServiceAsync(service, s => s.Annotations.Labels["text"] = new string('x', 20_000)));

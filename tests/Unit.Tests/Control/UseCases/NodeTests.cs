@@ -82,9 +82,9 @@ public sealed class NodeTests : IAsyncDisposable
     {
         await _world.CreateAsync(NodeOf("n1", "a"));
         var node = await _world.Nodes.GetAsync("n1", Stop);
-        await InvalidAsync("must be given", () => _world.Nodes.UpdateAsync("", node.Meta.Version, node.Spec, Stop));
-        await InvalidAsync("must be given", () => _world.Nodes.UpdateAsync("n1", null, node.Spec, Stop));
-        await InvalidAsync("must be given", () => _world.Nodes.UpdateAsync("n1", node.Meta.Version, null, Stop));
+        await InvalidAsync("required", () => _world.Nodes.UpdateAsync("", node.Meta.Version, node.Spec, Stop));
+        await InvalidAsync("required", () => _world.Nodes.UpdateAsync("n1", null, node.Spec, Stop));
+        await InvalidAsync("required", () => _world.Nodes.UpdateAsync("n1", node.Meta.Version, null, Stop));
         await RefusedAsync(UseCaseError.NotFound, "node nothing not found", () => _world.Nodes.UpdateAsync("nothing", node.Meta.Version, node.Spec, Stop));
         var drained = node.Spec.Clone();
         drained.Availability = NodeSpec.Types.Availability.Drain;

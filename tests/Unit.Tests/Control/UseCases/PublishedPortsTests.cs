@@ -112,7 +112,7 @@ public sealed class PublishedPortsTests : IAsyncDisposable
         ServiceSpec Both(string name) => Spec(name, s => s.Endpoint = Ports(Port(8080, PortConfig.Types.PublishMode.Host), Port(8081, target: 81)));
         Task<Service> UpdateAsync(Service service, ServiceSpec spec) =>
             services.UpdateAsync(service.Id, service.Meta.Version, spec, UpdateServiceRequest.Types.Rollback.None, Stop);
-        const string Refusal = "endpoint.ports[1].publish_mode: no node of this swarm carries the routing mesh of ingress ports; publish port 81 with mode=host";
+        const string Refusal = "endpoint.ports[1].publish_mode: no node of this swarm provides the routing mesh for ingress ports; publish port 81 with mode=host";
         await RefusedAsync(UseCaseError.FailedPrecondition, Refusal, () => services.CreateAsync(Both("both"), Stop));
         await RefusedAsync(UseCaseError.FailedPrecondition, Refusal, () => UpdateAsync(host, Both("host")));
 

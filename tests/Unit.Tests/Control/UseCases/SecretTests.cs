@@ -42,11 +42,11 @@ public sealed class SecretTests : IAsyncDisposable
     [Covers("AT-API-25", "TestCreateSecret", "TestCreateConfig")]
     public async Task Data_HasASize()
     {
-        await InvalidAsync("a secret spec must be given", () => _world.Secrets.CreateAsync(null, Stop));
+        await InvalidAsync("a secret spec is required", () => _world.Secrets.CreateAsync(null, Stop));
         await InvalidAsync("secret data must be larger than 0 and less than 512000 bytes", () => _world.CreateSecretAsync("a", ""));
         await InvalidAsync("less than 512000 bytes", () => _world.CreateSecretAsync("a", new string('x', 512000)));
         await _world.CreateSecretAsync("a", new string('x', 511999));
-        await InvalidAsync("a config spec must be given", () => _world.Configs.CreateAsync(null, Stop));
+        await InvalidAsync("a config spec is required", () => _world.Configs.CreateAsync(null, Stop));
         await InvalidAsync("config data must be larger than 0 and less than 1024000 bytes", () => _world.CreateConfigAsync("a", ""));
         await InvalidAsync("less than 1024000 bytes", () => _world.CreateConfigAsync("a", new string('x', 1024000)));
         await _world.CreateConfigAsync("a", new string('x', 1023999));
@@ -176,7 +176,7 @@ public sealed class SecretTests : IAsyncDisposable
         await InvalidAsync("unrecognized template type", () => CreateAsync("a", "x", "jinja"));
         await InvalidAsync("unclosed action", () => CreateAsync("a", "{{ .Service", "golang"));
         await CreateAsync("a", "{{ .Service.Name }}", "golang");
-        await RefusedAsync(UseCaseError.Unimplemented, "secret drivers are not served", () => _world.Secrets.CreateAsync(
+        await RefusedAsync(UseCaseError.Unimplemented, "secret drivers are not supported", () => _world.Secrets.CreateAsync(
             new SecretSpec { Annotations = new Annotations { Name = "c" }, Driver = new Driver { Name = "vault" } }, Stop));
     }
 

@@ -120,7 +120,7 @@ public sealed class StackDeploymentTests : IAsyncDisposable
         var request = Request("one");
         request.Services[0].Annotations.Labels["text"] = new string('x', 9_000_000);
         var refused = await Assert.ThrowsAsync<UseCaseException>(() => DeployAsync(request));
-        Assert.Contains("at most 8388608 bytes", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("limit is 8388608 bytes", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0UL, _world.Store.Current.Version);
     }
 
@@ -151,7 +151,7 @@ public sealed class StackDeploymentTests : IAsyncDisposable
         Assert.Equal($"nginx:1@{first}", await DeployAsync(DeployStackRequest.Types.ResolveImage.Changed));
         Assert.Equal(version, Find("s_web").Meta.Version);
         Assert.Equal($"nginx:1@{second}", await DeployAsync(DeployStackRequest.Types.ResolveImage.Always));
-        Assert.Equal("nginx:2", await DeployAsync(DeployStackRequest.Types.ResolveImage.Changed, "nginx:2", "image nginx:2 is not pinned, each node resolves it by itself: no answer"));
+        Assert.Equal("nginx:2", await DeployAsync(DeployStackRequest.Types.ResolveImage.Changed, "nginx:2", "image nginx:2 is not pinned to a digest, so nodes may run different versions: no answer"));
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class VolumeTests : IAsyncDisposable
     [Covers("AT-API-35", "TestVolumes")]
     public async Task VolumesThatLackSomething_AreRefused()
     {
-        await InvalidAsync("a volume spec must be given", () => _world.Volumes.CreateAsync(null, Stop));
+        await InvalidAsync("a volume spec is required", () => _world.Volumes.CreateAsync(null, Stop));
         await InvalidAsync("driver must be specified", () => _world.Volumes.CreateAsync(new VolumeSpec(), Stop));
         await InvalidAsync("name must be provided", () => CreateAsync("", _ => { }));
         await InvalidAsync("driver must be specified", () => CreateAsync("v", s => s.Driver = null));
@@ -43,9 +43,9 @@ public sealed class VolumeTests : IAsyncDisposable
         await Changed("AccessMode", s => s.AccessMode.Scope = VolumeAccessMode.Types.Scope.MultiNode);
         await Changed("Secrets", s => s.Secrets.Add(Secret("a", "x")));
         await Changed("CapacityRange", s => s.CapacityRange = new CapacityRange { LimitBytes = 1 });
-        await InvalidAsync("must be given", () => _world.Volumes.UpdateAsync("", volume.Meta.Version, volume.Spec, Stop));
-        await InvalidAsync("must be given", () => _world.Volumes.UpdateAsync(volume.Id, null, volume.Spec, Stop));
-        await InvalidAsync("must be given", () => _world.Volumes.UpdateAsync(volume.Id, volume.Meta.Version, null, Stop));
+        await InvalidAsync("required", () => _world.Volumes.UpdateAsync("", volume.Meta.Version, volume.Spec, Stop));
+        await InvalidAsync("required", () => _world.Volumes.UpdateAsync(volume.Id, null, volume.Spec, Stop));
+        await InvalidAsync("required", () => _world.Volumes.UpdateAsync(volume.Id, volume.Meta.Version, null, Stop));
         await RefusedAsync(UseCaseError.NotFound, "volume nothing not found", () => _world.Volumes.UpdateAsync("nothing", volume.Meta.Version, volume.Spec, Stop));
         var updated = await UpdateAsync(volume, s =>
         {

@@ -23,11 +23,11 @@ public sealed class ClusterVolumeTests
         var ids = new RandomIdSource(new Random(1));
         var volumes = new Volumes(test.Store, ids, ServedFeatures.RefuseVolume);
         var services = new Services(test.Store, ids, TimeProvider.System, ServedFeatures.Require);
-        await RefusedAsync(UseCaseError.Unimplemented, "cluster volumes are not served", () => volumes.CreateAsync(Spec, Stop));
+        await RefusedAsync(UseCaseError.Unimplemented, "cluster volumes are not supported", () => volumes.CreateAsync(Spec, Stop));
         await InvalidAsync("driver must be specified", () => volumes.CreateAsync(new VolumeSpec { Annotations = new Annotations { Name = "data" } }, Stop));
         ServiceSpec Mounting(Mount.Types.Type type) =>
             ControlWorld.Spec("web", s => s.Task.Container.Mounts.Add(new Mount { Type = type, Source = "data", Target = "/data" }));
-        await RefusedAsync(UseCaseError.Unimplemented, "cluster volumes are not served", () => services.CreateAsync(Mounting(Mount.Types.Type.Cluster), Stop));
+        await RefusedAsync(UseCaseError.Unimplemented, "cluster volumes are not supported", () => services.CreateAsync(Mounting(Mount.Types.Type.Cluster), Stop));
         Assert.Equal((0, 0), (test.Store.Current.Count<Volume>(), test.Store.Current.Count<Service>()));
 
         var service = await services.CreateAsync(Mounting(Mount.Types.Type.Volume), Stop);

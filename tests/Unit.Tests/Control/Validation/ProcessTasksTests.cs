@@ -10,8 +10,8 @@ namespace SwarmOrleans.Tests.Unit.Control;
 /// <summary>What processes cannot have is refused where all tasks are processes, and nowhere else.</summary>
 public sealed class ProcessTasksTests : IAsyncDisposable
 {
-    private const string NoNetwork = "task.networks[0].target: all nodes of this swarm run tasks as processes, which have their machine's own network and cannot be on shop";
-    private const string NoPort = "endpoint.ports[0].published_port: all nodes of this swarm run tasks as processes, which open their ports themselves: it must be 80";
+    private const string NoNetwork = "task.networks[0].target: all nodes of this swarm run tasks as processes, which use the host network and cannot attach to shop";
+    private const string NoPort = "endpoint.ports[0].published_port: all nodes of this swarm run tasks as processes, which have no port mapping: it must be 80";
 
     private readonly ControlWorld _world = new();
     private readonly UseCases.Services _services;

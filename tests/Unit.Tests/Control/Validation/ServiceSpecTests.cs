@@ -98,7 +98,7 @@ public sealed class ServiceSpecTests
     [Covers("AT-API-5")]
     public void SpecsThatLackSomething_AreRefused()
     {
-        Refused(null, "spec: a service spec must be given");
+        Refused(null, "spec: a service spec is required");
         Refused("missing runtime", s => s.Task = new TaskSpec());
         Refused("missing runtime", s => s.Task = null);
         Refused("name must be provided", s => s.Annotations = null);
@@ -182,7 +182,7 @@ public sealed class ServiceSpecTests
     {
         Refused("key 'node.colour' is unknown", s => s.Task.Placement = new Placement { Constraints = { "node.colour==red" } });
         Refused("expected one operator", s => s.Task.Placement = new Placement { Constraints = { "node.id" } });
-        Refused("over what to spread", s => s.Task.Placement = new Placement { Preferences = { new PlacementPreference() } });
+        Refused("a label to spread over", s => s.Task.Placement = new Placement { Preferences = { new PlacementPreference() } });
         Refused("rollback: monitor cannot be negative", s => s.Rollback = new UpdateConfig { Monitor = Microseconds(-1) });
         Refused("target port 0", s => s.Endpoint = Ports(EndpointSpec.Types.ResolutionMode.Vip, Port(80, target: 0)));
         Refused("published port 65536", s => s.Endpoint = Ports(EndpointSpec.Types.ResolutionMode.Vip, Port(65536)));

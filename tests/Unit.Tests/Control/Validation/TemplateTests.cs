@@ -195,7 +195,7 @@ public sealed class TemplateTests
     [InlineData("{{\"a}}", "unterminated quoted string")]
     [InlineData("{{.Task.ID 1}}", "can't give argument to non-function .Task.ID")]
     [InlineData("{{join 1}}", "expected string")]
-    [InlineData("{{define \"x\"}}{{end}}", "define is not served")]
+    [InlineData("{{define \"x\"}}{{end}}", "define is not supported")]
     [InlineData("{{range 100000000}}{{end}}", "steps")]
     [InlineData("{{range 100000}}0123456789012345678901234567890123456789012345{{end}}", "characters")]
     public void Mistakes_AreNamed(string template, string message) => Assert.Contains(

@@ -77,7 +77,7 @@ public sealed class WatchTests : IAsyncDisposable
 
     [Fact]
     public async Task ResumeFromAVersionThatIsNotThere_IsRefused() => await InvalidAsync(
-        "version 1000 is not reached yet",
+        "version 1000 is in the future",
         () => BeginAsync(new WatchRequest { ResumeFrom = new ObjectVersion { Index = 1000 }, Entries = { EntryOf("service") } }));
 
     [Theory]

@@ -34,7 +34,7 @@ public sealed class ServiceExplainerTests
             ],
             explanation.PendingTasks.Select(p => (p.Tasks, p.Phase, p.Reason)));
         Assert.Equal(TaskState.New, world.Tasks.Single(t => t.Id == explanation.PendingTasks[0].ExampleTaskId).Observed());
-        Assert.StartsWith("4 tasks have no node: no suitable node", explanation.Summary, StringComparison.Ordinal);
+        Assert.StartsWith("4 tasks are unscheduled: no suitable node", explanation.Summary, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ServiceExplainerTests
         world.Settle();
         var explanation = Explain(world);
         Assert.Equal((0UL, 0UL), (explanation.Desired, explanation.Pending));
-        Assert.Equal("no node gets a task: no suitable node (scheduling constraints not satisfied on 3 nodes)", explanation.Summary);
+        Assert.Equal("no eligible node: no suitable node (scheduling constraints not satisfied on 3 nodes)", explanation.Summary);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class ServiceExplainerTests
         var hold = Assert.Single(Explain(world).Holds);
         Assert.Equal((Kind.UnequippedNodes, 1UL), (hold.Kind, hold.Count));
         Assert.Equal(
-            "1 nodes get no task, such as n2: it has no network plugin overlay (agents that run as root beside a Docker engine have it, and Docker engines that are members of the swarm themselves)", hold.Text);
+            "1 nodes are not eligible, such as n2: it has no network plugin overlay (needs swarmd running as root on a Docker host, or a Docker engine that joined directly)", hold.Text);
         Assert.Equal(2UL, Explain(world).Desired);
     }
 
@@ -97,7 +97,7 @@ public sealed class ServiceExplainerTests
         world.Settle();
         var underWay = Assert.Single(Explain(world).Holds);
         Assert.Equal((Kind.UpdateUnderWay, 1UL, At(world, 60)), (underWay.Kind, underWay.Count, underWay.Until));
-        Assert.Equal("the new tasks do not run yet; 1 slots are still to be updated", underWay.Text);
+        Assert.Equal("the new tasks are not running yet; 1 slots are still to be updated", underWay.Text);
         Assert.Equal(1UL, Explain(world).Outdated);
 
         world.Agent = _ => TaskState.Running;

@@ -61,7 +61,7 @@ public sealed class SpecWarningsTests
         }
 
         Assert.Single(world.Running);
-        Assert.StartsWith("tasks keep failing and are restarted for ever", Explain(world).Summary, StringComparison.Ordinal);
+        Assert.StartsWith("tasks are in a crash loop", Explain(world).Summary, StringComparison.Ordinal);
         world.Advance(TimeSpan.FromMinutes(2));
         Assert.Equal("the service is up to date", Explain(world).Summary);
     }

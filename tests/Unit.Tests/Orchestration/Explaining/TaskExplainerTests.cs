@@ -17,7 +17,7 @@ public sealed class TaskExplainerTests
         _world.Node("ours", n => n.Description.Engine.Plugins.Add(new PluginDescription { Type = "Network", Name = "host" }));
         var task = _world.Wait(change: t => t.Endpoint = new Endpoint { Spec = new EndpointSpec { Ports = { new PortConfig { TargetPort = 80 } } } });
         var explanation = TaskExplainer.Explain(task, _world.Input());
-        const string Overlay = "network plugin overlay (agents that run as root beside a Docker engine have it, and Docker engines that are members of the swarm themselves)";
+        const string Overlay = "network plugin overlay (needs swarmd running as root on a Docker host, or a Docker engine that joined directly)";
         Assert.Equal($"no suitable node (missing plugin on 1 node): {Overlay}", explanation.Summary);
         Assert.Equal(Overlay, Assert.Single(explanation.Placement.Rules).Asks);
         Assert.Equal($"it has no {Overlay}", Assert.Single(explanation.Placement.ShownNodes[0].Refusals).Detail);
@@ -72,7 +72,7 @@ public sealed class TaskExplainerTests
         Assert.Equal(
             [
                 "a node that is READY and ACTIVE", "2 CPUs, 200 bytes of memory, 1 of gpu", "volume plugin nfs, log plugin syslog",
-                "node.labels.disk == ssd and node.hostname == bad", "linux/*", "host ports 80/tcp, 81/tcp", "at most 1 tasks of the service a node",
+                "node.labels.disk == ssd and node.hostname == bad", "linux/*", "host ports 80/tcp, 81/tcp", "at most 1 replicas per node",
                 "cluster volumes data",
             ],
             placement.Rules.Select(r => r.Asks));
@@ -135,10 +135,10 @@ public sealed class TaskExplainerTests
         _world.Node("n1");
         _world.Node("n2", n => n.Spec.Availability = NodeSpec.Types.Availability.Pause);
         TaskExplanation Explain(string node) => TaskExplainer.Explain(_world.TaskOf(change: t => t.NodeId = node), _world.Input());
-        Assert.Equal("node n1, which it was made for, can run it: the scheduler has not placed it yet", Explain("n1").Summary);
-        Assert.Equal("node n2, which it was made for, cannot run it: the node is READY and its availability is PAUSE", Explain("n2").Summary);
+        Assert.Equal("preassigned node n1 can run it: the scheduler has not placed it yet", Explain("n1").Summary);
+        Assert.Equal("preassigned node n2 cannot run it: the node is READY and its availability is PAUSE", Explain("n2").Summary);
         Assert.Equal(1U, Explain("n2").Placement.Nodes);
-        Assert.Equal("node n3, which it was made for, is no member of the swarm", Explain("n3").Summary);
+        Assert.Equal("preassigned node n3 is not in the swarm", Explain("n3").Summary);
     }
 
     [Fact]
@@ -187,9 +187,9 @@ public sealed class TaskExplainerTests
             Now = SchedulerWorld.Start,
         });
         var delayed = Explain(at);
-        Assert.Equal((at, "it is ready, and starts when the delay of its restart has passed, at 2030-01-01T00:00:05Z"), (delayed.Until, delayed.Summary));
+        Assert.Equal((at, "it is ready, and starts after the restart delay, at 2030-01-01T00:00:05Z"), (delayed.Until, delayed.Summary));
         var behind = Explain(Timestamp.FromDateTimeOffset(SchedulerWorld.Start));
-        Assert.Equal((at, "it is ready, and starts when the task before it has stopped, at 2030-01-01T00:00:05Z at the latest"), (behind.Until, behind.Summary));
+        Assert.Equal((at, "it is ready, and starts when the previous task has stopped, at 2030-01-01T00:00:05Z at the latest"), (behind.Until, behind.Summary));
     }
 
     private static Endpoint Host(params uint[] ports) => new()

@@ -39,7 +39,7 @@ public sealed class CarrierTests
         var second = TaskOn("t2", "shop");
         second.Spec.Placement = new Placement { Constraints = { "node.id==agent" } };
         _scheduler.SetTask(null, second);
-        Assert.Contains("carried by another kind", Assert.Single(Plan()).Explanation, StringComparison.Ordinal);
+        Assert.Contains("incompatible overlay driver", Assert.Single(Plan()).Explanation, StringComparison.Ordinal);
 
         _scheduler.SetTask(first, null);
         Assert.Equal("agent", Assert.Single(Plan()).Node?.Id);
@@ -53,7 +53,7 @@ public sealed class CarrierTests
         _scheduler.SetTask(null, Encrypted(TaskOn("t1", "secret")));
         var decision = Assert.Single(Plan());
         Assert.Null(decision.Node);
-        Assert.Contains("no encryption of networks on 1 node", decision.Explanation, StringComparison.Ordinal);
+        Assert.Contains("network encryption unavailable on 1 node", decision.Explanation, StringComparison.Ordinal);
 
         _scheduler.SetNode("able", NodeOf("able", new NetworkOffer { EncryptionKey = ByteString.CopyFrom(new byte[32]) }));
         Assert.Equal("able", Assert.Single(Plan()).Node?.Id);

@@ -78,8 +78,8 @@ public sealed class RebalancerTests
 
         var packing = new Cluster { Spec = new ClusterSpec { PlacementStrategy = Placement.Types.Strategy.Binpack } };
         Assert.Contains("only replicated", ReasonFor(s => s.Global = new GlobalService()), StringComparison.Ordinal);
-        Assert.Contains("packed", ReasonFor(s => s.Task.Placement = new Placement { Strategy = Placement.Types.Strategy.Binpack }), StringComparison.Ordinal);
-        Assert.Contains("packed", ReasonFor(_ => { }, packing), StringComparison.Ordinal);
+        Assert.Contains("binpack", ReasonFor(s => s.Task.Placement = new Placement { Strategy = Placement.Types.Strategy.Binpack }), StringComparison.Ordinal);
+        Assert.Contains("binpack", ReasonFor(_ => { }, packing), StringComparison.Ordinal);
         Assert.Contains("restart policy", ReasonFor(s => s.Task.Restart = new RestartPolicy()), StringComparison.Ordinal);
     }
 

@@ -217,7 +217,7 @@ public sealed class RolloutTests
         world.Progress!.Revisions.Clear();
         world.Finish(Hour);
         Assert.Equal(State.Paused, world.Service!.UpdateStatus.State);
-        Assert.EndsWith("there is no previous spec to go back to", world.Service.UpdateStatus.Message, StringComparison.Ordinal);
+        Assert.EndsWith("there is no previous spec to roll back to", world.Service.UpdateStatus.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class StartFirstTests
         world.RollBack();
         world.Finish(Hour);
         Assert.Equal("v2", Assert.Single(world.Running).Spec.Container.Image);
-        Assert.Contains("with --rollback-order stop-first", Assert.Single(ExplainHolds(world), h => h.Kind == Hold.Types.Kind.NoRoomToStartFirst).Text, StringComparison.Ordinal);
+        Assert.Contains("use --rollback-order stop-first", Assert.Single(ExplainHolds(world), h => h.Kind == Hold.Types.Kind.NoRoomToStartFirst).Text, StringComparison.Ordinal);
         world.Update(s => s.Rollback.Order = Order.StopFirst);
         world.Finish(Hour);
         Assert.Equal("v1", Assert.Single(world.Running).Spec.Container.Image);

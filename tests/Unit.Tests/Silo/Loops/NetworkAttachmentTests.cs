@@ -40,9 +40,9 @@ public sealed class NetworkAttachmentTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(null, "c", "", UseCaseError.InvalidArgument, "config.target: a network must be given")]
-    [InlineData("web", "", "", UseCaseError.InvalidArgument, "container_id: must be given")]
-    [InlineData("web", "c", "ten", UseCaseError.InvalidArgument, "config.addresses[0]: ten is no address")]
+    [InlineData(null, "c", "", UseCaseError.InvalidArgument, "config.target: a network is required")]
+    [InlineData("web", "", "", UseCaseError.InvalidArgument, "container_id is required")]
+    [InlineData("web", "c", "ten", UseCaseError.InvalidArgument, "config.addresses[0]: ten is not an IP address")]
     [InlineData("other", "c", "", UseCaseError.NotFound, "network other not found")]
     [InlineData("closed", "c", "", UseCaseError.PermissionDenied, "network closed not manually attachable")]
     [Covers("NET-9")]
@@ -73,7 +73,7 @@ public sealed class NetworkAttachmentTests : IAsyncDisposable
         Assert.Equal($"attachment {id} doesn't belong to this node", await RefusalAsync("n2", id));
         Assert.Equal("attachment x not found", await RefusalAsync("n1", "x"));
         Assert.Equal("attachment t not found", await RefusalAsync("n1", "t"));
-        Assert.Equal("attachment_id: must be given", await RefusalAsync("n1", ""));
+        Assert.Equal("attachment_id is required", await RefusalAsync("n1", ""));
         Assert.NotNull(_test.Store.Current.Find<SwarmTask>(id));
     }
 
