@@ -3,10 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>
-/// Arranges a command line as Docker's users write it for the parser: a short option may have its value attached, and after the image of a new service nothing is an
-/// option.
-/// </summary>
+/// <summary>Rewrites Docker-style command lines for the parser: short options with attached values, and container arguments after the image.</summary>
 internal static class ArgumentOrder
 {
     private static readonly ConditionalWeakTable<Command, object> EndsOptions = [];

@@ -8,7 +8,7 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>Options that every command has, and what they lead to.</summary>
+/// <summary>The global options, with the clients and output writers that they configure.</summary>
 internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<string, CallInvoker> connect, Func<Stream> input)
 {
     // Knows what may be inside of messages that can hold any other.
@@ -30,7 +30,7 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
     public EscapingWriter Error { get; } = new(error);
 
     /// <summary>What of the process a person sees.</summary>
-    public TerminalUse Terminal { get; set; } = TerminalUse.None;
+    public TerminalInfo Terminal { get; set; } = TerminalInfo.None;
 
     /// <summary>What comes through standard input.</summary>
     public Stream OpenInput() => input();

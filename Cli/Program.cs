@@ -1,3 +1,3 @@
 using SwarmOrleans.Cli;
 
-return await SwarmctlCommand.Create(Console.Out, Console.Error).In(TerminalUse.OfProcess()).RunAsync(args);
+return await SwarmctlCommand.Create(Console.Out, Console.Error).In(TerminalInfo.OfProcess()).RunAsync(args);

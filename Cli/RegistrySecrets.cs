@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>Credentials for registries, which specs carry and no output shows.</summary>
+/// <summary>Redacts registry credentials from output.</summary>
 internal static class RegistrySecrets
 {
     /// <summary>The message, from which all of them have been taken.</summary>

@@ -3,12 +3,12 @@ using Grpc.Core.Interceptors;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>While the managers have no leader, what one of them knows is shown all the same; a line beside it says so.</summary>
+/// <summary>Allows stale reads while the cluster has no leader, and prints a warning.</summary>
 internal sealed class StaleReadNotice(TextWriter error) : Interceptor
 {
     private const string Header = "swarm-stale-read";
 
-    private bool _isSaid;
+    private bool _hasWarned;
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         TRequest request, ClientInterceptorContext<TRequest, TResponse> context, AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
@@ -27,9 +27,9 @@ internal sealed class StaleReadNotice(TextWriter error) : Interceptor
     private async Task<T> AnswerAsync<T>(AsyncUnaryCall<T> call)
     {
         var response = await call.ResponseAsync;
-        if (!_isSaid && call.GetTrailers().GetValue(Header) is { } notice)
+        if (!_hasWarned && call.GetTrailers().GetValue(Header) is { } notice)
         {
-            _isSaid = true;
+            _hasWarned = true;
             await error.WriteLineAsync($"Warning: {notice}");
         }
 

@@ -48,7 +48,7 @@ public sealed class SwarmctlCommand
     internal Command Root => _root;
 
     /// <summary>Says which streams a person sees; none unless told.</summary>
-    public SwarmctlCommand In(TerminalUse terminal)
+    public SwarmctlCommand In(TerminalInfo terminal)
     {
         _globals.Terminal = terminal;
         return this;

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>Shows what a manager warns of when it has stored a service, whichever command asked for it.</summary>
+/// <summary>Prints the warnings in responses to service create and update requests.</summary>
 internal sealed class WarningNotice(TextWriter error) : Interceptor
 {
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(

@@ -10,7 +10,7 @@ using SwarmOrleans.EngineApi.Sockets;
 
 namespace SwarmOrleans.Daemon;
 
-/// <summary>The daemon's command line: SwarmKit's flags and ours.</summary>
+/// <summary>The command line of swarmd.</summary>
 internal static class NodeCommand
 {
     public static RootCommand Create(Func<Func<NodeOptions>, LogLevel, CancellationToken, Task<int>> run)

@@ -6,9 +6,7 @@ using ImageReference = SwarmOrleans.Contracts.ImageReference;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>
-/// Gets the image of a task. A tag may have moved, so it is looked up at each start; the image that is here serves when that cannot be done.
-/// </summary>
+/// <summary>Pulls a task's image at each start, because a tag may have moved. Falls back to the local copy if the pull fails.</summary>
 internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 {
     // Set to 1, nothing is looked up that is here already, as dockerd does it with the same variable.

@@ -47,7 +47,7 @@ internal static class AccessCommands
         return command;
     }
 
-    private static Command Revoke(GlobalOptions globals) => SeveralNames.Command(
+    private static Command Revoke(GlobalOptions globals) => BatchCommand.Command(
         globals, "revoke", "End tokens, and the pages that are open under them", "TOKEN", async (result, name, cancellationToken) =>
         {
             await Client(globals, result).RevokeAccessTokenAsync(new RevokeAccessTokenRequest { Token = name }, cancellationToken: cancellationToken);

@@ -49,7 +49,7 @@ internal static class ConfigCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show details of configs", "CONFIG", async (result, name, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of configs", "CONFIG", async (result, name, cancellationToken) =>
         {
             var config = await Lookup.ConfigAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -65,7 +65,7 @@ internal static class ConfigCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove unused configs", "CONFIG", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove unused configs", "CONFIG", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var config = await Lookup.ConfigAsync(client, name, cancellationToken);

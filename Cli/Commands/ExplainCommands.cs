@@ -58,7 +58,7 @@ internal static class ExplainCommands
     }
 
     /// <summary>A rule as users see it: <c>HOST_PORTS</c>.</summary>
-    public static string Spell(PlacementRule rule) => rule switch
+    public static string Format(PlacementRule rule) => rule switch
     {
         PlacementRule.HostPorts => "HOST_PORTS",
         PlacementRule.MaxReplicas => "MAX_REPLICAS",
@@ -108,7 +108,7 @@ internal static class ExplainCommands
             var rules = new TextTable("Rule", "Nodes", "Alone", "Asked For");
             foreach (var rule in placement.Rules)
             {
-                rules.Add(Spell(rule.Rule), $"{Number(rule.Nodes)}/{Number(placement.Nodes)}", Number(rule.OnlyNodes), rule.Asks);
+                rules.Add(Format(rule.Rule), $"{Number(rule.Nodes)}/{Number(placement.Nodes)}", Number(rule.OnlyNodes), rule.Asks);
             }
 
             rules.WriteTo(output);
@@ -131,7 +131,7 @@ internal static class ExplainCommands
 
             foreach (var refusal in node.Refusals)
             {
-                nodes.Add(name, Spell(refusal.Rule), refusal.Detail + Holders(refusal));
+                nodes.Add(name, Format(refusal.Rule), refusal.Detail + Holders(refusal));
             }
         }
 
@@ -156,7 +156,7 @@ internal static class ExplainCommands
         summary.Add("Waits For", explanation.WaitsFor);
         if (explanation.UpdateStatus is { } update)
         {
-            summary.Add("Update", $"{ServiceSummary.Spell(update.State)}: {update.Message}");
+            summary.Add("Update", $"{ServiceSummary.Format(update.State)}: {update.Message}");
         }
 
         summary.Add("Why", explanation.Summary).WriteTo(output);
@@ -166,7 +166,7 @@ internal static class ExplainCommands
             var holds = new TextTable("Hold", "Tasks", "Until", "Example", "Why");
             foreach (var hold in explanation.Holds)
             {
-                holds.Add(Spell(hold.Kind), hold.Count == 0 ? "" : Number(hold.Count), Text.Time(hold.Until), hold.ExampleTaskId, hold.Text);
+                holds.Add(Format(hold.Kind), hold.Count == 0 ? "" : Number(hold.Count), Text.Time(hold.Until), hold.ExampleTaskId, hold.Text);
             }
 
             holds.WriteTo(output);
@@ -178,7 +178,7 @@ internal static class ExplainCommands
     private static void Add(Summary summary, string name, ulong count) => summary.Add(name, count == 0 ? "" : Number(count));
 
     // RestartDelay as RESTART_DELAY.
-    private static string Spell(Hold.Types.Kind kind) =>
+    private static string Format(Hold.Types.Kind kind) =>
         string.Concat(kind.ToString().Select((letter, i) => i > 0 && char.IsAsciiLetterUpper(letter) ? $"_{letter}" : $"{letter}")).ToUpperInvariant();
 
     private static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);

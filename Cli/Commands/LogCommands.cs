@@ -56,7 +56,7 @@ internal sealed class LogCommands
             var client = _globals.Client(result);
             var request = new SubscribeLogsRequest { Options = Options(result), Selector = await select(client, result.GetValue(_names)!, cancellationToken) };
             using var call = _globals.LogsClient(result).SubscribeLogs(request, cancellationToken: cancellationToken);
-            var writers = new LogWriters(client, _globals.ShowsIds(result));
+            var writers = new LogSourceNames(client, _globals.ShowsIds(result));
             while (await MoveNextAsync(call.ResponseStream, cancellationToken))
             {
                 foreach (var message in call.ResponseStream.Current.Messages)
@@ -106,7 +106,7 @@ internal sealed class LogCommands
 
         if (result.GetValue(_since) is { } since)
         {
-            options.Since = Moments.Parse("--since", since, TimeProvider.System.GetUtcNow());
+            options.Since = Timestamps.Parse("--since", since, TimeProvider.System.GetUtcNow());
         }
 
         return options;

@@ -62,7 +62,7 @@ internal static class LoginCommands
         l => [l.Serial, l.Name, l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), l.RevokedAt is null ? "valid" : "revoked"]);
 
     private static Command Revoke(GlobalOptions globals) =>
-        SeveralNames.Command(globals, "revoke", "End logins before their time", "LOGIN", async (result, name, cancellationToken) =>
+        BatchCommand.Command(globals, "revoke", "End logins before their time", "LOGIN", async (result, name, cancellationToken) =>
         {
             await Client(globals, result).RevokeLoginAsync(new RevokeLoginRequest { Login = name }, cancellationToken: cancellationToken);
             globals.Output.WriteLine(name);

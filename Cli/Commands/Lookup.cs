@@ -3,7 +3,7 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Finds objects by id, else by name (CLI-2), in other letter case too, else by the beginning of their id.</summary>
+/// <summary>Finds objects by ID, then by name (CLI-2), ignoring case, then by ID prefix.</summary>
 internal static class Lookup
 {
     public static async Task<Cluster> ClusterAsync(ControlRpc.ControlClient client, string text, CancellationToken cancellationToken)

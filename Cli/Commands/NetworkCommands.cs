@@ -114,7 +114,7 @@ internal static class NetworkCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show details of networks", "NETWORK", async (result, name, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of networks", "NETWORK", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var found = await Lookup.NetworkAsync(client, name, cancellationToken);
@@ -156,7 +156,7 @@ internal static class NetworkCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove unused networks", "NETWORK", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove unused networks", "NETWORK", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var network = await Lookup.NetworkAsync(client, name, cancellationToken);

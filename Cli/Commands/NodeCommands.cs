@@ -94,7 +94,7 @@ internal static class NodeCommands
     private static Command Inspect(GlobalOptions globals)
     {
         var all = new Option<bool>("--all", "-a") { Description = "include stopped tasks" };
-        var command = SeveralNames.Command(globals, "inspect", "Show details and tasks of nodes", "NODE", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "inspect", "Show details and tasks of nodes", "NODE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var node = await Lookup.NodeAsync(client, name, cancellationToken);
@@ -152,7 +152,7 @@ internal static class NodeCommands
             Description = "stop all tasks at once, instead of following each service's update settings",
         };
         var dryRun = PlanOutput.DryRun();
-        var command = SeveralNames.Command(globals, "drain", "Move all tasks off nodes and stop scheduling on them", "NODE", (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "drain", "Move all tasks off nodes and stop scheduling on them", "NODE", (result, name, cancellationToken) =>
             result.GetValue(dryRun)
                 ? PlanOutput.PlanDrainAsync(globals, result, name, result.GetValue(force), cancellationToken)
                 : SetAsync(globals.Client(result), name, Availability.Drain, "was already drained", result.GetValue(force), cancellationToken));
@@ -162,7 +162,7 @@ internal static class NodeCommands
     }
 
     private static Command SetAvailability(GlobalOptions globals, string verb, Availability availability, string already, string description) =>
-        SeveralNames.Command(globals, verb, description, "NODE", (result, name, cancellationToken) =>
+        BatchCommand.Command(globals, verb, description, "NODE", (result, name, cancellationToken) =>
             SetAsync(globals.Client(result), name, availability, already, isForced: false, cancellationToken));
 
     private static Task SetAsync(
@@ -200,12 +200,12 @@ internal static class NodeCommands
             }
             catch (RpcException e) when (attempt < MaxAttempts && e.Status.Detail.StartsWith("update out of sequence", StringComparison.Ordinal))
             {
-                // The next attempt reads it anew.
+                // The next attempt reads it again.
             }
         }
     }
 
-    private static Command Accept(GlobalOptions globals) => SeveralNames.Command(
+    private static Command Accept(GlobalOptions globals) => BatchCommand.Command(
         globals,
         "accept",
         "Approve nodes that are waiting to join",
@@ -221,7 +221,7 @@ internal static class NodeCommands
     private static Command Remove(GlobalOptions globals)
     {
         var force = new Option<bool>("--force", "-f") { Description = "remove nodes even if they are not down" };
-        var command = SeveralNames.Command(globals, "remove", "Remove nodes", "NODE", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove nodes", "NODE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var node = await Lookup.NodeAsync(client, name, cancellationToken);

@@ -3,11 +3,11 @@ using Google.Protobuf;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Where a new secret or config comes from: a file, by position or by <c>--file</c>, else standard input. Its bytes are stored as they are.</summary>
+/// <summary>Reads the data of a new secret or config, unmodified, from a file or standard input.</summary>
 internal sealed class PayloadSource
 {
     // More than any payload may have: the manager refuses it, and says what the limit is.
-    private const int Most = 1 << 20;
+    private const int MaxBytes = 1 << 20;
 
     private readonly Argument<string?> _argument = new("FILE") { Description = "file to read; - or omitted for standard input", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<string?> _option = new("--file", "-f") { Description = "file to read (alternative to the argument)" };
@@ -30,8 +30,8 @@ internal sealed class PayloadSource
         try
         {
             await using var stream = file is null or "-" ? globals.OpenInput() : File.OpenRead(file);
-            var data = new byte[Most];
-            var length = await stream.ReadAtLeastAsync(data, Most, throwOnEndOfStream: false, cancellationToken);
+            var data = new byte[MaxBytes];
+            var length = await stream.ReadAtLeastAsync(data, MaxBytes, throwOnEndOfStream: false, cancellationToken);
             return ByteString.CopyFrom(data, 0, length);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

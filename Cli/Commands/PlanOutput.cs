@@ -65,8 +65,8 @@ internal static class PlanOutput
     {
         new Summary().Add("Service", plan.Service.Spec.Annotations.Name)
             .Add("Tasks", $"{Number(plan.Starts)} would start, {Number(plan.Stops)} stop, {Number(plan.Stays)} stay")
-            .Add("Ports", Ports.Spell(Ports.Of(plan.Service)))
-            .Add("Update", outcome?.UpdateStatus is { } update ? $"{ServiceSummary.Spell(update.State)}: {update.Message}" : "")
+            .Add("Ports", Ports.Format(Ports.Of(plan.Service)))
+            .Add("Update", outcome?.UpdateStatus is { } update ? $"{ServiceSummary.Format(update.State)}: {update.Message}" : "")
             .Add("In The End", outcome?.Summary).Add("Cut Short", plan.CutShort).WriteTo(output);
         WriteSteps(output, plan, showsIds);
         WriteNodes(output, plan, showsIds);

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl raft-tool</c>: hands its arguments to the daemon's program, which knows how to read what lies on its disk.</summary>
+/// <summary><c>swarmctl raft-tool</c>: forwards its arguments to swarmd, which contains the Raft storage code.</summary>
 internal static class RaftToolCommand
 {
     private const string Daemon = "swarmd";

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>How nodes get at a service's image.</summary>
+/// <summary>Flags for registry credentials and image resolution.</summary>
 internal sealed class RegistryFlags
 {
     private readonly Option<bool> _auth = new("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };

@@ -13,7 +13,7 @@ internal static class RoleCommands
         SetRole(globals, "demote", NodeRole.Worker, "is already a worker", "Demote managers to workers; their tasks keep running");
 
     private static Command SetRole(GlobalOptions globals, string verb, NodeRole role, string already, string description) =>
-        SeveralNames.Command(globals, verb, description, "NODE", (result, name, cancellationToken) => NodeCommands.ChangeAsync(
+        BatchCommand.Command(globals, verb, description, "NODE", (result, name, cancellationToken) => NodeCommands.ChangeAsync(
             globals.Client(result),
             name,
             spec =>

@@ -6,14 +6,14 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>What <c>swarmctl service</c> does with updates under way and with earlier specs.</summary>
+/// <summary><c>swarmctl service pause</c>, <c>resume</c>, <c>rollback</c> and <c>revisions</c>.</summary>
 internal static class RolloutCommands
 {
     public static Command Pause(GlobalOptions globals) =>
-        Steer(globals, "pause", "Pause a rolling update after the replacements in progress", RolloutAction.Pause);
+        RolloutCommand(globals, "pause", "Pause a rolling update after the replacements in progress", RolloutAction.Pause);
 
     public static Command Resume(GlobalOptions globals) =>
-        Steer(globals, "resume", "Resume a paused update and reset its failure count", RolloutAction.Resume);
+        RolloutCommand(globals, "resume", "Resume a paused update and reset its failure count", RolloutAction.Resume);
 
     public static Command RollBack(GlobalOptions globals)
     {
@@ -78,7 +78,7 @@ internal static class RolloutCommands
         return command;
     }
 
-    private static Command Steer(GlobalOptions globals, string verb, string description, RolloutAction action)
+    private static Command RolloutCommand(GlobalOptions globals, string verb, string description, RolloutAction action)
     {
         var name = new Argument<string>("SERVICE");
         var command = new Command(verb, description) { name };

@@ -18,7 +18,7 @@ internal static class ScaleCommand
             var wanted = KeyValues.Parse("SERVICE=REPLICAS", result.GetValue(targets)!).Select(t => (t.Key, Replicas: Quantities.Whole(t.Key, t.Value))).ToList();
             var client = globals.Client(result);
             var changed = new List<string>();
-            await SeveralNames.DoAsync(
+            await BatchCommand.DoAsync(
                 wanted.Select(w => w.Key),
                 async name =>
                 {

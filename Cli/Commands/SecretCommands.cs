@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl secret</c>. What they hold is never shown.</summary>
+/// <summary><c>swarmctl secret</c>. Secret data is never shown.</summary>
 internal static class SecretCommands
 {
     public static Command Create(GlobalOptions globals) => new("secret", "Manage secrets")
@@ -57,7 +57,7 @@ internal static class SecretCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show details of secrets, without their data", "SECRET", async (result, name, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of secrets, without their data", "SECRET", async (result, name, cancellationToken) =>
         {
             var secret = await Lookup.SecretAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -73,7 +73,7 @@ internal static class SecretCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove unused secrets", "SECRET", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove unused secrets", "SECRET", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var secret = await Lookup.SecretAsync(client, name, cancellationToken);

@@ -50,7 +50,7 @@ internal static class ServiceCommands
             foreach (var service in services)
             {
                 var image = service.Spec.Task.Container?.Image ?? "";
-                table.Add([service.Id, service.Spec.Annotations.Name, image, Replicas(service, running, completed), .. more.Select(_ => Ports.Spell(Ports.Of(service)))]);
+                table.Add([service.Id, service.Spec.Annotations.Name, image, Replicas(service, running, completed), .. more.Select(_ => Ports.Format(Ports.Of(service)))]);
             }
 
             table.WriteTo(globals.Output);
@@ -97,7 +97,7 @@ internal static class ServiceCommands
     private static Command Inspect(GlobalOptions globals)
     {
         var all = new Option<bool>("--all", "-a") { Description = "include stopped tasks" };
-        var command = SeveralNames.Command(globals, "inspect", "Show details and tasks of services", "SERVICE", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "inspect", "Show details and tasks of services", "SERVICE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var service = await Lookup.ServiceAsync(client, name, cancellationToken);
@@ -125,7 +125,7 @@ internal static class ServiceCommands
         {
             var client = globals.Client(result);
             var services = new List<string>();
-            await SeveralNames.DoAsync(
+            await BatchCommand.DoAsync(
                 result.GetValue(names)!,
                 async name => services.Add((await Lookup.ServiceAsync(client, name, cancellationToken)).Id),
                 () => services.Count == 0 ? Task.CompletedTask : WriteTasksAsync(globals, client, services, result.GetValue(all), result, cancellationToken));
@@ -150,7 +150,7 @@ internal static class ServiceCommands
     private static Command Remove(GlobalOptions globals)
     {
         var dryRun = PlanOutput.DryRun();
-        var command = SeveralNames.Command(globals, "remove", "Remove services and stop their tasks", "SERVICE", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove services and stop their tasks", "SERVICE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var service = await Lookup.ServiceAsync(client, name, cancellationToken);

@@ -24,7 +24,7 @@ internal static class ServiceCreateCommand
         {
             var spec = new ServiceSpec
             {
-                Annotations = new Annotations { Name = result.GetValue(name) ?? ServiceNames.MakeUp(Random.Shared) },
+                Annotations = new Annotations { Name = result.GetValue(name) ?? ServiceNames.Generate(Random.Shared) },
                 Task = new TaskSpec { Container = new ContainerSpec() },
             };
             SetMode(spec, result.GetValue(mode)!);

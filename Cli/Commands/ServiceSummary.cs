@@ -20,7 +20,7 @@ internal static class ServiceSummary
         summary.Add("Replicas", replicas).Add("Auto-rebalance", spec.Rebalance is null ? null : "enabled");
         if (service.UpdateStatus is { } update)
         {
-            summary.Head("Update Status").Add(" State", Spell(update.State)).Add(" Started", Text.Time(update.StartedAt))
+            summary.Head("Update Status").Add(" State", Format(update.State)).Add(" Started", Text.Time(update.StartedAt))
                 .Add(" Completed", Text.Time(update.CompletedAt)).Add(" Message", update.Message);
         }
 
@@ -39,7 +39,7 @@ internal static class ServiceSummary
     {
         foreach (var port in Ports.Of(service))
         {
-            summary.Add("Port", Ports.Spell(port));
+            summary.Add("Port", Ports.Format(port));
         }
     }
 
@@ -87,7 +87,7 @@ internal static class ServiceSummary
             .Add("  Memory", resources.MemoryBytes == 0 ? "" : $"{resources.MemoryBytes} bytes");
     }
 
-    public static string Spell(UpdateStatus.Types.UpdateState state) => state switch
+    public static string Format(UpdateStatus.Types.UpdateState state) => state switch
     {
         UpdateStatus.Types.UpdateState.RollbackStarted => "ROLLBACK_STARTED",
         UpdateStatus.Types.UpdateState.RollbackPaused => "ROLLBACK_PAUSED",

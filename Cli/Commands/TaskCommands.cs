@@ -51,7 +51,7 @@ internal static class TaskCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show details of tasks", "TASK", async (result, id, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of tasks", "TASK", async (result, id, cancellationToken) =>
         {
             var client = globals.Client(result);
             var task = await Lookup.TaskAsync(client, id, cancellationToken);
@@ -73,7 +73,7 @@ internal static class TaskCommands
 
             foreach (var port in task.Status.PortStatus?.Ports ?? [])
             {
-                summary.Add("  Port", Ports.Spell(port));
+                summary.Add("  Port", Ports.Format(port));
             }
 
             summary.Add("Node", task.NodeId).Head("Spec").Add("  Image", task.Spec.Container?.Image)
@@ -84,7 +84,7 @@ internal static class TaskCommands
 
     private static Command Remove(GlobalOptions globals)
     {
-        var command = SeveralNames.Command(globals, "remove", "Remove tasks; their services create replacements", "TASK", async (result, id, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove tasks; their services create replacements", "TASK", async (result, id, cancellationToken) =>
         {
             var client = globals.Client(result);
             var task = await Lookup.TaskAsync(client, id, cancellationToken);

@@ -31,7 +31,7 @@ internal static class TaskTable
                 Text.Of(task.DesiredState),
                 Text.WithAge(task.Status, now) + (task.Status?.Err is { Length: > 0 } error ? $": {error}" : ""),
                 nodes.GetValueOrDefault(task.NodeId, task.NodeId),
-                .. more.Select(_ => Ports.Spell(task.Status?.PortStatus?.Ports)),
+                .. more.Select(_ => Ports.Format(task.Status?.PortStatus?.Ports)),
             ]);
         }
 

@@ -115,7 +115,7 @@ internal static class VolumeCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return SeveralNames.Command(globals, "inspect", "Show details of cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
         {
             var volume = await Lookup.VolumeAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -142,7 +142,7 @@ internal static class VolumeCommands
     private static Command Remove(GlobalOptions globals)
     {
         var force = new Option<bool>("--force", "-f") { Description = "remove volumes without waiting for their driver" };
-        var command = SeveralNames.Command(globals, "remove", "Remove cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var volume = await Lookup.VolumeAsync(client, name, cancellationToken);

@@ -4,10 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>
-/// Whether a command waits until the service has converged, and shows it. It does in a terminal. Where a script takes the output it returns at once unless it is
-/// told to wait: scripts wait by themselves for what they need.
-/// </summary>
+/// <summary>Waits for a service to converge and shows progress. Detaches by default when output is not a terminal.</summary>
 internal sealed class WaitFlags
 {
     private readonly Option<bool> _detach = new("--detach", "-d") { Description = "do not wait for the service to converge; the default when output is not a terminal" };

@@ -1,9 +1,9 @@
 namespace SwarmOrleans.Cli.Output;
 
-/// <summary>Lines whose cells end at tabs, the cells of a column under each other, three blanks between them.</summary>
+/// <summary>Aligns tab-separated cells in columns, three spaces apart.</summary>
 internal static class AlignedText
 {
-    private const int Narrowest = 10;
+    private const int MinWidth = 10;
     private const int Gap = 3;
 
     public static void Write(TextWriter output, IEnumerable<string> text)
@@ -17,7 +17,7 @@ internal static class AlignedText
             {
                 if (i == widths.Count)
                 {
-                    widths.Add(Narrowest);
+                    widths.Add(MinWidth);
                 }
 
                 widths[i] = Math.Max(widths[i], cells[i].Length + Gap);

@@ -6,7 +6,7 @@ using SwarmOrleans.Contracts.Templates;
 
 namespace SwarmOrleans.Cli.Output;
 
-/// <summary>The functions that Docker's clients have in the templates of lists, beside those that all templates have.</summary>
+/// <summary>The docker CLI's extra functions for <c>--format</c> templates.</summary>
 internal static class ListFunctions
 {
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Cli.Output;
 
-/// <summary>Lines of <c>name : value</c>, the values under each other.</summary>
+/// <summary>Aligned <c>name : value</c> lines.</summary>
 internal sealed class Summary
 {
     private readonly List<(string Name, string? Value)> _lines = [];

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Output;
 
-/// <summary>Values as SwarmKit spells them.</summary>
+/// <summary>Formats values as SwarmKit does.</summary>
 internal static class Text
 {
     public static string Of(TaskState state) => state.ToString().ToUpperInvariant();

@@ -2,12 +2,12 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Progress;
 
-/// <summary>How far a service is on the way to what its spec asks for.</summary>
+/// <summary>A service's progress towards its desired state.</summary>
 /// <param name="Done">Tasks that run as they are to; of a job, those that have completed.</param>
 /// <param name="Wanted">Tasks that are to; null for a global service that has none yet.</param>
-/// <param name="Places">One for each slot or node, in order.</param>
+/// <param name="Slots">One for each slot or node, in order.</param>
 /// <param name="IsJob">Its tasks come to an end.</param>
-internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<PlaceProgress> Places, bool IsJob)
+internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<SlotProgress> Slots, bool IsJob)
 {
     public bool HasConverged => Done == Wanted;
 
@@ -21,18 +21,18 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Plac
         var iteration = service.JobStatus?.JobIteration?.Index ?? 0;
 
         // Of the tasks in one place, the one that is to run longest, and of those the one that has the longest way to go.
-        var places = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration)
+        var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration)
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
             .Select(g => g.MinBy(t => ((int)t.DesiredState, (int)t.Status.State))!)
-            .Select(t => new PlaceProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob))).ToList();
+            .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob))).ToList();
         ulong? wanted = spec.ModeCase switch
         {
             ServiceSpec.ModeOneofCase.Replicated => spec.Replicated.Replicas,
             ServiceSpec.ModeOneofCase.ReplicatedJob => spec.ReplicatedJob.TotalCompletions,
-            _ => places.Count == 0 ? null : (ulong)places.Count,
+            _ => slots.Count == 0 ? null : (ulong)slots.Count,
         };
-        return new Convergence((ulong)places.Count(p => p.IsDone), wanted, places, isJob);
+        return new Convergence((ulong)slots.Count(p => p.IsDone), wanted, slots, isJob);
     }
 
     private static bool IsDone(SwarmTask task, bool isJob) =>
@@ -44,4 +44,4 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Plac
 /// <param name="State">State of its task.</param>
 /// <param name="Error">What went wrong; empty when nothing did.</param>
 /// <param name="IsDone">The task runs, or has completed its job.</param>
-internal sealed record PlaceProgress(string Name, TaskState State, string Error, bool IsDone);
+internal sealed record SlotProgress(string Name, TaskState State, string Error, bool IsDone);

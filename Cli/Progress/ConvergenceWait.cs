@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Progress;
 
-/// <summary>Waits until a service is as its spec says and stays so for its monitoring time.</summary>
+/// <summary>Waits until a service has converged and stays stable for its monitor period.</summary>
 /// <param name="read">Reads the service and those of its tasks that are up to date.</param>
 /// <param name="display">Is shown how far it is.</param>
 /// <param name="time">The clock.</param>
@@ -14,20 +14,20 @@ internal sealed class ConvergenceWait(Func<CancellationToken, Task<(Service Serv
         var watch = new ConvergenceWatch(time);
         while (true)
         {
-            var pause = new PollPause(time);
+            var pause = new PollInterval(time);
             var (service, tasks) = await read(cancellationToken);
-            var look = watch.Look(service, tasks);
-            switch (look.Outcome)
+            var status = watch.Observe(service, tasks);
+            switch (status.Outcome)
             {
                 case Outcome.Failed:
-                    throw new CommandException(look.Note);
+                    throw new CommandException(status.Note);
                 case Outcome.None:
-                    display.Show(look.Progress, look.Note);
+                    display.Show(status.Progress, status.Note);
                     await pause.WaitAsync(cancellationToken);
                     break;
                 default:
-                    display.Show(look.Progress, "");
-                    display.End(look.Note);
+                    display.Show(status.Progress, "");
+                    display.End(status.Note);
                     return;
             }
         }

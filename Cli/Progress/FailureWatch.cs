@@ -4,13 +4,13 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Cli.Progress;
 
 /// <summary>
-/// Notes the tasks of one deployment of a service that fail. A new service has no update that could fail, and is restarted for ever: it counts as failed when the
+/// Notes the tasks of one deployment of a service that fail. A new service has no update that could fail, and is restarted forever: it counts as failed when the
 /// tasks of one slot could not even start three times, have failed ten times, or are not restarted any more.
 /// </summary>
 internal sealed class FailureWatch(TimeProvider time)
 {
-    private const int MostRejections = 3;
-    private const int MostFailures = 10;
+    private const int MaxRejections = 3;
+    private const int MaxFailures = 10;
 
     private static readonly TimeSpan DefaultRestart = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(10);
@@ -23,7 +23,7 @@ internal sealed class FailureWatch(TimeProvider time)
     public SwarmTask? First { get; private set; }
 
     /// <returns>Why there is nothing more to wait for; null while there is.</returns>
-    public string? Look(Service service, IReadOnlyList<SwarmTask> tasks)
+    public string? Observe(Service service, IReadOnlyList<SwarmTask> tasks)
     {
         // A rollback returns to an earlier version: what has failed is of the one that was deployed.
         _version ??= service.SpecVersion?.Index ?? 0;
@@ -35,8 +35,8 @@ internal sealed class FailureWatch(TimeProvider time)
         }
 
         var slots = _failed.Values.GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : "")).ToList();
-        return slots.Any(s => s.Count(t => t.Status.State == TaskState.Rejected) >= MostRejections) ? "its tasks cannot start"
-            : slots.Any(s => s.Count() >= MostFailures) ? string.Create(CultureInfo.InvariantCulture, $"its tasks have failed {MostFailures} times")
+        return slots.Any(s => s.Count(t => t.Status.State == TaskState.Rejected) >= MaxRejections) ? "its tasks cannot start"
+            : slots.Any(s => s.Count() >= MaxFailures) ? string.Create(CultureInfo.InvariantCulture, $"its tasks have failed {MaxFailures} times")
             : IsQuiet(service, own) ? "its tasks are not restarted"
             : null;
     }

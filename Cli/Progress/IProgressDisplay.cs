@@ -2,7 +2,7 @@ using SwarmOrleans.Cli.Output;
 
 namespace SwarmOrleans.Cli.Progress;
 
-/// <summary>Shows a wait to the user.</summary>
+/// <summary>Displays a service's convergence progress.</summary>
 internal interface IProgressDisplay
 {
     /// <summary>How far the service is; <paramref name="note"/> says what goes on besides, if anything does.</summary>
@@ -24,16 +24,16 @@ internal sealed class LineDisplay(TextWriter output) : IProgressDisplay
 
     public void Show(Convergence progress, string note)
     {
-        Say(note.Length > 0 ? note : Summary(progress));
-        foreach (var place in progress.Places.Where(p => p.Error.Length > 0 && _errors.Add($"{p.Name} {p.Error}")))
+        WriteIfChanged(note.Length > 0 ? note : Summary(progress));
+        foreach (var slot in progress.Slots.Where(p => p.Error.Length > 0 && _errors.Add($"{p.Name} {p.Error}")))
         {
-            output.WriteLine($"task {place.Name}: {place.Error}");
+            output.WriteLine($"task {slot.Name}: {slot.Error}");
         }
     }
 
-    public void End(string message) => Say(message);
+    public void End(string message) => WriteIfChanged(message);
 
-    private void Say(string line)
+    private void WriteIfChanged(string line)
     {
         if (line != _last)
         {
@@ -43,25 +43,25 @@ internal sealed class LineDisplay(TextWriter output) : IProgressDisplay
     }
 }
 
-/// <summary>For a terminal: a few lines that are written over.</summary>
+/// <summary>Redraws progress in place on a terminal.</summary>
 internal sealed class TerminalDisplay(TextWriter output, int width) : IProgressDisplay
 {
     // More places than this would scroll away.
-    private const int MostPlaces = 20;
+    private const int MaxSlots = 20;
 
     private int _height;
 
     public void Show(Convergence progress, string note)
     {
-        var places = progress.Wanted <= MostPlaces && progress.Places.Count <= MostPlaces
-            ? progress.Places.Select(p => $"{p.Name}: {p.State.ToString().ToLowerInvariant()}{(p.Error.Length > 0 ? $"  {p.Error}" : "")}")
+        var slots = progress.Wanted <= MaxSlots && progress.Slots.Count <= MaxSlots
+            ? progress.Slots.Select(p => $"{p.Name}: {p.State.ToString().ToLowerInvariant()}{(p.Error.Length > 0 ? $"  {p.Error}" : "")}")
             : [];
-        Draw([LineDisplay.Summary(progress), .. places, .. note.Length > 0 ? (string[])[note] : []]);
+        Draw([LineDisplay.Summary(progress), .. slots, .. note.Length > 0 ? (string[])[note] : []]);
     }
 
     public void End(string message) => output.WriteLine(ControlCharacters.Escape(message));
 
-    // Up to the first line of the last time, and from there on anew; a line that wraps would count as two.
+    // Up to the first line of the last time, and from there on again; a line that wraps would count as two.
     private void Draw(List<string> lines)
     {
         output.Write(_height > 0 ? $"\e[{_height}A\e[J" : "");

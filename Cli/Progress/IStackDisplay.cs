@@ -26,7 +26,7 @@ internal sealed class StackLines(TextWriter output) : IStackDisplay
     }
 }
 
-/// <summary>For a terminal: lines that are written over.</summary>
+/// <summary>Redraws a stack's progress in place on a terminal.</summary>
 internal sealed class StackScreen(TextWriter output, int width, int height) : IStackDisplay
 {
     private int _shown;
@@ -34,9 +34,9 @@ internal sealed class StackScreen(TextWriter output, int width, int height) : IS
     public void Show(IReadOnlyDictionary<string, string> lines)
     {
         // More than fit would scroll away, and could not be written over.
-        var room = Math.Max(1, height - 2);
+        var maxLines = Math.Max(1, height - 2);
         var widest = lines.Keys.Select(k => k.Length).DefaultIfEmpty().Max();
-        var texts = lines.Take(lines.Count > room ? room - 1 : room).Select(l => $"{l.Key.PadRight(widest)}  {l.Value}").ToList();
+        var texts = lines.Take(lines.Count > maxLines ? maxLines - 1 : maxLines).Select(l => $"{l.Key.PadRight(widest)}  {l.Value}").ToList();
         if (texts.Count < lines.Count)
         {
             texts.Add($"and {lines.Count - texts.Count} more services");

@@ -17,7 +17,7 @@ internal sealed class StackWait(
         var failures = new List<ServiceFailure>();
         while (waiting.Count > 0)
         {
-            var pause = new PollPause(time);
+            var pause = new PollInterval(time);
             var found = (await read(waiting.Keys, cancellationToken)).ToDictionary(f => f.Service.Id, StringComparer.Ordinal);
             foreach (var (id, watches) in waiting.ToList())
             {
@@ -28,9 +28,9 @@ internal sealed class StackWait(
                     continue;
                 }
 
-                var (look, failure) = watches.Look(now);
-                lines[now.Service.Spec.Annotations.Name] = Line(look, watches.Failures);
-                _ = look.Outcome != Outcome.None && waiting.Remove(id);
+                var (status, failure) = watches.Observe(now);
+                lines[now.Service.Spec.Annotations.Name] = Line(status, watches.Failures);
+                _ = status.Outcome != Outcome.None && waiting.Remove(id);
                 if (failure is not null)
                 {
                     failures.Add(failure);
@@ -47,24 +47,24 @@ internal sealed class StackWait(
         return failures;
     }
 
-    private static string Line(ConvergenceLook look, FailureWatch failures)
+    private static string Line(ConvergenceStatus status, FailureWatch failures)
     {
-        var error = failures.First?.Status.Err ?? look.Progress.Places.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
-        return string.Join("; ", new[] { LineDisplay.Summary(look.Progress), look.Note, look.Outcome == Outcome.Done ? null : error }.Where(t => !string.IsNullOrEmpty(t)));
+        var error = failures.First?.Status.Err ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
+        return string.Join("; ", new[] { LineDisplay.Summary(status.Progress), status.Note, status.Outcome == Outcome.Done ? null : error }.Where(t => !string.IsNullOrEmpty(t)));
     }
 
     private sealed record Waiting(ConvergenceWatch Convergence, FailureWatch Failures)
     {
-        public (ConvergenceLook Look, ServiceFailure? Failure) Look(ServiceState now)
+        public (ConvergenceStatus Observe, ServiceFailure? Failure) Observe(ServiceState now)
         {
-            var givesUp = Failures.Look(now.Service, now.Tasks);
-            var look = Convergence.Look(now.Service, now.UpToDate);
-            if (look.Outcome == Outcome.None && givesUp is not null)
+            var givesUp = Failures.Observe(now.Service, now.Tasks);
+            var status = Convergence.Observe(now.Service, now.UpToDate);
+            if (status.Outcome == Outcome.None && givesUp is not null)
             {
-                look = look with { Note = givesUp, Outcome = Outcome.Failed };
+                status = status with { Note = givesUp, Outcome = Outcome.Failed };
             }
 
-            return (look, look.Outcome is Outcome.Failed or Outcome.RolledBack ? new ServiceFailure(now.Service.Spec.Annotations.Name, look.Note, Failures.First) : null);
+            return (status, status.Outcome is Outcome.Failed or Outcome.RolledBack ? new ServiceFailure(now.Service.Spec.Annotations.Name, status.Note, Failures.First) : null);
         }
     }
 }
@@ -75,7 +75,7 @@ internal sealed class StackWait(
 /// <param name="UpToDate">Those that are as its spec says.</param>
 internal sealed record ServiceState(Service Service, IReadOnlyList<SwarmTask> Tasks, IReadOnlyList<SwarmTask> UpToDate);
 
-/// <summary>A service that has not become what it was to be.</summary>
+/// <summary>A service that failed to converge.</summary>
 /// <param name="Service">Its name.</param>
 /// <param name="Reason">In words.</param>
 /// <param name="Task">Its first task that has failed; null when none has.</param>

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Control;
 /// <summary>The kind of error that a refused request gets; the names are gRPC's status codes.</summary>
 public enum UseCaseError
 {
-    /// <summary>A field breaks a rule.</summary>
+    /// <summary>A field is invalid.</summary>
     InvalidArgument,
 
     /// <summary>No such object.</summary>
@@ -20,7 +20,7 @@ public enum UseCaseError
     /// <summary>The cluster's state forbids it now.</summary>
     FailedPrecondition,
 
-    /// <summary>Not served by this version.</summary>
+    /// <summary>Not supported by this version.</summary>
     Unimplemented,
 
     /// <summary>Something that the cluster needs for it has failed.</summary>
@@ -44,13 +44,13 @@ public sealed class UseCaseException(UseCaseError error, string message) : Excep
     /// <summary>The same error with a typed reason.</summary>
     public UseCaseException Because(ErrorReason reason, string argument = "") => new(Error, Message) { Info = new(reason, argument) };
 
-    /// <summary>A field breaks a rule.</summary>
+    /// <summary>A field is invalid.</summary>
     public static UseCaseException Invalid(string message) => new(UseCaseError.InvalidArgument, message);
 
     /// <summary>The cluster's state forbids it now.</summary>
     public static UseCaseException Precondition(string message) => new(UseCaseError.FailedPrecondition, message);
 
-    /// <summary>Not served by this version.</summary>
+    /// <summary>Not supported by this version.</summary>
     public static UseCaseException Unimplemented(string message) => new(UseCaseError.Unimplemented, message);
 
     /// <summary>No such object.</summary>

@@ -6,13 +6,13 @@ using SwarmOrleans.EngineApi.Membership;
 
 namespace SwarmOrleans.Daemon.Standby;
 
-/// <summary>Finds the addresses of a node that enters a swarm, by the rules of an engine.</summary>
+/// <summary>Resolves the listen, advertise and data path addresses as Docker does.</summary>
 internal static class AdvertisedAddress
 {
-    private const ushort UsualPort = 2377;
+    private const ushort DefaultPort = 2377;
 
     /// <summary>Where the node listens: an address, host:port, or nothing.</summary>
-    public static IPEndPoint Listen(string text) => text.Length == 0 ? new IPEndPoint(IPAddress.Any, UsualPort) : Parse("ListenAddr", text, UsualPort);
+    public static IPEndPoint Listen(string text) => text.Length == 0 ? new IPEndPoint(IPAddress.Any, DefaultPort) : Parse("ListenAddr", text, DefaultPort);
 
     /// <summary>Where others dial the node.</summary>
     /// <param name="text">An address or an interface, with or without port; empty to find it out.</param>
@@ -31,11 +31,11 @@ internal static class AdvertisedAddress
             return listen;
         }
 
-        return new IPEndPoint(peers.Count == 0 ? OnlyAddress() : Towards([.. peers.Select(p => Parse("RemoteAddrs", p, UsualPort))]), listen.Port);
+        return new IPEndPoint(peers.Count == 0 ? OnlyAddress() : SourceAddressFor([.. peers.Select(p => Parse("RemoteAddrs", p, DefaultPort))]), listen.Port);
     }
 
     /// <summary>A manager's host:port, with the usual port if it has none.</summary>
-    public static string Manager(string text) => text.LastIndexOf(':') > text.LastIndexOf(']') ? text : $"{text}:{UsualPort}";
+    public static string Manager(string text) => text.LastIndexOf(':') > text.LastIndexOf(']') ? text : $"{text}:{DefaultPort}";
 
     /// <summary>Resolves the address or interface for overlay traffic. Behind NAT the address need not be local.</summary>
     /// <exception cref="MembershipException">The text is neither.</exception>
@@ -55,10 +55,10 @@ internal static class AdvertisedAddress
     public static bool IsLocal(IPAddress address) => address.Equals(IPAddress.Any) || IPAddress.IsLoopback(address)
         || NetworkInterface.GetAllNetworkInterfaces().Any(i => i.GetIPProperties().UnicastAddresses.Any(a => a.Address.Equals(address)));
 
-    private static IPEndPoint Parse(string field, string text, ushort usualPort)
+    private static IPEndPoint Parse(string field, string text, ushort defaultPort)
     {
         var colon = text.LastIndexOf(':');
-        var (host, port) = colon > text.LastIndexOf(']') ? (text[..colon], text[(colon + 1)..]) : (text, usualPort.ToString(CultureInfo.InvariantCulture));
+        var (host, port) = colon > text.LastIndexOf(']') ? (text[..colon], text[(colon + 1)..]) : (text, defaultPort.ToString(CultureInfo.InvariantCulture));
         if (Interfaces().FirstOrDefault(i => i.Name == host) is { Name: not null } named)
         {
             host = named.Address.ToString();
@@ -88,7 +88,7 @@ internal static class AdvertisedAddress
     }
 
     // The kernel says which of its addresses it would use; nothing is sent.
-    private static IPAddress Towards(IReadOnlyList<IPEndPoint> peers)
+    private static IPAddress SourceAddressFor(IReadOnlyList<IPEndPoint> peers)
     {
         SocketException? failure = null;
         foreach (var peer in peers)

@@ -2,7 +2,7 @@ using SwarmOrleans.EngineApi.Membership;
 
 namespace SwarmOrleans.Daemon.Standby;
 
-/// <summary>A node whose flags say which cluster it belongs to: it would be there again after its next start.</summary>
+/// <summary>Refuses init, join and leave on a node whose flags determine its cluster: a restart would undo them.</summary>
 internal sealed class FixedMembership : IMembership
 {
     private const string Refusal = "this node was started without --standby, so its flags determine its membership: stop it and run swarmd leave to leave the swarm";

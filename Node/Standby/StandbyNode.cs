@@ -7,19 +7,19 @@ using SwarmOrleans.Silo;
 
 namespace SwarmOrleans.Daemon.Standby;
 
-/// <summary>A node that enters and leaves swarms when clients of Docker say so, as an engine does: the process and its sockets stay.</summary>
+/// <summary>Creates, joins and leaves swarms on Docker API requests, while the process and its sockets stay up.</summary>
 internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, ILoggerFactory loggers) : IMembership, IAsyncDisposable
 {
     // As long as an engine lets its clients wait.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ILogger _logger = loggers.CreateLogger<StandbyNode>();
     private readonly StandbyFile _file = new(flags.StateDirectory);
     private readonly SemaphoreSlim _changing = new(1, 1);
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Stay? _stay;
+    private ActiveNode? _active;
 
     /// <summary>Runs until cancelled, or until the node fails while it is part of a swarm.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -131,51 +131,51 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     // False when the node is not there yet and goes on trying.
     private async Task<bool> EnterAsync(NodeOptions entered, AddressRequest addresses, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (_stay is not null)
+        if (_active is not null)
         {
             throw new MembershipException("this node is already joining a swarm");
         }
 
         _file.Save(entered, addresses);
-        var stay = Begin(entered);
+        var active = Begin(entered);
         var began = TimeProvider.System.GetTimestamp();
         Task first;
         do
         {
-            first = await Task.WhenAny(stay.Settled, stay.Ended, Task.Delay(Pause, CancellationToken.None));
+            first = await Task.WhenAny(active.Settled, active.Ended, Task.Delay(PollInterval, CancellationToken.None));
         }
-        while (first != stay.Settled && first != stay.Ended && local.State != LocalNodeState.Locked
+        while (first != active.Settled && first != active.Ended && local.State != LocalNodeState.Locked
             && !cancellationToken.IsCancellationRequested && TimeProvider.System.GetElapsedTime(began) < timeout);
-        if (first == stay.Ended)
+        if (first == active.Ended)
         {
             // It never was part of the swarm.
-            _stay = null;
+            _active = null;
             _file.Delete();
             local.Become(LocalNodeState.Inactive);
-            await stay.Ended;
+            await active.Ended;
         }
 
-        return first == stay.Settled;
+        return first == active.Settled;
     }
 
-    private Stay Begin(NodeOptions entered)
+    private ActiveNode Begin(NodeOptions entered)
     {
         var stop = new CancellationTokenSource();
         var daemon = new NodeDaemon(entered with { RefreshAddresses = _file.Refresh }, local, loggers);
         var ended = Task.Run(() => daemon.RunAsync(stop.Token));
-        _stay = new Stay(stop, daemon.Settled, ended);
-        _ = WatchAsync(_stay);
-        return _stay;
+        _active = new ActiveNode(stop, daemon.Settled, ended);
+        _ = WatchAsync(_active);
+        return _active;
     }
 
     // A node that fails ends the process, as it does elsewhere; one that was removed can still be told to leave.
-    private async Task WatchAsync(Stay stay)
+    private async Task WatchAsync(ActiveNode active)
     {
         try
         {
-            await stay.Ended;
+            await active.Ended;
         }
-        catch (OperationCanceledException) when (stay.Stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (active.Stop.IsCancellationRequested)
         {
             // It was told to stop.
         }
@@ -184,14 +184,14 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
             LogRemoved(e.Message);
             local.Become(LocalNodeState.Error, e.Message);
         }
-        catch (Exception e) when (stay.Settled.IsCompleted)
+        catch (Exception e) when (active.Settled.IsCompleted)
         {
             _failed.TrySetException(e);
         }
         catch (Exception e) when (OperatorErrors.Includes(e))
         {
             // Unless the client that sent it there has been told.
-            if (_stay == stay)
+            if (_active == active)
             {
                 local.Become(LocalNodeState.Error, e.Message);
             }
@@ -200,12 +200,12 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
 
     private async Task StopAsync()
     {
-        if (_stay is { } stay)
+        if (_active is { } active)
         {
-            await stay.Stop.CancelAsync();
-            await Task.WhenAny(stay.Ended);
-            stay.Stop.Dispose();
-            _stay = null;
+            await active.Stop.CancelAsync();
+            await Task.WhenAny(active.Ended);
+            active.Stop.Dispose();
+            _active = null;
         }
     }
 
@@ -246,5 +246,5 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     private partial void LogAddressKept(System.Net.IPEndPoint address);
 
     /// <summary>The node's time in one swarm.</summary>
-    private sealed record Stay(CancellationTokenSource Stop, Task Settled, Task Ended);
+    private sealed record ActiveNode(CancellationTokenSource Stop, Task Settled, Task Ended);
 }

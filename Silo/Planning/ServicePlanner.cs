@@ -10,7 +10,7 @@ namespace SwarmOrleans.Silo.Planning;
 /// Says what a change would lead to: does it on a trial store that begins with this manager's replica, and looks what comes of it.
 /// One plan at a time: each looks at the whole swarm once.
 /// </summary>
-public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireServed = null) : IDisposable
+public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -25,7 +25,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
         return TryAsync(
             async (view, trial, clock) =>
             {
-                var services = new Services(trial, ids, clock, requireServed);
+                var services = new Services(trial, ids, clock, requireSupported);
                 var service = request.ServiceId.Length == 0
                     ? await services.CreateAsync(request.Spec, cancellationToken)
                     : await services.UpdateAsync(request.ServiceId, request.ServiceVersion, request.Spec, request.Rollback, cancellationToken);

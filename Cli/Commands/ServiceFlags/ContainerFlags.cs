@@ -5,7 +5,7 @@ using Isolation = SwarmOrleans.Contracts.ContainerSpec.Types.Isolation;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>What runs in a task's container, as whom, with which environment and names.</summary>
+/// <summary>Flags for the container's image, command, user, environment and DNS.</summary>
 internal static class ContainerFlags
 {
     private static readonly Variables Environment = new(System.Environment.GetEnvironmentVariable);

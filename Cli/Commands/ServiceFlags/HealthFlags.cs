@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>How the health of containers is checked. What is not given is as the image says.</summary>
+/// <summary>Health check flags. Omitted values are inherited from the image.</summary>
 internal static class HealthFlags
 {
     // In the place of a command: there is no check, whatever the image says.

@@ -4,7 +4,7 @@ using MountType = SwarmOrleans.Contracts.Mount.Types.Type;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Mounts of a service. Several flags give them, and one command may use all: none takes away what another gives.</summary>
+/// <summary>Mount flags. They can be combined in one command without overriding each other.</summary>
 internal sealed class MountFlags
 {
     private const string Long = "mount, type=bind|volume|tmpfs|npipe|cluster,source=,target=,readonly…";

@@ -2,14 +2,14 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>How many tasks there are, and on which nodes.</summary>
+/// <summary>Flags for replica counts and placement.</summary>
 internal static class PlacementFlags
 {
     public static void AddTo(SpecFlags flags)
     {
         AddNumbers(flags);
         flags.List("--constraint", "placement constraint, such as node.role==worker", s => Of(s).Constraints, (_, v) => [v], c => c);
-        flags.List("--placement-pref", "placement preference, spread=node.labels.NAME", s => Of(s).Preferences, Preferences, Spell);
+        flags.List("--placement-pref", "placement preference, spread=node.labels.NAME", s => Of(s).Preferences, Preferences, Format);
         flags.Number("--replicas-max-per-node", "maximum tasks per node; 0 for no limit", (s, _, v) => Of(s).MaxReplicas = v);
         flags.Text(
             "--placement-strategy",
@@ -47,7 +47,7 @@ internal static class PlacementFlags
         ? new PlacementPreference { Spread = new SpreadOver { SpreadDescriptor = p.Value } }
         : throw new InvalidValueException(field, p.Key, "is not supported; use spread"));
 
-    private static string Spell(PlacementPreference preference) => $"spread={preference.Spread?.SpreadDescriptor}";
+    private static string Format(PlacementPreference preference) => $"spread={preference.Spread?.SpreadDescriptor}";
 
     public static void SetReplicas(ServiceSpec spec, string field, ulong replicas)
     {

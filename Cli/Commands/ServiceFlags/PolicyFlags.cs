@@ -5,7 +5,7 @@ using UpdateOrder = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>When tasks are restarted, how they are replaced, and when they move.</summary>
+/// <summary>Flags for the restart, update, rollback and rebalance policies.</summary>
 internal static class PolicyFlags
 {
     public static void AddTo(SpecFlags flags)

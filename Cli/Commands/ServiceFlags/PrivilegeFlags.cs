@@ -8,7 +8,7 @@ using SELinux = SwarmOrleans.Contracts.Privileges.Types.SELinuxContext;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>What the processes of a container may do, and how much of the kernel's resources they may take.</summary>
+/// <summary>Flags for capabilities, security options, sysctls and ulimits.</summary>
 internal static class PrivilegeFlags
 {
     public static void AddTo(SpecFlags flags)

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Resources that a task may use, and those that its node must have free.</summary>
+/// <summary>Flags for resource limits and reservations.</summary>
 internal static class ResourceFlags
 {
     public static void AddTo(SpecFlags flags)

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>All flags that say what a service is, but for those that name objects of the cluster (<see cref="NetworkFlags"/>, <see cref="FileFlags"/>).</summary>
+/// <summary>The service spec flags that need no object lookup; see also <see cref="NetworkFlags"/> and <see cref="FileFlags"/>.</summary>
 internal sealed class ServiceFlags
 {
     private readonly SpecFlags _flags;

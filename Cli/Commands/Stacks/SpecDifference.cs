@@ -3,7 +3,7 @@ using Google.Protobuf.Reflection;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary>What differs between two messages, field by field.</summary>
+/// <summary>A field-by-field diff of two messages.</summary>
 internal static class SpecDifference
 {
     private const string Nothing = "(none)";
@@ -38,7 +38,7 @@ internal static class SpecDifference
             }
             else
             {
-                yield return $"{place}: {Spell(before)} -> {Spell(after)}";
+                yield return $"{place}: {Format(before)} -> {Format(after)}";
             }
         }
     }
@@ -54,5 +54,5 @@ internal static class SpecDifference
         _ => [.. ((System.Collections.IEnumerable)value).Cast<object>().Select(i => $"{i}")],
     };
 
-    private static string Spell(object? value) => value?.ToString() is { Length: > 0 } text and not ("[ ]" or "{ }") ? text : Nothing;
+    private static string Format(object? value) => value?.ToString() is { Length: > 0 } text and not ("[ ]" or "{ }") ? text : Nothing;
 }

@@ -84,7 +84,7 @@ internal static class StackCommands
 
                 while (!result.GetValue(detach) && (await ServicesOfAsync(globals.Client(result), stack, leaving: true, cancellationToken)).Count > 0)
                 {
-                    await new PollPause(TimeProvider.System).WaitAsync(cancellationToken);
+                    await new PollInterval(TimeProvider.System).WaitAsync(cancellationToken);
                 }
             }
 

@@ -31,17 +31,17 @@ internal static class StackDeployCommand
         wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
-            var (request, places) = await ReadAsync(globals, result, input, result.GetValue(name)!, cancellationToken);
+            var (request, locations) = await ReadAsync(globals, result, input, result.GetValue(name)!, cancellationToken);
             request.Prune = result.GetValue(prune);
             request.DryRun = result.GetValue(dryRun);
             request.ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(result.GetValue(resolve)!, ignoreCase: true);
             if (result.GetValue(login))
             {
-                await AddLoginsAsync(request, cancellationToken);
+                await AddRegistryAuthAsync(request, cancellationToken);
             }
 
             await CapabilityCheck.RequireAsync(globals.Client(result), request.Services.SelectMany(s => CapabilityCheck.NeededFor(null, s)), cancellationToken);
-            var response = await DeployAsync(new StacksRpc.StacksClient(globals.Connect(result)), request, places, cancellationToken);
+            var response = await DeployAsync(new StacksRpc.StacksClient(globals.Connect(result)), request, locations, cancellationToken);
             foreach (var warning in response.Warnings)
             {
                 await globals.Error.WriteLineAsync($"Warning: {warning}");
@@ -70,22 +70,22 @@ internal static class StackDeployCommand
 
     // What a manager refuses is told with its place, as all that is wrong with a file.
     private static async Task<DeployStackResponse> DeployAsync(
-        StacksRpc.StacksClient client, DeployStackRequest request, IReadOnlyDictionary<string, Place> places, CancellationToken cancellationToken)
+        StacksRpc.StacksClient client, DeployStackRequest request, IReadOnlyDictionary<string, SourceLocation> locations, CancellationToken cancellationToken)
     {
         try
         {
             return await client.DeployStackAsync(request, cancellationToken: cancellationToken);
         }
-        catch (RpcException e) when (places.GetValueOrDefault(SubjectOf(e)) is { } place)
+        catch (RpcException e) when (locations.GetValueOrDefault(SubjectOf(e)) is { } location)
         {
-            throw new CommandException($"{place}: {e.Status.Detail}");
+            throw new CommandException($"{location}: {e.Status.Detail}");
         }
     }
 
     // Managers of earlier releases name the object only at the start of the message.
     private static string SubjectOf(RpcException error) => ErrorInfo.Of(error)?.Subject ?? error.Status.Detail.Split(": ")[0];
 
-    private static async Task<(DeployStackRequest Request, IReadOnlyDictionary<string, Place> Places)> ReadAsync(
+    private static async Task<(DeployStackRequest Request, IReadOnlyDictionary<string, SourceLocation> Locations)> ReadAsync(
         GlobalOptions globals, ParseResult result, StackInput input, string name, CancellationToken cancellationToken)
     {
         var source = await input.ReadAsync(globals, result, cancellationToken);
@@ -117,7 +117,7 @@ internal static class StackDeployCommand
                 Configs = { stack.Configs.Select(c => c.Spec).OfType<ConfigSpec>() },
                 Services = { stack.Services },
             };
-            return (request, stack.Places);
+            return (request, stack.Locations);
         }
         catch (StackFileException e)
         {
@@ -125,7 +125,7 @@ internal static class StackDeployCommand
         }
     }
 
-    private static async Task AddLoginsAsync(DeployStackRequest request, CancellationToken cancellationToken)
+    private static async Task AddRegistryAuthAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
         var credentials = RegistryCredentials.OfUser();
         foreach (var container in request.Services.Select(s => s.Task.Container))

@@ -4,7 +4,7 @@ using SwarmOrleans.Compose.Stacks;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary>Files of this machine, seen from the stack file that names them.</summary>
+/// <summary>Reads local files relative to a stack file.</summary>
 internal sealed partial class StackFiles : IStackFiles
 {
     /// <summary>The name under which standard input is read.</summary>

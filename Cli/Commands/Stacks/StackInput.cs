@@ -87,7 +87,7 @@ internal sealed class StackInput
     }
 }
 
-/// <summary>What a stack is read from.</summary>
+/// <summary>The stack files' contents and their variables.</summary>
 /// <param name="Contents">Stack files.</param>
 /// <param name="VariableFiles">Files that the variables are from.</param>
 /// <param name="Variables">Those of the files.</param>

@@ -56,7 +56,7 @@ internal static class StackServicesCommand
             foreach (var service in services)
             {
                 var status = statuses[service.Id];
-                table.Add(service.Id, service.Spec.Annotations.Name, service.Spec.Task.Container?.Image ?? "", $"{status.RunningTasks}/{status.DesiredTasks}", Ports.Spell(Ports.Of(service)));
+                table.Add(service.Id, service.Spec.Annotations.Name, service.Spec.Task.Container?.Image ?? "", $"{status.RunningTasks}/{status.DesiredTasks}", Ports.Format(Ports.Of(service)));
             }
 
             table.WriteTo(globals.Output);
@@ -66,12 +66,12 @@ internal static class StackServicesCommand
 
     private static Dictionary<string, object?> FieldsOf(Service service, Status status) => new()
     {
-        ["ID"] = DockerWords.ShortId(service.Id),
+        ["ID"] = DockerText.ShortId(service.Id),
         ["Name"] = service.Spec.Annotations.Name,
         ["Mode"] = Modes.GetValueOrDefault(service.Spec.ModeCase, "").Replace('-', ' '),
         ["Replicas"] = Replicas(service.Spec, status),
-        ["Image"] = DockerWords.WithoutDigest(service.Spec.Task.Container?.Image ?? ""),
-        ["Ports"] = DockerWords.PublishedPorts(Ports.Of(service)),
+        ["Image"] = DockerText.WithoutDigest(service.Spec.Task.Container?.Image ?? ""),
+        ["Ports"] = DockerText.PublishedPorts(Ports.Of(service)),
     };
 
     private static string Replicas(ServiceSpec spec, Status status)

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary><c>swarmctl stack ps</c>. Old tasks are in the list too, after those that took their places.</summary>
+/// <summary><c>swarmctl stack ps</c>. Each task is followed by its predecessors.</summary>
 internal static class StackTasksCommand
 {
     private static readonly ListFormat Fields = new("ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports");
@@ -78,14 +78,14 @@ internal static class StackTasksCommand
         var place = task.Slot == 0 ? task.NodeId : $"{task.Slot}";
         return new()
         {
-            ["ID"] = isWhole ? task.Id : DockerWords.ShortId(task.Id),
+            ["ID"] = isWhole ? task.Id : DockerText.ShortId(task.Id),
             ["Name"] = $"{(isOld ? " \\_ " : "")}{(showsIds ? task.ServiceId : task.ServiceAnnotations?.Name)}.{place}",
-            ["Image"] = isWhole ? image : DockerWords.WithoutDigest(image),
+            ["Image"] = isWhole ? image : DockerText.WithoutDigest(image),
             ["Node"] = nodes.GetValueOrDefault(task.NodeId, task.NodeId),
-            ["DesiredState"] = DockerWords.Of(task.DesiredState),
-            ["CurrentState"] = DockerWords.WithAge(task.Status, TimeProvider.System.GetUtcNow()),
-            ["Error"] = error.Length == 0 ? "" : $"\"{(isWhole ? error : DockerWords.Shorten(error))}\"",
-            ["Ports"] = DockerWords.TaskPorts(task.Status?.PortStatus?.Ports ?? []),
+            ["DesiredState"] = DockerText.Of(task.DesiredState),
+            ["CurrentState"] = DockerText.WithAge(task.Status, TimeProvider.System.GetUtcNow()),
+            ["Error"] = error.Length == 0 ? "" : $"\"{(isWhole ? error : DockerText.Shorten(error))}\"",
+            ["Ports"] = DockerText.TaskPorts(task.Status?.PortStatus?.Ports ?? []),
         };
     }
 }

@@ -6,7 +6,7 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary>How <c>stack deploy</c> waits: until each service has converged or failed, in a terminal and in scripts, unless it is told not to.</summary>
+/// <summary>Makes <c>stack deploy</c> wait until each service has converged or failed, unless detached.</summary>
 internal sealed class StackWaitFlags
 {
     private const int LogLines = 10;

@@ -13,7 +13,7 @@ internal static class Attachments
         }
 
         var attachment = new NetworkAttachmentConfig();
-        foreach (var (key, value) in KeyValues.Parse(field, CommaFields.Parse(field, text)))
+        foreach (var (key, value) in KeyValues.Parse(field, CsvFields.Parse(field, text)))
         {
             switch (key)
             {

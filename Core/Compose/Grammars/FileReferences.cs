@@ -22,7 +22,7 @@ internal sealed record FileReference(string Source, string? Target = null, strin
         }
 
         var reference = new FileReference("");
-        foreach (var (key, value) in KeyValues.Parse(field, CommaFields.Parse(field, text)))
+        foreach (var (key, value) in KeyValues.Parse(field, CsvFields.Parse(field, text)))
         {
             reference = key switch
             {

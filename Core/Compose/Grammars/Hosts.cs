@@ -2,7 +2,7 @@ using System.Net;
 
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>Names that a container resolves by itself: <c>host:address</c> or <c>host=address</c>; a spec has them as a hosts file does, <c>address host</c>.</summary>
+/// <summary>Converts <c>host:address</c> or <c>host=address</c> to the spec's /etc/hosts format, <c>address host</c>.</summary>
 internal static class Hosts
 {
     // The engine puts the address of its machine in the place of this word.

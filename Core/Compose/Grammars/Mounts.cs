@@ -14,7 +14,7 @@ internal static class Mounts
     public static Mount Parse(string field, string text)
     {
         var mount = new Mount { Type = MountType.Volume };
-        foreach (var (key, value) in CommaFields.Parse(field, text).Select(KeyValues.Split))
+        foreach (var (key, value) in CsvFields.Parse(field, text).Select(KeyValues.Split))
         {
             switch (key)
             {

@@ -52,7 +52,7 @@ internal static class Ports
     }
 
     /// <summary>How a port is shown: <c>name published -> target/protocol (mode)</c>, with <c>*</c> for a number that is chosen by the node.</summary>
-    public static string Spell(PortConfig port)
+    public static string Format(PortConfig port)
     {
         var name = port.Name.Length > 0 ? $"{port.Name} " : "";
         var published = port.PublishedPort == 0 ? "*" : port.PublishedPort.ToString(CultureInfo.InvariantCulture);
@@ -62,7 +62,7 @@ internal static class Ports
     }
 
     /// <summary>Several of them in one cell of a table.</summary>
-    public static string Spell(IEnumerable<PortConfig>? ports) => string.Join(", ", (ports ?? []).Select(Spell));
+    public static string Format(IEnumerable<PortConfig>? ports) => string.Join(", ", (ports ?? []).Select(Format));
 
     /// <summary>The ports of a service: those that it has, or those that its spec asks for while it has none.</summary>
     public static IReadOnlyList<PortConfig> Of(Service service) =>
@@ -80,7 +80,7 @@ internal static class Ports
     private static PortConfig ParseLong(string field, string text)
     {
         var port = new PortConfig();
-        foreach (var (key, value) in KeyValues.Parse(field, CommaFields.Parse(field, text)))
+        foreach (var (key, value) in KeyValues.Parse(field, CsvFields.Parse(field, text)))
         {
             switch (key)
             {

@@ -2,10 +2,7 @@ using System.Text;
 
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>
-/// A command line taken apart as a shell does: spaces separate, quotes hold together, a backslash takes the next character as it is, and a word that begins with #
-/// is a comment to the end of its line. Nothing is expanded.
-/// </summary>
+/// <summary>Splits a command line by shell rules for quotes, backslashes and # comments. Nothing is expanded.</summary>
 internal static class ShellWords
 {
     public static IReadOnlyList<string> Parse(string field, string text)

@@ -3,7 +3,7 @@ using MountType = SwarmOrleans.Contracts.Mount.Types.Type;
 
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>Mounts whose kind is known, in a few characters.</summary>
+/// <summary>Parses the short mount syntaxes of --bind, --npipe and --tmpfs.</summary>
 internal static class ShortMounts
 {
     /// <summary><c>source:target</c>, for bind mounts and named pipes.</summary>
@@ -15,7 +15,7 @@ internal static class ShortMounts
             : throw new InvalidValueException(field, text, "is not of the form source:target");
     }
 
-    /// <summary><c>target[:size=64m,mode=1777,ro,exec…]</c>, for memory file systems.</summary>
+    /// <summary><c>target[:size=64m,mode=1777,ro,exec…]</c>, for tmpfs mounts.</summary>
     public static Mount Tmpfs(string field, string text)
     {
         var parts = text.Split(':', 2);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>Sizes in bytes: <c>512m</c>, <c>2g</c>, <c>1.5GiB</c>. Each unit is 1024 of the one before.</summary>
+/// <summary>Parses sizes such as <c>512m</c>, <c>2g</c> and <c>1.5GiB</c>. Units are powers of 1024.</summary>
 internal static class Sizes
 {
     private const string Units = "bkmgtp";

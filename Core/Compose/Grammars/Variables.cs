@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>Environment variables, <c>NAME=VALUE</c>. A name alone stands for the variable's value here, where there is one.</summary>
+/// <summary>Parses environment variables, <c>NAME=VALUE</c>. A bare name is read from the current environment.</summary>
 /// <param name="valueOf">The variables of this process; null for one that is not set.</param>
 internal sealed class Variables(Func<string, string?> valueOf)
 {

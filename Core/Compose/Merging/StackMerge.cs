@@ -3,8 +3,8 @@ using SwarmOrleans.Compose.Yaml;
 namespace SwarmOrleans.Compose.Merging;
 
 /// <summary>
-/// Puts a later stack file over an earlier one: maps are joined, lists continued, single values replaced; a key without a value leaves the earlier one. A command is
-/// replaced whole, and so are the options of another log driver. Ports, volumes, secrets and configs that mean the same thing are replaced one by one.
+/// Merges stack files: maps are combined, lists appended, scalars replaced; a null keeps the earlier value. Commands are replaced whole, as are log
+/// options when the driver changes. Ports, volumes, secrets and configs are merged by key.
 /// </summary>
 internal static class StackMerge
 {
@@ -42,8 +42,8 @@ internal static class StackMerge
         {
             _ when Whole.Contains(key) => second,
             (StackMap a, StackMap b) when key == "logging" && TextOf(a["driver"]) is { } old && TextOf(b["driver"]) is { } next && old != next => second,
-            (StackMap a, StackMap b) => new StackMap(b.Place, [.. Join(a, b)]),
-            (StackList a, StackList b) => new StackList(b.Place, [.. Continue(key, a, b)]),
+            (StackMap a, StackMap b) => new StackMap(b.Location, [.. Join(a, b)]),
+            (StackList a, StackList b) => new StackList(b.Location, [.. Continue(key, a, b)]),
             _ => second,
         };
     }
@@ -67,7 +67,7 @@ internal static class StackMerge
         ("volumes", StackScalar text) => text.Text.Split(':') is [var only] ? only : text.Text.Split(':')[1],
         ("secrets" or "configs", StackMap map) => TextOf(map["source"]) ?? "",
         (_, StackScalar text) => text.Text,
-        _ => $"{item.Place}",
+        _ => $"{item.Location}",
     };
 
     private static string PortOf(string text)
@@ -82,17 +82,17 @@ internal static class StackMerge
 
     private static string? TextOf(StackValue? value) => (value as StackScalar)?.Text;
 
-    private static StackValue AsList(StackValue value) => value is StackScalar ? new StackList(value.Place, [value]) : value;
+    private static StackValue AsList(StackValue value) => value is StackScalar ? new StackList(value.Location, [value]) : value;
 
     private static StackValue AsMap(StackValue value, bool hasTexts) =>
-        value is not StackList list ? value : new StackMap(list.Place, [.. list.Items.OfType<StackScalar>().Select(i => Entry(i, hasTexts))]);
+        value is not StackList list ? value : new StackMap(list.Location, [.. list.Items.OfType<StackScalar>().Select(i => Entry(i, hasTexts))]);
 
     private static StackEntry Entry(StackScalar item, bool hasText)
     {
         var equals = hasText ? item.Text.IndexOf('=', StringComparison.Ordinal) : -1;
         return new StackEntry(
-            item.Place,
+            item.Location,
             equals < 0 ? item.Text : item.Text[..equals],
-            equals < 0 ? new StackScalar(item.Place, "", IsQuoted: false) : new StackScalar(item.Place, item.Text[(equals + 1)..], IsQuoted: true));
+            equals < 0 ? new StackScalar(item.Location, "", IsQuoted: false) : new StackScalar(item.Location, item.Text[(equals + 1)..], IsQuoted: true));
     }
 }

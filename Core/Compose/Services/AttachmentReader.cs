@@ -15,12 +15,12 @@ internal static class AttachmentReader
     {
         var networks = service.Value("networks") switch
         {
-            StackList { Items.Count: > 0 } list => list.Items.Select(v => (Name: service.TextOf("networks", v), Map: (MapReader?)null, v.Place)),
-            StackMap { Entries.Count: > 0 } => service.Named("networks").Select(n => (n.Name, Map: n.Value is StackScalar { IsNull: true } ? null : service.MapOf($"networks.{n.Name}", n.Value), n.Value.Place)),
-            null or StackList or StackMap => [(Name: DeclaredObjects.DefaultNetwork, Map: null, service.Place)],
-            var other => throw new StackFileException(other.Place, "networks: must be a list or a mapping"),
+            StackList { Items.Count: > 0 } list => list.Items.Select(v => (Name: service.TextOf("networks", v), Map: (MapReader?)null, v.Location)),
+            StackMap { Entries.Count: > 0 } => service.Named("networks").Select(n => (n.Name, Map: n.Value is StackScalar { IsNull: true } ? null : service.MapOf($"networks.{n.Name}", n.Value), n.Value.Location)),
+            null or StackList or StackMap => [(Name: DeclaredObjects.DefaultNetwork, Map: null, service.Location)],
+            var other => throw new StackFileException(other.Location, "networks: must be a list or a mapping"),
         };
-        return networks.Select(n => Attach(key, declared.UseNetwork(n.Name, n.Place), n.Map)).DistinctBy(a => a.Target).OrderBy(a => a.Target, StringComparer.Ordinal);
+        return networks.Select(n => Attach(key, declared.UseNetwork(n.Name, n.Location), n.Map)).DistinctBy(a => a.Target).OrderBy(a => a.Target, StringComparer.Ordinal);
     }
 
     private static NetworkAttachmentConfig Attach(string key, string network, MapReader? map)

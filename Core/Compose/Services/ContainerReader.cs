@@ -6,12 +6,12 @@ using Isolation = SwarmOrleans.Contracts.ContainerSpec.Types.Isolation;
 
 namespace SwarmOrleans.Compose.Services;
 
-/// <summary>Reads what a service says of its containers.</summary>
+/// <summary>Reads a service's container spec.</summary>
 /// <param name="stack">The stack's name.</param>
 /// <param name="declared">Volumes, secrets and configs of the file.</param>
 /// <param name="files">Files that the service names.</param>
 /// <param name="valueOf">Variables here.</param>
-internal sealed class ContainerReader(string stack, DeclaredObjects declared, StackHome files, Func<string, string?> valueOf)
+internal sealed class ContainerReader(string stack, DeclaredObjects declared, StackDirectory files, Func<string, string?> valueOf)
 {
     public ContainerSpec Read(string image, MapReader service)
     {
@@ -61,7 +61,7 @@ internal sealed class ContainerReader(string stack, DeclaredObjects declared, St
         : service.Named("extra_hosts").OrderBy(h => h.Name, StringComparer.Ordinal)
             .Select(h => service.ParseOf("extra_hosts", h.Value, (field, address) => Hosts.Parse(field, $"{h.Name}:{address}")));
 
-    // What is added is not dropped, and ALL stands for every other one.
+    // What is added is not dropped, and ALL stands forevery other one.
     private static void ReadCapabilities(ContainerSpec container, MapReader service)
     {
         var added = Capability("cap_add");
@@ -130,10 +130,10 @@ internal sealed class ContainerReader(string stack, DeclaredObjects declared, St
         map.End();
         return given switch
         {
-            [("config", { } config)] => new Privileges.Types.CredentialSpec { Config = declared.ConfigName(config, map.Place) },
+            [("config", { } config)] => new Privileges.Types.CredentialSpec { Config = declared.ConfigName(config, map.Location) },
             [("file", { } file)] => new Privileges.Types.CredentialSpec { File = file },
             [("registry", { } registry)] => new Privileges.Types.CredentialSpec { Registry = registry },
-            _ => throw new StackFileException(map.Place, "credential_spec: one of config, file and registry is required"),
+            _ => throw new StackFileException(map.Location, "credential_spec: one of config, file and registry is required"),
         };
     }
 }

@@ -7,7 +7,7 @@ using Condition = SwarmOrleans.Contracts.RestartPolicy.Types.RestartCondition;
 
 namespace SwarmOrleans.Compose.Services;
 
-/// <summary>The <c>deploy</c> part of a service: how many, where, and how it changes.</summary>
+/// <summary>Reads a service's <c>deploy</c> section: mode, placement, and restart and update policies.</summary>
 internal static class DeployReader
 {
     /// <summary>How many tasks there are. Files of a single machine say it under <c>scale</c>, which counts where <c>deploy</c> says nothing.</summary>
@@ -17,7 +17,7 @@ internal static class DeployReader
         var mode = deploy.Text("mode") ?? "replicated";
         if (replicas is not null && mode is "global" or "global-job")
         {
-            throw new StackFileException(deploy.Value("replicas")!.Place, "deploy.replicas: cannot be used with a global service");
+            throw new StackFileException(deploy.Value("replicas")!.Location, "deploy.replicas: cannot be used with a global service");
         }
 
         replicas ??= scale;
@@ -36,7 +36,7 @@ internal static class DeployReader
                 spec.GlobalJob = new GlobalJob();
                 break;
             default:
-                throw new StackFileException(deploy.Value("mode")!.Place, $"deploy.mode: \"{mode}\" is unknown; use replicated, global, replicated-job, global-job");
+                throw new StackFileException(deploy.Value("mode")!.Location, $"deploy.mode: \"{mode}\" is unknown; use replicated, global, replicated-job, global-job");
         }
     }
 
@@ -85,9 +85,9 @@ internal static class DeployReader
             "on-failure" => new RestartPolicy
             {
                 Condition = Condition.OnFailure,
-                MaxAttempts = attempts.Length == 0 ? 0 : service.ParseOf("restart", new StackScalar(service.Place, attempts, true), Quantities.Whole),
+                MaxAttempts = attempts.Length == 0 ? 0 : service.ParseOf("restart", new StackScalar(service.Location, attempts, true), Quantities.Whole),
             },
-            _ => throw new StackFileException(service.Value("restart")!.Place, $"restart: \"{restart}\" is unknown; use no, always, unless-stopped or on-failure[:TIMES]"),
+            _ => throw new StackFileException(service.Value("restart")!.Location, $"restart: \"{restart}\" is unknown; use no, always, unless-stopped or on-failure[:TIMES]"),
         };
     }
 

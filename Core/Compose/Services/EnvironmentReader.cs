@@ -7,7 +7,7 @@ namespace SwarmOrleans.Compose.Services;
 /// <summary>The environment of a container: its files first, in their order, then the service's own variables, which win.</summary>
 /// <param name="files">Files that the service names.</param>
 /// <param name="valueOf">Variables here; null for one that is not set.</param>
-internal sealed class EnvironmentReader(StackHome files, Func<string, string?> valueOf)
+internal sealed class EnvironmentReader(StackDirectory files, Func<string, string?> valueOf)
 {
     private const int LargestFile = 1 << 20;
 
@@ -18,11 +18,11 @@ internal sealed class EnvironmentReader(StackHome files, Func<string, string?> v
         foreach (var value in service.List("env_file", orOne: true))
         {
             var entry = value is StackMap ? service.MapOf("env_file", value) : null;
-            var path = entry is null ? service.TextOf("env_file", value) : entry.Text("path") ?? throw new StackFileException(value.Place, "env_file: a path is required");
+            var path = entry is null ? service.TextOf("env_file", value) : entry.Text("path") ?? throw new StackFileException(value.Location, "env_file: a path is required");
             var isRequired = entry?.Flag("required") ?? true;
             entry?.Text("format");
             entry?.End();
-            foreach (var (name, text) in ReadFile(value.Place, path, isRequired).Select(KeyValues.Split))
+            foreach (var (name, text) in ReadFile(value.Location, path, isRequired).Select(KeyValues.Split))
             {
                 variables[name] = Fill(name, text);
             }
@@ -39,7 +39,7 @@ internal sealed class EnvironmentReader(StackHome files, Func<string, string?> v
     // One without a value, or with an empty one, has the value that it has here. A name that is not set here is passed on alone.
     private string? Fill(string name, string? text) => string.IsNullOrEmpty(text) ? valueOf(name) ?? text : text;
 
-    private List<string> ReadFile(Place place, string path, bool isRequired)
+    private List<string> ReadFile(SourceLocation location, string path, bool isRequired)
     {
         try
         {
@@ -51,7 +51,7 @@ internal sealed class EnvironmentReader(StackHome files, Func<string, string?> v
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidValueException)
         {
-            throw new StackFileException(place, $"env_file: {e.Message}");
+            throw new StackFileException(location, $"env_file: {e.Message}");
         }
     }
 }

@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Compose.Services;
 
-/// <summary>How a container's health is asked for.</summary>
+/// <summary>Reads a service's <c>healthcheck</c> section.</summary>
 internal static class HealthReader
 {
     public static HealthConfig? Read(MapReader? map)

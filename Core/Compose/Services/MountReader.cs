@@ -7,8 +7,8 @@ using Propagation = SwarmOrleans.Contracts.Mount.Types.BindOptions.Types.Propaga
 
 namespace SwarmOrleans.Compose.Services;
 
-/// <summary>Volumes, directories and memory that a container gets, short (<c>data:/var/lib/data:ro</c>) and long.</summary>
-internal sealed class MountReader(string stack, DeclaredObjects declared, StackHome files)
+/// <summary>Reads volume, bind and tmpfs mounts in short (<c>data:/var/lib/data:ro</c>) and long syntax.</summary>
+internal sealed class MountReader(string stack, DeclaredObjects declared, StackDirectory files)
 {
     private static readonly (string, Propagation)[] Propagations =
     [
@@ -26,7 +26,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackH
         var parts = Parts(text);
         if (parts.Count > 3 || parts.Any(p => p.Length == 0))
         {
-            throw new StackFileException(value.Place, $"volumes: \"{text}\" is not of the form [SOURCE:]TARGET[:MODE]");
+            throw new StackFileException(value.Location, $"volumes: \"{text}\" is not of the form [SOURCE:]TARGET[:MODE]");
         }
 
         if (parts.Count == 1)
@@ -41,7 +41,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackH
             SetMode(mount, mode, service.Warnings);
         }
 
-        return Resolve(mount, value.Place);
+        return Resolve(mount, value.Location);
     }
 
     // The colon after the letter of a Windows drive separates nothing.
@@ -65,7 +65,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackH
 
     private static bool IsOnWindows(string path) => path is [var drive, ':', ..] && char.IsAsciiLetter(drive);
 
-    // Docker passes over what it does not know, such as "z" on a machine without SELinux.
+    // Docker ignores what it does not know, such as "z" on a machine without SELinux.
     private static void SetMode(Mount mount, string mode, Warnings warnings)
     {
         if (Propagations.FirstOrDefault(p => p.Item1 == mode) is { Item1: not null } propagation)
@@ -92,9 +92,9 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackH
         {
             Type = map.Word(
                 "type", ("bind", MountType.Bind), ("volume", MountType.Volume), ("tmpfs", MountType.Tmpfs), ("npipe", MountType.Npipe), ("cluster", MountType.Cluster))
-                ?? throw new StackFileException(map.Place, "volumes: a type is required"),
+                ?? throw new StackFileException(map.Location, "volumes: a type is required"),
             Source = map.Text("source") ?? "",
-            Target = map.Text("target") is { Length: > 0 } target ? target : throw new StackFileException(map.Place, "volumes: a target is required"),
+            Target = map.Text("target") is { Length: > 0 } target ? target : throw new StackFileException(map.Location, "volumes: a target is required"),
             Readonly = map.Flag("read_only") ?? false,
         };
         map.Text("consistency");
@@ -118,21 +118,21 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackH
         }
 
         map.End();
-        return Resolve(mount, map.Place);
+        return Resolve(mount, map.Location);
     }
 
     // Fills in what the file says of a volume, and where a directory is.
-    private Mount Resolve(Mount mount, Place place)
+    private Mount Resolve(Mount mount, SourceLocation location)
     {
         if (mount.Type == MountType.Bind)
         {
-            mount.Source = mount.Source.Length == 0 ? throw new StackFileException(place, "volumes: a bind mount must have a source")
+            mount.Source = mount.Source.Length == 0 ? throw new StackFileException(location, "volumes: a bind mount must have a source")
                 : IsOnWindows(mount.Source) || mount.Source[0] is '/' or '\\' ? mount.Source
                 : files.PathOf(mount.Source);
         }
         else if (mount.Type == MountType.Volume && mount.Source.Length > 0)
         {
-            declared.FillVolume(stack, mount, place);
+            declared.FillVolume(stack, mount, location);
         }
 
         return mount;

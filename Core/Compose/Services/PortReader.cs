@@ -29,13 +29,13 @@ internal static class PortReader
             service.Warnings.Ignored($"ports: the address {text[..before]}");
         }
 
-        return service.ParseOf("ports", new StackScalar(value.Place, text[(before + 1)..].Replace("$", "$$", StringComparison.Ordinal), true), Ports.Parse);
+        return service.ParseOf("ports", new StackScalar(value.Location, text[(before + 1)..].Replace("$", "$$", StringComparison.Ordinal), true), Ports.Parse);
     }
 
     private static IReadOnlyList<PortConfig> Long(MapReader map)
     {
-        var target = map.Text("target") ?? throw new StackFileException(map.Place, "ports: a target is required");
-        var ports = map.ParseOf("ports", new StackScalar(map.Place, $"{map.Text("published") ?? "0"}:{target}/{map.Text("protocol") ?? "tcp"}", true), Ports.Parse);
+        var target = map.Text("target") ?? throw new StackFileException(map.Location, "ports: a target is required");
+        var ports = map.ParseOf("ports", new StackScalar(map.Location, $"{map.Text("published") ?? "0"}:{target}/{map.Text("protocol") ?? "tcp"}", true), Ports.Parse);
         var mode = map.Word("mode", ("ingress", PortConfig.Types.PublishMode.Ingress), ("host", PortConfig.Types.PublishMode.Host)) ?? default;
         foreach (var port in ports)
         {

@@ -5,10 +5,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Compose.Services;
 
-/// <summary>
-/// What a task may use and what is kept for it: <c>deploy.resources</c>. Files of a single machine have the same under <c>cpus</c>, <c>mem_limit</c>,
-/// <c>mem_reservation</c> and <c>pids_limit</c>, which count where <c>deploy</c> says nothing.
-/// </summary>
+/// <summary>Reads <c>deploy.resources</c>, falling back to <c>cpus</c>, <c>mem_limit</c>, <c>mem_reservation</c> and <c>pids_limit</c>.</summary>
 internal static class ResourceReader
 {
     public static ResourceRequirements Read(MapReader? resources, MapReader service)
@@ -58,7 +55,7 @@ internal static class ResourceReader
     private static GenericResource Generic(MapReader reservations, StackValue value)
     {
         var resource = reservations.MapOf("generic_resources", value);
-        var spec = resource.Map("discrete_resource_spec") ?? throw new StackFileException(value.Place, "generic_resources: a discrete_resource_spec is required");
+        var spec = resource.Map("discrete_resource_spec") ?? throw new StackFileException(value.Location, "generic_resources: a discrete_resource_spec is required");
         var discrete = new DiscreteGenericResource { Kind = spec.Text("kind") ?? "", Value = (long)(spec.Whole("value") ?? 0) };
         spec.End();
         resource.End();

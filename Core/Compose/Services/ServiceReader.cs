@@ -10,7 +10,7 @@ namespace SwarmOrleans.Compose.Services;
 /// <param name="declared">Networks, volumes, secrets and configs of the file.</param>
 /// <param name="files">Files that the service names.</param>
 /// <param name="valueOf">Variables for those that are named without a value.</param>
-internal sealed class ServiceReader(string stack, DeclaredObjects declared, StackHome files, Func<string, string?> valueOf)
+internal sealed class ServiceReader(string stack, DeclaredObjects declared, StackDirectory files, Func<string, string?> valueOf)
 {
     // Those of a single machine. What stands here is known and has no effect.
     private static readonly string[] Ignored =
@@ -28,8 +28,8 @@ internal sealed class ServiceReader(string stack, DeclaredObjects declared, Stac
         service.Refuse("extends", "not supported in stack files; merge files by repeating -c");
         service.Refuse("volumes_from", "declare a top-level volume and mount it in each service");
         service.Refuse("volume_driver", "set the driver in the top-level volumes section");
-        var image = service.Text("image") is { Length: > 0 } given ? given : throw new StackFileException(service.Place, $"services.{key}: an image is required; stack deploy does not build images");
-        var deploy = service.Map("deploy") ?? new MapReader(new StackMap(service.Place, []), new Substitution(valueOf), service.Warnings);
+        var image = service.Text("image") is { Length: > 0 } given ? given : throw new StackFileException(service.Location, $"services.{key}: an image is required; stack deploy does not build images");
+        var deploy = service.Map("deploy") ?? new MapReader(new StackMap(service.Location, []), new Interpolation(valueOf), service.Warnings);
         var limits = deploy.Map("resources");
         var spec = new ServiceSpec
         {

@@ -34,11 +34,11 @@ internal sealed class DeclaredObjects
     public IEnumerable<Declaration> UsedNetworks => _used.Values;
 
     /// <summary>The name in the swarm of a network that a service is attached to.</summary>
-    public string UseNetwork(string key, Place place)
+    public string UseNetwork(string key, SourceLocation location)
     {
         var network = _networks.TryGetValue(key, out var declared) ? declared
-            : key == DefaultNetwork ? new Declaration(key, StackNames.Scoped(_stack, key), IsExternal: false, Map: null, place)
-            : throw Undeclared("network", key, place, _networks);
+            : key == DefaultNetwork ? new Declaration(key, StackNames.Scoped(_stack, key), IsExternal: false, Map: null, location)
+            : throw Undeclared("network", key, location, _networks);
         _used.TryAdd(key, network);
         return network.Name;
     }
@@ -46,23 +46,23 @@ internal sealed class DeclaredObjects
     public SecretReference SecretReference(MapReader service, StackValue value)
     {
         var (key, file) = Reference(service, "secrets", value);
-        return new SecretReference { SecretName = NameOf("secret", key, value.Place, _secrets), File = file };
+        return new SecretReference { SecretName = NameOf("secret", key, value.Location, _secrets), File = file };
     }
 
     public ConfigReference ConfigReference(MapReader service, StackValue value)
     {
         var (key, file) = Reference(service, "configs", value);
-        return new ConfigReference { ConfigName = NameOf("config", key, value.Place, _configs), File = file };
+        return new ConfigReference { ConfigName = NameOf("config", key, value.Location, _configs), File = file };
     }
 
-    public string ConfigName(string key, Place place) => NameOf("config", key, place, _configs);
+    public string ConfigName(string key, SourceLocation location) => NameOf("config", key, location, _configs);
 
     /// <summary>Gives a mount the name, labels and driver of its volume.</summary>
-    public void FillVolume(string stack, Mount mount, Place place)
+    public void FillVolume(string stack, Mount mount, SourceLocation location)
     {
         if (!_volumes.TryGetValue(mount.Source, out var volume))
         {
-            throw Undeclared("volume", mount.Source, place, _volumes);
+            throw Undeclared("volume", mount.Source, location, _volumes);
         }
 
         mount.Source = volume.Name;
@@ -96,7 +96,7 @@ internal sealed class DeclaredObjects
     private Dictionary<string, Declaration> Read(MapReader file, string section) => file.Named(section).ToDictionary(
         d => d.Name,
         d => d.Value is StackScalar { IsNull: true }
-            ? new Declaration(d.Name, StackNames.Scoped(_stack, d.Name), IsExternal: false, Map: null, d.Value.Place)
+            ? new Declaration(d.Name, StackNames.Scoped(_stack, d.Name), IsExternal: false, Map: null, d.Value.Location)
             : Read(d.Name, file.MapOf($"{section}.{d.Name}", d.Value)));
 
     private Declaration Read(string key, MapReader map)
@@ -112,7 +112,7 @@ internal sealed class DeclaredObjects
         }
 
         var isExternal = external is StackMap || (external is not null && map.Flag("external") == true);
-        return new Declaration(key, name ?? (isExternal ? key : StackNames.Scoped(_stack, key)), isExternal, map, map.Place);
+        return new Declaration(key, name ?? (isExternal ? key : StackNames.Scoped(_stack, key)), isExternal, map, map.Location);
     }
 
     private static (string Key, FileTarget File) Reference(MapReader service, string section, StackValue value)
@@ -124,7 +124,7 @@ internal sealed class DeclaredObjects
         }
 
         var map = service.MapOf(section, value);
-        var source = map.Text("source") ?? throw new StackFileException(map.Place, $"{section}: a source is required");
+        var source = map.Text("source") ?? throw new StackFileException(map.Location, $"{section}: a source is required");
         var file = new FileTarget
         {
             Name = map.Text("target") is { Length: > 0 } target ? target : source,
@@ -136,11 +136,11 @@ internal sealed class DeclaredObjects
         return (source, file);
     }
 
-    private static string NameOf(string kind, string key, Place place, Dictionary<string, Declaration> declared) =>
-        declared.TryGetValue(key, out var found) ? found.Name : throw Undeclared(kind, key, place, declared);
+    private static string NameOf(string kind, string key, SourceLocation location, Dictionary<string, Declaration> declared) =>
+        declared.TryGetValue(key, out var found) ? found.Name : throw Undeclared(kind, key, location, declared);
 
-    private static StackFileException Undeclared(string kind, string key, Place place, Dictionary<string, Declaration> declared) => new(
-        place,
+    private static StackFileException Undeclared(string kind, string key, SourceLocation location, Dictionary<string, Declaration> declared) => new(
+        location,
         $"the {kind} \"{key}\" is not declared under {kind}s:{(declared.Count > 0 ? $" there are {string.Join(", ", declared.Keys)}" : "")}");
 }
 
@@ -149,5 +149,5 @@ internal sealed class DeclaredObjects
 /// <param name="Name">In the swarm.</param>
 /// <param name="IsExternal">It is there already.</param>
 /// <param name="Map">What else the file says of it; null for nothing.</param>
-/// <param name="Place">Where it is declared.</param>
-internal sealed record Declaration(string Key, string Name, bool IsExternal, MapReader? Map, Place Place);
+/// <param name="Location">Where it is declared.</param>
+internal sealed record Declaration(string Key, string Name, bool IsExternal, MapReader? Map, SourceLocation Location);

@@ -6,16 +6,14 @@ using SwarmOrleans.Compose.Yaml;
 
 namespace SwarmOrleans.Compose.Stacks;
 
-/// <summary>
-/// Reads the keys of one map. Variables are put in as values are read. Each key that is asked for is known; <see cref="End"/> refuses all others.
-/// </summary>
-internal sealed class MapReader(StackMap map, Substitution variables, Warnings warnings)
+/// <summary>Reads one YAML mapping and interpolates its values. <see cref="End"/> rejects the keys that were never read.</summary>
+internal sealed class MapReader(StackMap map, Interpolation variables, Warnings warnings)
 {
     private const string Extension = "x-";
 
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
 
-    public Place Place => map.Place;
+    public SourceLocation Location => map.Location;
 
     public Warnings Warnings => warnings;
 
@@ -47,7 +45,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
         }
         catch (InvalidValueException e)
         {
-            throw new StackFileException(value.Place, e.Message);
+            throw new StackFileException(value.Location, e.Message);
         }
     }
 
@@ -58,7 +56,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         "true" or "yes" or "on" or "y" => true,
         "false" or "no" or "off" or "n" => false,
-        var text => throw new StackFileException(value.Place, $"{key}: \"{text}\" must be true or false"),
+        var text => throw new StackFileException(value.Location, $"{key}: \"{text}\" must be true or false"),
     };
 
     public ulong? Whole(string key) => Value(key) is { } value ? ParseOf(key, value, Quantities.Whole) : null;
@@ -76,8 +74,8 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
         if (value is StackScalar { IsQuoted: false, Text: [not '0', ..] } plain && PlainNumbers.Value(plain.Text) is { } number)
         {
             var octal = Convert.ToString((long)number, 8);
-            warnings.Note(value.Place, $"{key}: {plain.Text} is a decimal number here, the same as 0{octal}; write 0{plain.Text} for permissions");
-            return ParseOf(key, new StackScalar(value.Place, octal, IsQuoted: true), FileModes.Parse);
+            warnings.Note(value.Location, $"{key}: {plain.Text} is a decimal number here, the same as 0{octal}; write 0{plain.Text} for permissions");
+            return ParseOf(key, new StackScalar(value.Location, octal, IsQuoted: true), FileModes.Parse);
         }
 
         return ParseOf(key, value, (field, text) => FileModes.Parse(field, text.StartsWith("0o", StringComparison.Ordinal) ? text[2..] : text));
@@ -101,13 +99,13 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
             }
         }
 
-        throw new StackFileException(value.Place, $"{key}: \"{text}\" is unknown; use {string.Join(", ", words.Select(w => w.Word))}");
+        throw new StackFileException(value.Location, $"{key}: \"{text}\" is unknown; use {string.Join(", ", words.Select(w => w.Word))}");
     }
 
     public MapReader? Map(string key) => Value(key) is { } value ? MapOf(key, value) : null;
 
     public MapReader MapOf(string key, StackValue value) =>
-        value is StackMap inner ? new MapReader(inner, variables, warnings) : throw new StackFileException(value.Place, $"{key}: must be a mapping");
+        value is StackMap inner ? new MapReader(inner, variables, warnings) : throw new StackFileException(value.Location, $"{key}: must be a mapping");
 
     /// <summary>Items of a list; a single value is a list of one where <paramref name="orOne"/> allows it.</summary>
     public IEnumerable<StackValue> List(string key, bool orOne = false) => Value(key) switch
@@ -115,7 +113,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
         null => [],
         StackList list => list.Items,
         StackScalar one when orOne => [one],
-        var other => throw new StackFileException(other.Place, $"{key}: must be a list"),
+        var other => throw new StackFileException(other.Location, $"{key}: must be a list"),
     };
 
     public IEnumerable<string> Texts(string key, bool orOne = false) => List(key, orOne).Select(v => TextOf(key, v));
@@ -125,7 +123,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         null => [],
         StackMap inner => inner.Entries.Select(e => (e.Key, e.Value)),
-        var other => throw new StackFileException(other.Place, $"{key}: must be a mapping"),
+        var other => throw new StackFileException(other.Location, $"{key}: must be a mapping"),
     };
 
     /// <summary>Names with texts, as a map or as a list of <c>name=text</c>. A name without text has none.</summary>
@@ -136,7 +134,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
             null => [],
             StackMap inner => inner.Entries.Select(e => (e.Key, Text: e.Value is StackScalar { IsNull: true } ? null : PairText(key, e))),
             StackList list => list.Items.Select(v => Split(TextOf(key, v), separator)),
-            var other => throw new StackFileException(other.Place, $"{key}: must be a mapping, or a list of name{separator}value"),
+            var other => throw new StackFileException(other.Location, $"{key}: must be a mapping, or a list of name{separator}value"),
         })
         {
             yield return entry;
@@ -147,16 +145,16 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         if (value is not StackScalar scalar)
         {
-            throw new StackFileException(value.Place, $"{key}: must be a scalar");
+            throw new StackFileException(value.Location, $"{key}: must be a scalar");
         }
 
         try
         {
-            return variables.Apply(scalar.Text, note => warnings.Note(scalar.Place, $"{key}: {note}"));
+            return variables.Apply(scalar.Text, note => warnings.Note(scalar.Location, $"{key}: {note}"));
         }
         catch (FormatException e)
         {
-            throw new StackFileException(value.Place, $"{key}: {e.Message}");
+            throw new StackFileException(value.Location, $"{key}: {e.Message}");
         }
     }
 
@@ -177,12 +175,12 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
     {
         if (map.Entries.FirstOrDefault(e => e.Key == key) is { } entry)
         {
-            throw new StackFileException(entry.Place, $"{key}: {instead}");
+            throw new StackFileException(entry.Location, $"{key}: {instead}");
         }
     }
 
     [DoesNotReturn]
-    public void Fail(string message) => throw new StackFileException(map.Place, message);
+    public void Fail(string message) => throw new StackFileException(map.Location, message);
 
     /// <summary>Refuses keys that nothing has asked for, and names the nearest one that is known.</summary>
     public void End()
@@ -192,7 +190,7 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
             if (!_known.Contains(entry.Key) && !entry.Key.StartsWith(Extension, StringComparison.Ordinal))
             {
                 var hint = Spelling.Nearest(entry.Key, _known) is { } nearest ? $"; did you mean \"{nearest}\"?" : "";
-                throw new StackFileException(entry.Place, $"unknown key \"{entry.Key}\"{hint}");
+                throw new StackFileException(entry.Location, $"unknown key \"{entry.Key}\"{hint}");
             }
         }
     }
@@ -211,13 +209,13 @@ internal sealed class MapReader(StackMap map, Substitution variables, Warnings w
 
         if (plain.Text.ToLowerInvariant() is "true" or "false")
         {
-            throw new StackFileException(plain.Place, $"{field}: must be a string, a number or null; write \"{plain.Text}\" in quotes");
+            throw new StackFileException(plain.Location, $"{field}: must be a string, a number or null; write \"{plain.Text}\" in quotes");
         }
 
-        var number = PlainNumbers.Spell(plain.Text) ?? plain.Text;
+        var number = PlainNumbers.Format(plain.Text) ?? plain.Text;
         if (number != plain.Text)
         {
-            warnings.Note(plain.Place, $"{field}: {plain.Text} is read as the number {number}; quote it to keep it unchanged");
+            warnings.Note(plain.Location, $"{field}: {plain.Text} is read as the number {number}; quote it to keep it unchanged");
             return number;
         }
 

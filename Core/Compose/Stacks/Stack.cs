@@ -21,10 +21,10 @@ public sealed record Stack(
     IReadOnlyList<string> Notes)
 {
     /// <summary>Where each object stands, by kind and name: <c>service shop_web</c>.</summary>
-    public IReadOnlyDictionary<string, Place> Places { get; init; } = new Dictionary<string, Place>();
+    public IReadOnlyDictionary<string, SourceLocation> Locations { get; init; } = new Dictionary<string, SourceLocation>();
 }
 
-/// <summary>An object beside the services.</summary>
+/// <summary>A network, secret or config of a stack.</summary>
 /// <typeparam name="T">Its spec.</typeparam>
 /// <param name="Name">In the swarm.</param>
 /// <param name="Spec">Null for one that is there already.</param>

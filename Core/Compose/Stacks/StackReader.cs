@@ -16,9 +16,9 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     private const int LargestConfig = 1_024_000;
     private const string DefaultDriver = "overlay";
 
-    private readonly Substitution _variables = new(valueOf);
+    private readonly Interpolation _variables = new(valueOf);
 
-    private StackHome? _home;
+    private StackDirectory? _home;
 
     /// <summary>The variables that the files have asked for.</summary>
     public IReadOnlyCollection<string> UsedVariables => _variables.Used;
@@ -32,7 +32,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     public Stack Read(IReadOnlyList<(string File, byte[] Content)> contents)
     {
         ArgumentNullException.ThrowIfNull(contents);
-        _home = new StackHome(files, contents[0].File);
+        _home = new StackDirectory(files, contents[0].File);
         var merged = contents.Select(c => YamlFile.Read(c.File, c.Content)).Aggregate(StackMerge.Merge);
         var warnings = new Warnings();
         var file = new MapReader(merged, _variables, warnings);
@@ -53,11 +53,11 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
             warnings.IgnoredKeys,
             warnings.Notes)
         {
-            Places = file.Named("services").Select(s => (Kind: "service", Name: StackNames.Scoped(stack, s.Name), s.Value.Place))
-                .Concat(declared.UsedNetworks.Select(n => (Kind: "network", n.Name, n.Place)))
-                .Concat(declared.Secrets.Select(s => (Kind: "secret", s.Name, s.Place)))
-                .Concat(declared.Configs.Select(c => (Kind: "config", c.Name, c.Place)))
-                .DistinctBy(o => (o.Kind, o.Name)).ToDictionary(o => $"{o.Kind} {o.Name}", o => o.Place, StringComparer.Ordinal),
+            Locations = file.Named("services").Select(s => (Kind: "service", Name: StackNames.Scoped(stack, s.Name), s.Value.Location))
+                .Concat(declared.UsedNetworks.Select(n => (Kind: "network", n.Name, n.Location)))
+                .Concat(declared.Secrets.Select(s => (Kind: "secret", s.Name, s.Location)))
+                .Concat(declared.Configs.Select(c => (Kind: "config", c.Name, c.Location)))
+                .DistinctBy(o => (o.Kind, o.Name)).ToDictionary(o => $"{o.Kind} {o.Name}", o => o.Location, StringComparer.Ordinal),
         };
     }
 
@@ -65,7 +65,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     {
         if (file.Text("version") is { Length: > 0 } version && version.Split('.')[0] != "3")
         {
-            throw new StackFileException(file.Value("version")!.Place, $"version: \"{version}\" is not supported; use 3.0 to 3.13, or omit the version");
+            throw new StackFileException(file.Value("version")!.Location, $"version: \"{version}\" is not supported; use 3.0 to 3.13, or omit the version");
         }
     }
 
@@ -162,7 +162,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     // From a file, from the stack file itself, or from a variable.
     private ByteString ReadContent(string kind, Declaration declared)
     {
-        var map = declared.Map ?? throw new StackFileException(declared.Place, $"the {kind} \"{declared.Key}\" has no file");
+        var map = declared.Map ?? throw new StackFileException(declared.Location, $"the {kind} \"{declared.Key}\" has no file");
         var (file, text, variable) = (map.Text("file"), map.Text("content"), map.Text("environment"));
         map.End();
         if (text is not null)
@@ -172,16 +172,16 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
 
         if (variable is not null)
         {
-            return ByteString.CopyFromUtf8(valueOf(variable) ?? throw new StackFileException(map.Place, $"variable {variable}, the source of {kind} \"{declared.Key}\", is not set"));
+            return ByteString.CopyFromUtf8(valueOf(variable) ?? throw new StackFileException(map.Location, $"variable {variable}, the source of {kind} \"{declared.Key}\", is not set"));
         }
 
         try
         {
-            return ByteString.CopyFrom(_home!.Read(file ?? throw new StackFileException(map.Place, $"the {kind} \"{declared.Key}\" has no file"), LargestConfig));
+            return ByteString.CopyFrom(_home!.Read(file ?? throw new StackFileException(map.Location, $"the {kind} \"{declared.Key}\" has no file"), LargestConfig));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StackFileException(map.Place, $"cannot read the file of {kind} \"{declared.Key}\": {e.Message}");
+            throw new StackFileException(map.Location, $"cannot read the file of {kind} \"{declared.Key}\": {e.Message}");
         }
     }
 }

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace SwarmOrleans.Compose.Stacks;
 
-/// <summary>Stack files as they are understood: joined, anchors resolved, variables put in.</summary>
+/// <summary>Prints the merged stack files with anchors resolved and variables interpolated.</summary>
 public static class StackText
 {
     private static readonly string[] WithVariables = ["services", "networks", "volumes", "secrets", "configs"];
@@ -18,7 +18,7 @@ public static class StackText
     {
         ArgumentNullException.ThrowIfNull(contents);
         var merged = contents.Select(c => YamlFile.Read(c.File, c.Content)).Aggregate(StackMerge.Merge);
-        var variables = valueOf is null ? null : new Substitution(valueOf);
+        var variables = valueOf is null ? null : new Interpolation(valueOf);
         var root = new YamlMappingNode();
         foreach (var entry in merged.Entries)
         {
@@ -32,15 +32,15 @@ public static class StackText
         return text.ToString().Replace("\n...\n", "\n", StringComparison.Ordinal);
     }
 
-    private static YamlNode Node(StackValue value, Substitution? variables) => value switch
+    private static YamlNode Node(StackValue value, Interpolation? variables) => value switch
     {
         StackMap map => new YamlMappingNode(map.Entries.SelectMany(e => (YamlNode[])[new YamlScalarNode(e.Key), Node(e.Value, variables)])),
         StackList list => new YamlSequenceNode(list.Items.Select(i => Node(i, variables))),
         StackScalar scalar => Scalar(scalar, variables),
-        _ => throw new StackFileException(value.Place, "unknown value type"),
+        _ => throw new StackFileException(value.Location, "unknown value type"),
     };
 
-    private static YamlScalarNode Scalar(StackScalar scalar, Substitution? variables)
+    private static YamlScalarNode Scalar(StackScalar scalar, Interpolation? variables)
     {
         try
         {
@@ -48,7 +48,7 @@ public static class StackText
         }
         catch (FormatException e)
         {
-            throw new StackFileException(scalar.Place, e.Message);
+            throw new StackFileException(scalar.Location, e.Message);
         }
     }
 }

@@ -2,7 +2,7 @@ using SwarmOrleans.Compose.Yaml;
 
 namespace SwarmOrleans.Compose.Stacks;
 
-/// <summary>What the author of a stack file should know, though the file can be used.</summary>
+/// <summary>Collects non-fatal problems in stack files.</summary>
 internal sealed class Warnings
 {
     private readonly SortedSet<string> _ignored = new(StringComparer.Ordinal);
@@ -18,5 +18,5 @@ internal sealed class Warnings
     public void Ignored(string key) => _ignored.Add(key);
 
     /// <summary>A value may surprise. An alias says it once.</summary>
-    public void Note(Place place, string text) => _notes[$"{place}: {text}"] = true;
+    public void Note(SourceLocation location, string text) => _notes[$"{location}: {text}"] = true;
 }

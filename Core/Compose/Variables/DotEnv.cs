@@ -26,24 +26,24 @@ internal static class DotEnv
             var name = (equals < 0 ? line : line[..equals]).TrimEnd();
             if (name.Length == 0 || name.Any(char.IsWhiteSpace))
             {
-                throw new StackFileException(new Place(file, number, 1), $"\"{line}\" is not of the form NAME=VALUE");
+                throw new StackFileException(new SourceLocation(file, number, 1), $"\"{line}\" is not of the form NAME=VALUE");
             }
 
             if (equals >= 0)
             {
-                variables[name] = ValueOf(new Place(file, number, equals + 2), line[(equals + 1)..].Trim());
+                variables[name] = ValueOf(new SourceLocation(file, number, equals + 2), line[(equals + 1)..].Trim());
             }
         }
 
         return variables;
     }
 
-    private static string ValueOf(Place place, string text)
+    private static string ValueOf(SourceLocation location, string text)
     {
         if (text.Length > 0 && text[0] is '"' or '\'')
         {
             var end = text.IndexOf(text[0], 1);
-            var value = end > 0 ? text[1..end] : throw new StackFileException(place, "unterminated quote");
+            var value = end > 0 ? text[1..end] : throw new StackFileException(location, "unterminated quote");
             return text[0] == '"' ? value.Replace("\\n", "\n", StringComparison.Ordinal) : value;
         }
 

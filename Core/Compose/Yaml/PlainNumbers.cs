@@ -10,16 +10,16 @@ namespace SwarmOrleans.Compose.Yaml;
 internal static partial class PlainNumbers
 {
     /// <summary>The number as the stock client writes it; null for what is no number.</summary>
-    public static string? Spell(string text)
+    public static string? Format(string text)
     {
         var plain = text.Replace("_", "", StringComparison.Ordinal);
         return Whole().Match(plain) is { Success: true } whole && TryWhole(whole.Groups[2].Value, out var number) ? $"{(whole.Groups[1].Value == "-" ? -number : number)}"
-            : Real().IsMatch(plain) && double.TryParse(plain, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) ? Spell(value)
+            : Real().IsMatch(plain) && double.TryParse(plain, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) ? Format(value)
             : null;
     }
 
     /// <summary>The value of a whole number: octal after 0 or 0o, hexadecimal after 0x; null for what is none.</summary>
-    public static ulong? Value(string text) => Spell(text) is { } spelt && ulong.TryParse(spelt, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
+    public static ulong? Value(string text) => Format(text) is { } spelt && ulong.TryParse(spelt, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
 
     private static bool TryWhole(string digits, out BigInteger number)
     {
@@ -48,7 +48,7 @@ internal static partial class PlainNumbers
     }
 
     // The shortest digits that mean the number, with an exponent of at least two digits from a million on and below a ten-thousandth.
-    private static string Spell(double value)
+    private static string Format(double value)
     {
         var parts = Math.Abs(value).ToString("R", CultureInfo.InvariantCulture).Split('E');
         var point = parts[0].Split('.')[0].Length;

@@ -1,25 +1,25 @@
 namespace SwarmOrleans.Compose.Yaml;
 
-/// <summary>A value of a stack file, with its place for messages.</summary>
-internal abstract record StackValue(Place Place);
+/// <summary>A value of a stack file, with its source location.</summary>
+internal abstract record StackValue(SourceLocation Location);
 
 /// <summary>A single value.</summary>
-/// <param name="Place">Where it stands.</param>
+/// <param name="Location">Where it stands.</param>
 /// <param name="Text">As written, without quotes.</param>
 /// <param name="IsQuoted">Quoted ones are always text; others may be a number, a flag or nothing.</param>
-internal sealed record StackScalar(Place Place, string Text, bool IsQuoted) : StackValue(Place)
+internal sealed record StackScalar(SourceLocation Location, string Text, bool IsQuoted) : StackValue(Location)
 {
     public bool IsNull => !IsQuoted && Text is "" or "~" or "null" or "Null" or "NULL";
 }
 
 /// <summary>A list.</summary>
-internal sealed record StackList(Place Place, IReadOnlyList<StackValue> Items) : StackValue(Place);
+internal sealed record StackList(SourceLocation Location, IReadOnlyList<StackValue> Items) : StackValue(Location);
 
 /// <summary>Keys and values, in the order of the file.</summary>
-internal sealed record StackMap(Place Place, IReadOnlyList<StackEntry> Entries) : StackValue(Place)
+internal sealed record StackMap(SourceLocation Location, IReadOnlyList<StackEntry> Entries) : StackValue(Location)
 {
     public StackValue? this[string key] => Entries.FirstOrDefault(e => e.Key == key)?.Value;
 }
 
 /// <summary>One key and its value.</summary>
-internal sealed record StackEntry(Place Place, string Key, StackValue Value);
+internal sealed record StackEntry(SourceLocation Location, string Key, StackValue Value);

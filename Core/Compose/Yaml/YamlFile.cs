@@ -8,7 +8,7 @@ namespace SwarmOrleans.Compose.Yaml;
 internal sealed class YamlFile
 {
     public const int LargestFile = 10 << 20;
-    private const int MostValues = 200_000;
+    private const int MaxValues = 200_000;
     private const int MaxDepth = 100;
     private const string MergeKey = "<<";
 
@@ -23,7 +23,7 @@ internal sealed class YamlFile
     /// <exception cref="StackFileException">It is no YAML, or not a map at its top.</exception>
     public static StackMap Read(string file, ReadOnlySpan<byte> content)
     {
-        var start = new Place(file, 1, 1);
+        var start = new SourceLocation(file, 1, 1);
         if (content.Length > LargestFile)
         {
             throw new StackFileException(start, $"the file has {content.Length} bytes; the limit is {LargestFile}");
@@ -46,20 +46,20 @@ internal sealed class YamlFile
     {
         try
         {
-            new ShapeCheck(_file, MaxDepth).Check(text);
+            new YamlStructureCheck(_file, MaxDepth).Check(text);
             var stream = new YamlStream();
             stream.Load(new StringReader(text));
             return stream.Documents.Count switch
             {
                 1 => Convert(stream.Documents[0].RootNode, 0),
-                0 => throw new StackFileException(new Place(_file, 1, 1), "the file is empty"),
+                0 => throw new StackFileException(new SourceLocation(_file, 1, 1), "the file is empty"),
                 _ => throw new StackFileException(At(stream.Documents[1].RootNode.Start), "multiple YAML documents are not supported; use one file for each"),
             };
         }
         catch (YamlException e)
         {
             throw HabitOf(text, e) is var (line, column, habit) && habit.Length > 0
-                ? new StackFileException(new Place(_file, line, column), habit)
+                ? new StackFileException(new SourceLocation(_file, line, column), habit)
                 : new StackFileException(At(e.Start), e.InnerException?.Message ?? e.Message);
         }
     }
@@ -88,28 +88,28 @@ internal sealed class YamlFile
 
     private StackValue Convert(YamlNode node, int depth)
     {
-        var place = At(node.Start);
-        if (++_values > MostValues)
+        var location = At(node.Start);
+        if (++_values > MaxValues)
         {
-            throw new StackFileException(place, $"the file has more than {MostValues} values after alias expansion");
+            throw new StackFileException(location, $"the file has more than {MaxValues} values after alias expansion");
         }
 
         if (depth > MaxDepth)
         {
-            throw new StackFileException(place, $"values are nested more than {MaxDepth} deep");
+            throw new StackFileException(location, $"values are nested more than {MaxDepth} deep");
         }
 
         return node switch
         {
-            YamlScalarNode scalar => new StackScalar(place, scalar.Value ?? "", scalar.Style is not (ScalarStyle.Any or ScalarStyle.Plain) || scalar.Tag == "tag:yaml.org,2002:str"),
-            YamlSequenceNode list => new StackList(place, [.. list.Children.Select(c => Convert(c, depth + 1))]),
-            YamlMappingNode map => ConvertMap(place, map, depth),
-            _ => throw new StackFileException(place, "unknown value type"),
+            YamlScalarNode scalar => new StackScalar(location, scalar.Value ?? "", scalar.Style is not (ScalarStyle.Any or ScalarStyle.Plain) || scalar.Tag == "tag:yaml.org,2002:str"),
+            YamlSequenceNode list => new StackList(location, [.. list.Children.Select(c => Convert(c, depth + 1))]),
+            YamlMappingNode map => ConvertMap(location, map, depth),
+            _ => throw new StackFileException(location, "unknown value type"),
         };
     }
 
     // The map's own keys win over merged ones, earlier merged ones over later ones.
-    private StackMap ConvertMap(Place place, YamlMappingNode map, int depth)
+    private StackMap ConvertMap(SourceLocation location, YamlMappingNode map, int depth)
     {
         var entries = new OrderedDictionary<string, StackEntry>(StringComparer.Ordinal);
         var merged = new List<StackMap>();
@@ -132,15 +132,15 @@ internal sealed class YamlFile
             entries.TryAdd(entry.Key, entry);
         }
 
-        return new StackMap(place, [.. entries.Values]);
+        return new StackMap(location, [.. entries.Values]);
     }
 
     private static IEnumerable<StackMap> MergedMaps(StackValue value) => value switch
     {
         StackMap map => [map],
         StackList list => list.Items.SelectMany(MergedMaps),
-        _ => throw new StackFileException(value.Place, $"\"{MergeKey}\" takes a map, or a list of maps"),
+        _ => throw new StackFileException(value.Location, $"\"{MergeKey}\" takes a map, or a list of maps"),
     };
 
-    private Place At(Mark mark) => new(_file, mark.Line, mark.Column);
+    private SourceLocation At(Mark mark) => new(_file, mark.Line, mark.Column);
 }

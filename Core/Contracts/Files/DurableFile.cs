@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>Files that are there whole or not at all, whatever happens to the machine.</summary>
+/// <summary>Writes files atomically and durably.</summary>
 public static partial class DurableFile
 {
     /// <summary>Puts <paramref name="content"/> on the disk under a name of its own and then in the place of <paramref name="path"/>.</summary>

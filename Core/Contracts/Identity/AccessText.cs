@@ -4,7 +4,7 @@ using System.Text;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>What somebody logs in to the web console with: 32 random bytes. The swarm keeps the hash alone.</summary>
+/// <summary>A web console token: 32 random bytes. The cluster stores only its hash.</summary>
 public static class AccessText
 {
     private const string Prefix = "SWMWEB-1-";

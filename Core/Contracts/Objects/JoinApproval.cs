@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Contracts;
 
-/// <summary>New nodes that somebody has to let in first.</summary>
+/// <summary>Identifies nodes that are waiting for join approval.</summary>
 public static class JoinApproval
 {
     /// <summary>True for a node that has asked to join, and has no certificate before it is accepted. One that has a certificate stays in the cluster (CA-11).</summary>

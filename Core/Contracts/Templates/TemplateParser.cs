@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Contracts.Templates;
 
-/// <summary>Makes what can be executed out of tokens.</summary>
+/// <summary>Parses tokens into an executable tree.</summary>
 internal sealed class TemplateParser(List<Token> tokens)
 {
     // Deeper nesting is no one's template, and would use up the stack.

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace SwarmOrleans.Contracts.Templates;
 
-/// <summary>What can be done with the values of a template.</summary>
+/// <summary>Operations on template values.</summary>
 internal static class TemplateValues
 {
     public static bool IsTrue(object? value) => value switch

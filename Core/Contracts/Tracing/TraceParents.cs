@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>Places in a trace as text, W3C's <c>traceparent</c>: so they travel in calls, in the log and in assignments.</summary>
+/// <summary>Encodes trace context as a W3C <c>traceparent</c> for RPCs, Raft entries and assignments.</summary>
 public static class TraceParents
 {
     /// <summary>Name of the header that carries it in calls.</summary>

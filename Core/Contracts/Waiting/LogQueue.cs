@@ -1,9 +1,6 @@
 namespace SwarmOrleans.Contracts;
 
-/// <summary>
-/// Log messages on their way from any number of writers to one reader. Its size in bytes is bounded: when it is full its writers wait in turn,
-/// so that the slowest part of the way sets the pace of all of it.
-/// </summary>
+/// <summary>A multi-writer, single-reader queue of log messages, bounded in bytes. When it is full, writers wait in order (backpressure).</summary>
 /// <param name="capacity">Bytes after which writers wait; a single call may exceed it.</param>
 public sealed class LogQueue(int capacity)
 {

@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Which objects a list has to look at: a whole id or a unique name leads to one object, whatever the number of others.</summary>
+/// <summary>Narrows a list request by index, so that a lookup by ID or name does not scan all objects.</summary>
 internal static class Candidates
 {
     // A prefix this long is a whole id.

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control;
 /// <summary>The certificates of removed nodes: refused until they would have expired anyway (API-29).</summary>
 internal static class CertificateBlacklist
 {
-    // Clocks differ, and a renewal may have been under way.
+    // Clocks differ, and a renewal may have been in progress.
     private static readonly TimeSpan Grace = TimeSpan.FromDays(7);
 
     public static void Add(Cluster cluster, Node node, DateTimeOffset now)

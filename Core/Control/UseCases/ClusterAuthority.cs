@@ -12,7 +12,7 @@ namespace SwarmOrleans.Control;
 /// </summary>
 internal sealed class ClusterAuthority(IExternalSigner? external, TimeProvider time)
 {
-    private static readonly TimeSpan LeastLife = TimeSpan.FromDays(365);
+    private static readonly TimeSpan MinValidity = TimeSpan.FromDays(365);
 
     /// <summary>The root CA under the new settings.</summary>
     /// <exception cref="UseCaseException">The settings break a rule, or an external authority is needed and does not answer.</exception>
@@ -84,7 +84,7 @@ internal sealed class ClusterAuthority(IExternalSigner? external, TimeProvider t
         return current;
     }
 
-    // The old root vouches for the new one's key, also when another rotation is under way: that one is forgotten.
+    // The old root vouches for the new one's key, also when another rotation is in progress: that one is forgotten.
     private async Task<RootCA> RotateAsync(RootCA next, CAConfig wanted, byte[] root, byte[] key, CancellationToken cancellationToken)
     {
         byte[] crossSigned;
@@ -132,7 +132,7 @@ internal sealed class ClusterAuthority(IExternalSigner? external, TimeProvider t
                 throw UseCaseException.Invalid("ca_config.signing_ca_cert: the desired CA certificate cannot contain multiple certificates");
             }
 
-            if (roots[0].NotAfter.ToUniversalTime() < time.GetUtcNow() + LeastLife)
+            if (roots[0].NotAfter.ToUniversalTime() < time.GetUtcNow() + MinValidity)
             {
                 throw UseCaseException.Invalid("ca_config.signing_ca_cert: CA certificate expires too soon: it must last for another year");
             }

@@ -39,7 +39,7 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
     }
 
     /// <summary>Replaces the settings and rotates join tokens.</summary>
-    /// <exception cref="UseCaseException">A field breaks a rule, or the cluster has changed since <paramref name="version"/>.</exception>
+    /// <exception cref="UseCaseException">A field is invalid, or the cluster has changed since <paramref name="version"/>.</exception>
     public async Task<Cluster> UpdateAsync(
         string id, ObjectVersion? version, ClusterSpec? spec, KeyRotation? rotation, CancellationToken cancellationToken)
     {

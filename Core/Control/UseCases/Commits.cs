@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Commits and turns what was not committed into an answer for the user.</summary>
+/// <summary>Commits transactions and turns failures into user-facing errors.</summary>
 internal static class Commits
 {
     // Who loses this often against others had better ask its user.

@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Why tasks and services are not yet what they should be, from the view of the moment.</summary>
+/// <summary>Explains, from the current view, why tasks and services have not converged.</summary>
 public sealed class Explanations(ISwarmStore store, TimeProvider time)
 {
     /// <summary>What a task waits for, on at most <paramref name="limit"/> nodes; 0 for 20 of them.</summary>

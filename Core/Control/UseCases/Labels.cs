@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>What secrets and configs have in common: only their labels change, and they stay while a service refers to them.</summary>
+/// <summary>Rules shared by secrets and configs: only labels can be updated, and an object in use cannot be removed.</summary>
 internal static class Labels
 {
     public static void RequireOnly(bool isAllTheSame)

@@ -5,10 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>
-/// Networks of containers that belong to no service: the container's node asks for an attachment, a task of its own that is on that node and holds the
-/// address; and gives it back (NET-9).
-/// </summary>
+/// <summary>Attaches standalone containers to networks. An attachment is a task on the container's node that holds its address (NET-9).</summary>
 public sealed class NetworkAttachments(ISwarmStore store, IIdSource ids, TimeProvider time)
 {
     private const int MaxOfNode = 1000;

@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>When a network may go (API-28, DEA-1).</summary>
+/// <summary>Decides when a network can be removed (API-28, DEA-1).</summary>
 public static class NetworkRemoval
 {
     /// <summary>True when no service, not even one that is being removed, and no task that lives uses the network.</summary>

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Control;
 public sealed class Networks(ISwarmStore store, IIdSource ids)
 {
     /// <summary>Stores a new network; its addresses are chosen later.</summary>
-    /// <exception cref="UseCaseException">The spec breaks a rule, the name is taken, or there is an ingress network already.</exception>
+    /// <exception cref="UseCaseException">The spec is invalid, the name is taken, or there is an ingress network already.</exception>
     public async Task<Network> CreateAsync(NetworkSpec? spec, CancellationToken cancellationToken)
     {
         NetworkSpecValidator.Validate(spec);

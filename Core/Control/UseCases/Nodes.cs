@@ -36,7 +36,7 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
     }
 
     /// <summary>Replaces the spec: availability, labels, desired role (API-29). The role itself follows when the managers have seen to it.</summary>
-    /// <exception cref="UseCaseException">It breaks a rule, or the node has changed since <paramref name="version"/>.</exception>
+    /// <exception cref="UseCaseException">It is invalid, or the node has changed since <paramref name="version"/>.</exception>
     public async Task<Node> UpdateAsync(string id, ObjectVersion? version, NodeSpec? spec, CancellationToken cancellationToken)
     {
         if (id.Length == 0 || version is null || spec is null)
@@ -170,14 +170,14 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
         id.Length == 0 ? throw UseCaseException.Invalid("node_id is required") : view.Find<Node>(id) ?? throw UseCaseException.NotFound("node", id);
 }
 
-/// <summary>How the managers of the group are.</summary>
+/// <summary>Reports the health of the Raft group.</summary>
 public interface IManagerHealth
 {
     /// <summary>Asks the leader, which alone talks to all managers; without one, says what this manager knows.</summary>
     Task<GroupHealth> ObserveAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>How the managers were at one moment.</summary>
+/// <summary>A snapshot of the Raft group's health.</summary>
 /// <param name="LeaderAddress">host:port of the leader; null while none is known.</param>
 /// <param name="Unreachable">host:port of those that do not answer.</param>
 public sealed record GroupHealth(string? LeaderAddress, IReadOnlySet<string> Unreachable);

@@ -6,8 +6,8 @@ using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
 namespace SwarmOrleans.Control;
 
 /// <summary>
-/// Gives services their published ports in the very transaction that stores their spec: whoever publishes a port that somebody took meanwhile, on whatever
-/// manager, conflicts when the log applies it (API-15, which SwarmKit checks before it writes).
+/// Allocates published ports in the transaction that stores the spec, so that concurrent claims conflict on apply (API-15; SwarmKit checks before it
+/// writes).
 /// </summary>
 public static class PublishedPorts
 {

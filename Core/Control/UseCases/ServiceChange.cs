@@ -52,7 +52,7 @@ internal static class ServiceChange
     }
 
     /// <summary>The service on its way out: its tasks are to stop. It starts no more, and so needs no secrets and configs, which can go before it.</summary>
-    public static Service Leave(Service stored)
+    public static Service MarkForRemoval(Service stored)
     {
         var leaving = stored.Clone();
         leaving.PendingDelete = true;

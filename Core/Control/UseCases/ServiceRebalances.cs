@@ -13,7 +13,7 @@ internal static class ServiceRebalances
     /// <exception cref="UseCaseException">Its tasks never move.</exception>
     public static Service Request(Service service, Cluster? cluster, Timestamp now)
     {
-        if (Rebalancer.Hindrance(service, cluster) is { Length: > 0 } hindrance)
+        if (Rebalancer.BlockingReason(service, cluster) is { Length: > 0 } hindrance)
         {
             throw UseCaseException.Precondition($"rollout: service {service.Id} cannot be rebalanced: {hindrance}");
         }
@@ -53,7 +53,7 @@ internal static class ServiceRebalances
                     ToNode = m.To.Id,
                 }),
             },
-            Reason = plan is { Moves.Count: 0, Reason: "", LookAgainAt: { } at }
+            Reason = plan is { Moves.Count: 0, Reason: "", RetryAt: { } at }
                 ? string.Create(CultureInfo.InvariantCulture, $"no node is eligible before {at:yyyy-MM-dd'T'HH:mm:ss'Z'}: a node joined recently, or a task of the service recently failed on it")
                 : plan.Reason,
         };

@@ -4,8 +4,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Control;
 
 /// <summary>
-/// What a service's spec needs of other objects: networks, secrets, configs (API-14 to API-17). Checked on a view for a clear answer, and
-/// by conditions of the transaction for a sure one.
+/// Checks a spec's references to networks, secrets and configs (API-14 to API-17): on a view for a clear error, and by transaction preconditions against
+/// races.
 /// </summary>
 internal static class ServiceReferences
 {

@@ -29,7 +29,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
 
     /// <summary>Does what the request asks for.</summary>
     /// <exception cref="UseCaseException">
-    /// The service does not exist, is being removed or has changed since the request's version; no update is under way or paused; the revision is not kept,
+    /// The service does not exist, is being removed or has changed since the request's version; no update is in progress or paused; the revision is not kept,
     /// or needs what is not there any more or in use; or its tasks never move.
     /// </exception>
     public async Task<Service> ChangeAsync(UpdateServiceRequest request, CancellationToken cancellationToken)

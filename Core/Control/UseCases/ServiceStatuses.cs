@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Counts a service's tasks (API-25). Pure; costs what the service has of tasks.</summary>
+/// <summary>Counts a service's tasks (API-25). Pure, and linear in the service's tasks.</summary>
 public static class ServiceStatuses
 {
     /// <summary>The counts, all zero for a service that is gone.</summary>

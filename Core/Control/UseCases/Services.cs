@@ -10,13 +10,13 @@ namespace SwarmOrleans.Control;
 /// <param name="store">The replica.</param>
 /// <param name="ids">Ids for new services.</param>
 /// <param name="time">Clock.</param>
-/// <param name="requireServed">Refuses specs that ask for more than the swarm's agents can do, as <see cref="ServedFeatures.Require"/>; null when they can do everything.</param>
-public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireServed = null)
+/// <param name="requireSupported">Refuses specs that ask for more than the swarm's agents can do, as <see cref="SupportedFeatures.Require"/>; null when they can do everything.</param>
+public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null)
 {
     private readonly PortCursor _cursor = new();
 
     /// <summary>Stores a new service (API-18), its ports allocated.</summary>
-    /// <exception cref="UseCaseException">The spec breaks a rule, needs what is not there, or the name is taken.</exception>
+    /// <exception cref="UseCaseException">The spec is invalid, needs what is not there, or the name is taken.</exception>
     public async Task<Service> CreateAsync(ServiceSpec? spec, CancellationToken cancellationToken)
     {
         spec = ServiceSettings.Resolve(store.Current, spec, stored: null, keepSettings: false);
@@ -28,7 +28,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 
         if (!ServiceReferences.Any(spec))
         {
-            requireServed?.Invoke(store.Current, null, spec);
+            requireSupported?.Invoke(store.Current, null, spec);
             service.Endpoint = ServicePorts.EndpointWith(null, spec.Endpoint, []);
             if (await store.TryAsync(new StoreTransaction().Create(service), cancellationToken) is { } conflict)
             {
@@ -49,7 +49,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
                     throw NameInUse(spec, holder);
                 }
 
-                requireServed?.Invoke(view, null, spec);
+                requireSupported?.Invoke(view, null, spec);
                 var next = service.Clone();
                 var transaction = new StoreTransaction();
                 PublishedPorts.Take(transaction, view, next, cursor);
@@ -63,7 +63,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     /// <summary>One service.</summary>
     /// <param name="id">Its id.</param>
     /// <param name="fillDefaults">True to show what fields mean that are not given (API-23).</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="UseCaseException">It does not exist.</exception>
     public async Task<Service> GetAsync(string id, bool fillDefaults, CancellationToken cancellationToken)
     {
@@ -87,7 +87,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     }
 
     /// <summary>Replaces the spec, or goes back to the previous one (API-19 to API-22).</summary>
-    /// <exception cref="UseCaseException">The spec breaks a rule, or the service has changed since <paramref name="version"/>.</exception>
+    /// <exception cref="UseCaseException">The spec is invalid, or the service has changed since <paramref name="version"/>.</exception>
     public Task<Service> UpdateAsync(
         string id, ObjectVersion? version, ServiceSpec? spec, UpdateServiceRequest.Types.Rollback rollback, CancellationToken cancellationToken) =>
         UpdateAsync(new UpdateServiceRequest { ServiceId = id, ServiceVersion = version, Spec = spec, Rollback = rollback }, cancellationToken);
@@ -127,7 +127,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     {
         while (Find(await store.ViewAsync(cancellationToken), id) is { PendingDelete: false } service)
         {
-            var result = await store.CommitAsync(new StoreTransaction().Update(ServiceChange.Leave(service)), cancellationToken);
+            var result = await store.CommitAsync(new StoreTransaction().Update(ServiceChange.MarkForRemoval(service)), cancellationToken);
             if (result.ConflictOrThrow() is not { } conflict)
             {
                 return;
@@ -166,7 +166,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 
         var next = ServiceChange.Apply(stored, spec, request.Rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
         ManagerCapabilities.Require(view, stored.Spec, next.Spec);
-        requireServed?.Invoke(view, stored.Spec, next.Spec);
+        requireSupported?.Invoke(view, stored.Spec, next.Spec);
         return next;
     }
 

@@ -7,15 +7,15 @@ namespace SwarmOrleans.Control;
 /// <summary>Use cases of cluster volumes (API-31).</summary>
 /// <param name="store">The replica.</param>
 /// <param name="ids">Ids for new volumes.</param>
-/// <param name="requireServed">Refuses volumes that no driver would make; null when there are drivers for all.</param>
-public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>? requireServed = null)
+/// <param name="requireSupported">Refuses volumes that no driver would make; null when there are drivers for all.</param>
+public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>? requireSupported = null)
 {
     /// <summary>Stores a new volume; its driver makes it later.</summary>
-    /// <exception cref="UseCaseException">The spec breaks a rule, names secrets that are not there, or the name is taken.</exception>
+    /// <exception cref="UseCaseException">The spec is invalid, names secrets that are not there, or the name is taken.</exception>
     public async Task<Volume> CreateAsync(VolumeSpec? spec, CancellationToken cancellationToken)
     {
         VolumeSpecValidator.Validate(spec);
-        requireServed?.Invoke(spec!);
+        requireSupported?.Invoke(spec!);
         var volume = new Volume { Id = ids.NewId(), Spec = spec };
         await store.DecideAsync(await store.ViewAsync(cancellationToken), view => Creation(view, volume), cancellationToken);
         return store.Current.Find<Volume>(volume.Id) ?? volume;

@@ -5,13 +5,13 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Control.Validation;
 
 /// <summary>
-/// Refuses what a process of the machine itself cannot have, while all tasks of the swarm are such processes: they would wait or fail for ever. A service without a
-/// command waits for a node with a container engine in any case, and one of no tasks for nothing: they are taken with all that they ask for.
+/// Refuses settings that host processes cannot have while no node has a container engine. Services without a command or without replicas are exempt,
+/// because they start no process.
 /// </summary>
 internal static class ProcessTasks
 {
     private const string Reason = "all nodes of this swarm run tasks as processes";
-    private const string OtherWay = "or add a node with a Docker engine first";
+    private const string Alternative = "or add a node with a Docker engine first";
 
     /// <summary>A service that asks for such a thing already keeps it.</summary>
     /// <param name="view">The state that is decided on.</param>
@@ -20,37 +20,37 @@ internal static class ProcessTasks
     /// <exception cref="UseCaseException">It asks for it.</exception>
     public static void Require(StoreView view, ServiceSpec? old, ServiceSpec next)
     {
-        if (Lack(view, next) is { } lack && (old is null || Lack(view, old) is null) && AreAll(view))
+        if (Unsupported(view, next) is { } lack && (old is null || Unsupported(view, old) is null) && AreAll(view))
         {
             throw UseCaseException.Precondition(lack);
         }
     }
 
-    private static string? Lack(StoreView view, ServiceSpec spec) =>
+    private static string? Unsupported(StoreView view, ServiceSpec spec) =>
         spec.Task?.Container is { } container && container.Command.Count + container.Args.Count > 0 && spec.Replicated is not { Replicas: 0 }
-            ? LackOfNetwork(view, spec) ?? LackOfPort(spec)
+            ? UnsupportedNetwork(view, spec) ?? UnsupportedPort(spec)
             : null;
 
-    private static string? LackOfNetwork(StoreView view, ServiceSpec spec)
+    private static string? UnsupportedNetwork(StoreView view, ServiceSpec spec)
     {
         foreach (var (index, attachment) in spec.Networks().Index())
         {
             if (view.Find<Network>(attachment.Target) is { } network && network.DriverName() != NetworkFacts.Host)
             {
-                return $"task.networks[{index}].target: {Reason}, which use the host network and cannot attach to {network.DisplayName()}: use the network host, {OtherWay}";
+                return $"task.networks[{index}].target: {Reason}, which use the host network and cannot attach to {network.DisplayName()}: use the network host, {Alternative}";
             }
         }
 
         return null;
     }
 
-    private static string? LackOfPort(ServiceSpec spec)
+    private static string? UnsupportedPort(ServiceSpec spec)
     {
         foreach (var (index, port) in (spec.Endpoint?.Ports ?? []).Index())
         {
             if (port.PublishMode == PortConfig.Types.PublishMode.Host && port.PublishedPort != port.TargetPort)
             {
-                return $"endpoint.ports[{index}].published_port: {Reason}, which have no port mapping: it must be {port.TargetPort}, the target port, {OtherWay}";
+                return $"endpoint.ports[{index}].published_port: {Reason}, which have no port mapping: it must be {port.TargetPort}, the target port, {Alternative}";
             }
         }
 

@@ -9,7 +9,7 @@ public static class ServiceSpecValidator
     private const int MaxPort = 65535;
 
     /// <summary>Checks everything that can be told from the spec alone.</summary>
-    /// <exception cref="UseCaseException">A field breaks a rule.</exception>
+    /// <exception cref="UseCaseException">A field is invalid.</exception>
     public static void Validate(ServiceSpec? spec)
     {
         if (spec is null)

@@ -4,7 +4,7 @@ using By = SwarmOrleans.Contracts.SelectBy.ByOneofCase;
 
 namespace SwarmOrleans.Control.Watching;
 
-/// <summary>What one filter of a watch asks of an object.</summary>
+/// <summary>Compiles a watch filter into a predicate.</summary>
 internal static class WatchFilters
 {
     /// <exception cref="UseCaseException">Objects of that kind cannot be told apart by it.</exception>

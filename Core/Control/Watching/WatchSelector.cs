@@ -10,7 +10,7 @@ internal sealed class WatchSelector
     private readonly ObjectKind _kind;
     private readonly List<Func<IStoreObject, bool>> _filters = [];
 
-    /// <exception cref="UseCaseException">The entry breaks a rule.</exception>
+    /// <exception cref="UseCaseException">The entry is invalid.</exception>
     public WatchSelector(WatchRequest.Types.WatchEntry entry)
     {
         if (entry.Kind.Length == 0)

@@ -4,14 +4,14 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Watching;
 
-/// <summary>Streams of changes for clients (MGR-3), served from this manager's replica. A slow client costs nobody anything: it is told to start over.</summary>
+/// <summary>Streams changes from this manager's replica (MGR-3). A client that falls behind gets an error and must list again.</summary>
 public sealed class Watches(ISwarmStore store)
 {
     /// <summary>
     /// A message at once, with the version that the stream begins after; then one a transaction that has what was asked for. Without entries every
     /// transaction is told, by its version alone. Secrets come without their data, clusters without their keys.
     /// </summary>
-    /// <exception cref="UseCaseException">The request breaks a rule, or the version to resume from is not known any more, or not yet.</exception>
+    /// <exception cref="UseCaseException">The request is invalid, or the version to resume from is not known any more, or not yet.</exception>
     public async IAsyncEnumerable<WatchMessage> WatchAsync(WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);

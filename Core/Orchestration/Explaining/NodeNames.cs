@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>How users know nodes.</summary>
+/// <summary>Display names of nodes.</summary>
 public static class NodeNames
 {
     /// <summary>The name that an operator gave it, else its host name, else its id.</summary>

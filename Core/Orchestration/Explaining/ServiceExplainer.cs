@@ -4,7 +4,7 @@ using Phase = SwarmOrleans.Contracts.TaskExplanation.Types.Phase;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Says what a service waits for: its tasks, its update, its restarts, its networks. Pure: always as current as the view it is asked about.</summary>
+/// <summary>Explains why a service has not converged. Pure.</summary>
 public static class ServiceExplainer
 {
     /// <summary>Most reasons that are listed.</summary>
@@ -47,9 +47,9 @@ public static class ServiceExplainer
             UpdateStatus = service.UpdateStatus,
             Holds = { ServiceHolds.Of(work) },
         };
-        explanation.Holds.AddRange(RoomHold.Of(work, input));
+        explanation.Holds.AddRange(CapacityHold.Of(work, input));
         AddPending(explanation, pending, input);
-        explanation.Summary = Summarize(explanation, service.IsPerNode(), WhyNowhere(service, explanation, input));
+        explanation.Summary = Summarize(explanation, service.IsPerNode(), NoEligibleNodeReason(service, explanation, input));
         return explanation;
     }
 
@@ -77,7 +77,7 @@ public static class ServiceExplainer
     }
 
     // Worth knowing, but not what the service waits for.
-    private static bool IsNote(Hold hold, bool isPerNode) => hold.Kind switch
+    private static bool IsInformational(Hold hold, bool isPerNode) => hold.Kind switch
     {
         Hold.Types.Kind.EndlessRestarts => hold.Count == 0,
         Hold.Types.Kind.UnequippedNodes => !isPerNode,
@@ -85,9 +85,9 @@ public static class ServiceExplainer
     };
 
     // A service with one task per node has none, and none that waits, when no node is one of its own: a constraint that is misspelt looks like that.
-    private static string WhyNowhere(Service service, ServiceExplanation explanation, ExplainInput input) =>
+    private static string NoEligibleNodeReason(Service service, ServiceExplanation explanation, ExplainInput input) =>
         service.IsPerNode() && explanation is { Desired: 0, Holds.Count: 0 }
-            ? $"no eligible node: {new NodeExaminer(new SwarmTask { ServiceId = service.Id, Spec = service.Spec.Task, Endpoint = service.Endpoint, Status = new SwarmTaskStatus() }, input).Explain(0).Text}"
+            ? $"no eligible node: {new NodeEvaluator(new SwarmTask { ServiceId = service.Id, Spec = service.Spec.Task, Endpoint = service.Endpoint, Status = new SwarmTaskStatus() }, input).Explain(0).Text}"
             : "";
 
     private static string Summarize(ServiceExplanation explanation, bool isPerNode, string whyNowhere)
@@ -103,7 +103,7 @@ public static class ServiceExplainer
             whyNowhere,
             explanation.PendingTasks.Count > 0 ? string.Create(CultureInfo.InvariantCulture, $"{explanation.Pending} tasks are unscheduled: {explanation.PendingTasks[0].Reason}") : "",
             explanation.Starting > 0 ? string.Create(CultureInfo.InvariantCulture, $"{explanation.Starting} tasks are starting") : "",
-            .. explanation.Holds.Where(h => !IsNote(h, isPerNode)).Select(h => h.Text),
+            .. explanation.Holds.Where(h => !IsInformational(h, isPerNode)).Select(h => h.Text),
         ];
         var text = string.Join("; ", parts.Where(p => p.Length > 0));
         return text.Length == 0 ? "the service is up to date" : text;
@@ -137,7 +137,7 @@ public static class ServiceExplainer
                 return task.Status?.Err ?? "";
             }
 
-            var reason = TaskExplainer.Summarize(task, new NodeExaminer(task, input).Explain(0), "");
+            var reason = TaskExplainer.Summarize(task, new NodeEvaluator(task, input).Explain(0), "");
             _known.Add((task, reason));
             return reason;
         }
@@ -145,7 +145,7 @@ public static class ServiceExplainer
         // Without the node's name, so that what is the same on many nodes is one reason.
         private string OnItsNode(SwarmTask task)
         {
-            var placement = new NodeExaminer(task, input).Explain(1);
+            var placement = new NodeEvaluator(task, input).Explain(1);
             return placement switch
             {
                 { Nodes: 0 } => "its preassigned node is not in the swarm",

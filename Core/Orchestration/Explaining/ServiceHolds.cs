@@ -19,8 +19,8 @@ internal static class ServiceHolds
 
         AddUpdate(holds, work);
         AddStarts(holds, work);
-        AddGivenUp(holds, work);
-        AddEndless(holds, work);
+        AddRestartsExhausted(holds, work);
+        AddCrashLoops(holds, work);
         AddRebalance(holds, work);
         AddNodes(holds, work);
         return [.. holds.OfType<Hold>()];
@@ -89,7 +89,7 @@ internal static class ServiceHolds
             "waiting for the slot's previous task to stop"));
     }
 
-    private static void AddGivenUp(List<Hold?> holds, Workspace work)
+    private static void AddRestartsExhausted(List<Hold?> holds, Workspace work)
     {
         var ended = work.Slots.Select(work.InSlot).Where(tasks => !Array.Exists(tasks, t => t.IsWanted()))
             .Select(SlotView.Newest).OfType<SwarmTask>()
@@ -104,7 +104,7 @@ internal static class ServiceHolds
     }
 
     // Said also while such a task happens to run; for a limit that is never reached, before any has failed.
-    private static void AddEndless(List<Hold?> holds, Workspace work)
+    private static void AddCrashLoops(List<Hold?> holds, Workspace work)
     {
         var policy = work.Service.Spec.Task.Restart;
         var failures = work.Slots.Where(k => SlotHealth.IsFailing(work, k)).Select(k => Array.FindAll(work.InSlot(k), t => t.HasFailed())).Where(f => f.Length > 0).ToList();
@@ -146,14 +146,14 @@ internal static class ServiceHolds
     {
         // Other services say of plugins what their tasks wait for, but nobody misses a node that only has no engine.
         var fit = new NodeFit(work);
-        var nodes = work.Nodes.Where(n => TaskFacts.IsOpen(n) && fit.Suits(n) && !(work.Service.IsPerNode() ? fit.IsEquipped(n) : fit.CanRunImage(n))).ToList();
+        var nodes = work.Nodes.Where(n => TaskFacts.IsOpen(n) && fit.MatchesPlacement(n) && !(work.Service.IsPerNode() ? fit.IsEquipped(n) : fit.CanRunImage(n))).ToList();
         if (nodes.Count > 0)
         {
             holds.Add(new Hold
             {
                 Kind = Kind.UnequippedNodes,
                 Count = (ulong)nodes.Count,
-                Text = string.Create(CultureInfo.InvariantCulture, $"{nodes.Count} nodes are not eligible, such as {nodes[0].DisplayName()}: {fit.LackOf(nodes[0])}"),
+                Text = string.Create(CultureInfo.InvariantCulture, $"{nodes.Count} nodes are not eligible, such as {nodes[0].DisplayName()}: {fit.MissingFeature(nodes[0])}"),
             });
         }
     }

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>What a spec allows although hardly anybody wants it: said when a service is created or changed, and when it is explained.</summary>
+/// <summary>Warns of valid but probably unintended settings when a service is created, updated or explained.</summary>
 public static class SpecWarnings
 {
     /// <summary>One sentence each, with the field that it is about first.</summary>

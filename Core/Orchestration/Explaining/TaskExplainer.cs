@@ -5,7 +5,7 @@ using Phase = SwarmOrleans.Contracts.TaskExplanation.Types.Phase;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Says what a task waits for. Pure: always as current as the view it is asked about.</summary>
+/// <summary>Explains why a task is not running. Pure.</summary>
 public static class TaskExplainer
 {
     /// <summary>Nodes that are shown when nobody says how many.</summary>
@@ -36,7 +36,7 @@ public static class TaskExplainer
         };
         if (explanation.Phase == Phase.Placing)
         {
-            explanation.Placement = new NodeExaminer(task, input).Explain(limit);
+            explanation.Placement = new NodeEvaluator(task, input).Explain(limit);
         }
 
         explanation.Summary = Summarize(task, explanation, input);

@@ -4,7 +4,7 @@ namespace SwarmOrleans.Orchestration;
 /// Why the tasks of one group cannot be placed: for each node the first filter that it fails (SCH-13). Kept current node by node, so that a
 /// change of one costs the waiting groups that one look.
 /// </summary>
-internal sealed class Blockage(PlacementGroup group, IReadOnlyList<NodeLoad?> nodes, ChangeLog log, VolumeSet volumes, NetworkCarriers carriers)
+internal sealed class Blockage(PlacementGroup group, IReadOnlyList<NodeLoad?> nodes, ChangeLog log, VolumeSet volumes, OverlayDriverUsage drivers)
 {
     private const byte Passes = 254;
     private const byte NoNode = 255;
@@ -22,19 +22,19 @@ internal sealed class Blockage(PlacementGroup group, IReadOnlyList<NodeLoad?> no
     /// <summary>Takes in what changed; true when some node would take a task now.</summary>
     public bool Sync()
     {
-        var common = (group.VolumeMounts is null ? 0 : volumes.Version, carriers.KindsOf(group.Carried));
+        var common = (group.VolumeMounts is null ? 0 : volumes.Version, drivers.KindsOf(group.OverlayKeys));
         if (_synced < 0 || !log.Reaches(_synced) || common != _common)
         {
             for (var node = 0; node < nodes.Count; node++)
             {
-                Look(node);
+                Reevaluate(node);
             }
         }
         else
         {
             for (var at = _synced; at < log.End; at++)
             {
-                Look(log[at]);
+                Reevaluate(log[at]);
             }
         }
 
@@ -61,7 +61,7 @@ internal sealed class Blockage(PlacementGroup group, IReadOnlyList<NodeLoad?> no
         return text.Length == 0 ? "no suitable node" : $"no suitable node ({text})";
     }
 
-    private void Look(int node)
+    private void Reevaluate(int node)
     {
         if (node >= _verdicts.Length)
         {

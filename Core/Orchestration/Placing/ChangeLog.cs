@@ -1,9 +1,6 @@
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>
-/// The nodes that changed lately, in order, so that what is kept by node can be brought up to date when it is needed. Who is too far behind
-/// starts over.
-/// </summary>
+/// <summary>Recently changed nodes in order, for lazy updates of per-node indexes. A reader that is too far behind rebuilds its index.</summary>
 internal sealed class ChangeLog
 {
     private const int Capacity = 1 << 14;

@@ -71,7 +71,7 @@ public static class GenericResources
         return claimed;
     }
 
-    /// <summary>Takes exactly these out of <paramref name="free"/>; what is not there is passed over.</summary>
+    /// <summary>Takes exactly these out of <paramref name="free"/>; what is not there is skipped.</summary>
     public static void Consume(IList<GenericResource> free, IReadOnlyCollection<GenericResource> taken)
     {
         ArgumentNullException.ThrowIfNull(free);

@@ -15,7 +15,7 @@ internal sealed class MinTree
     /// <summary>All positions are <see cref="Absent"/>.</summary>
     public MinTree(int positions) => Reset(positions);
 
-    /// <summary>Begins anew with so many positions, all <see cref="Absent"/>.</summary>
+    /// <summary>Begins again with so many positions, all <see cref="Absent"/>.</summary>
     public void Reset(int positions)
     {
         _size = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(1, positions));

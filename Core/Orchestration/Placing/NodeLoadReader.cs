@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Counts what runs on nodes from their tasks, for those who do not keep it as the scheduler does.</summary>
+/// <summary>Computes node load from tasks, for callers without the scheduler's incremental state.</summary>
 /// <param name="tasksOnNode">The tasks on the node with that id.</param>
 internal sealed class NodeLoadReader(Func<string, IEnumerable<SwarmTask>> tasksOnNode)
 {

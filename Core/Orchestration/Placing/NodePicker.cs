@@ -2,7 +2,7 @@ namespace SwarmOrleans.Orchestration;
 
 /// <summary>
 /// Finds the nodes for the tasks of one group, one after the other. Nodes without a task of the service come from the front of the pool; where
-/// that would pass over many that have one, or all have one, the service's own order is used.
+/// that would skip many that have one, or all have one, the service's own order is used.
 /// </summary>
 internal sealed class NodePicker(IReadOnlyList<NodeLoad?> nodes, ChangeLog log)
 {

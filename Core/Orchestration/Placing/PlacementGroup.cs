@@ -14,7 +14,7 @@ internal sealed class PlacementGroup
     private readonly Endpoint? _endpoint;
     private readonly string[] _networks;
 
-    public PlacementGroup(SwarmTask task, ServiceLoad service, VolumeSet volumes, EngineCensus? engines = null, NetworkCarriers? carriers = null)
+    public PlacementGroup(SwarmTask task, ServiceLoad service, VolumeSet volumes, EngineCensus? engines = null, OverlayDriverUsage? drivers = null)
     {
         Service = service;
         Version = VersionOf(task);
@@ -28,12 +28,12 @@ internal sealed class PlacementGroup
             ? [.. task.Spec.Container.Mounts.Where(m => m.Type == Mount.Types.Type.Cluster)]
             : null;
         Descriptors = SpreadTree.Descriptors(task.Spec?.Placement);
-        Carried = NetworkCarriers.CarriedFor(task);
-        Filters = MakeFilters(task, volumes, engines ?? new EngineCensus(), carriers ?? new NetworkCarriers());
+        OverlayKeys = OverlayDriverUsage.KeysOf(task);
+        Filters = CreateFilters(task, volumes, engines ?? new EngineCensus(), drivers ?? new OverlayDriverUsage());
         StaticFilters = Array.FindAll(Filters, f => f.IsStatic);
         LoadFilters = Array.FindAll(Filters, f => !f.IsStatic && f.Rule != PlacementRule.Ready);
         Strategy = task.Spec?.Placement?.Strategy ?? Placement.Types.Strategy.Default;
-        PoolKey = MakePoolKey(task);
+        PoolKey = CreatePoolKey(task);
     }
 
     public ServiceLoad Service { get; }
@@ -54,7 +54,7 @@ internal sealed class PlacementGroup
     public IReadOnlyList<Mount>? VolumeMounts { get; }
 
     /// <summary>What one kind of node carries for all who use it.</summary>
-    public string[] Carried { get; }
+    public string[] OverlayKeys { get; }
 
     /// <summary>Labels that tasks are spread over, the first first.</summary>
     public IReadOnlyList<string> Descriptors { get; }
@@ -115,7 +115,7 @@ internal sealed class PlacementGroup
     private static string[] Drivers(SwarmTask task) =>
         task.Networks.Count == 0 ? NoDrivers : [.. task.Networks.Select(n => n.Network?.DriverState?.Name ?? "")];
 
-    private PlacementFilter[] MakeFilters(SwarmTask task, VolumeSet volumes, EngineCensus engines, NetworkCarriers carriers)
+    private PlacementFilter[] CreateFilters(SwarmTask task, VolumeSet volumes, EngineCensus engines, OverlayDriverUsage drivers)
     {
         PlacementFilter?[] filters =
         [
@@ -129,13 +129,13 @@ internal sealed class PlacementGroup
             HostPorts.Length == 0 ? null : new HostPortFilter(HostPorts),
             MaxReplicasFilter.For(task, Service),
             VolumeMounts is null ? null : new VolumeFilter(volumes, VolumeMounts),
-            CarrierFilter.For(Carried, carriers),
+            OverlayDriverFilter.For(OverlayKeys, drivers),
             EncryptionFilter.For(task),
         ];
         return [.. filters.OfType<PlacementFilter>()];
     }
 
-    private string MakePoolKey(SwarmTask task)
+    private string CreatePoolKey(SwarmTask task)
     {
         if (StaticFilters.Length == 0 && Descriptors.Count == 0)
         {

@@ -14,7 +14,7 @@ public sealed partial class Scheduler
     private readonly List<NodePool> _pools = [];
     private readonly ChangeLog _log = new();
     private readonly EngineCensus _engines = new();
-    private readonly NetworkCarriers _carriers = new();
+    private readonly OverlayDriverUsage _drivers = new();
     private readonly NodePicker _picker;
     private long _uses;
 
@@ -29,12 +29,12 @@ public sealed partial class Scheduler
         var node = NodeOf(id);
         var isOther = _engines.Replace(node.Node, now);
         node.Set(now);
-        Look(node);
+        Reevaluate(node);
 
         // With the swarm's first engine, and without its last, other nodes can run other tasks.
         foreach (var other in isOther ? _nodes.FindAll(n => n is { Node: not null } && n != node) : [])
         {
-            Look(other!);
+            Reevaluate(other!);
         }
 
         _hasWork = true;
@@ -42,7 +42,7 @@ public sealed partial class Scheduler
     }
 
     // The node object, or what it is good for, has changed.
-    private void Look(NodeLoad node)
+    private void Reevaluate(NodeLoad node)
     {
         foreach (var pool in _pools)
         {
@@ -143,7 +143,7 @@ public sealed partial class Scheduler
         var isPacking = IsPacking(group);
         if (group.Pool is not { IsDropped: false } pool || pool.IsPacking != isPacking)
         {
-            pool = _pools.Find(p => p.IsPacking == isPacking && p.Key == group.PoolKey) ?? MakePool(group, isPacking);
+            pool = _pools.Find(p => p.IsPacking == isPacking && p.Key == group.PoolKey) ?? CreatePool(group, isPacking);
             group.Pool = pool;
         }
 
@@ -156,7 +156,7 @@ public sealed partial class Scheduler
         (group.Cpu > 0 || group.Memory > 0)
         && (group.Strategy == Placement.Types.Strategy.Binpack || (group.Strategy == Placement.Types.Strategy.Default && _isPackingDefault));
 
-    private NodePool MakePool(PlacementGroup group, bool isPacking)
+    private NodePool CreatePool(PlacementGroup group, bool isPacking)
     {
         if (_pools.Count == MaxPools)
         {

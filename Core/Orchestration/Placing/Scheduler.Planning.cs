@@ -27,7 +27,7 @@ public sealed partial class Scheduler
         ForEachWaiting(group => PlaceAll(group, decisions, max), decisions, max);
 
         // Only now is it known what the placements have left.
-        ForEachWaiting(group => Tell(group, decisions, max), decisions, max);
+        ForEachWaiting(group => ReportPending(group, decisions, max), decisions, max);
         _hasWork |= decisions.Count >= max;
         _waitingGroups.Settle(isComplete: decisions.Count < max && !_canPlaceMore);
         return decisions;
@@ -78,7 +78,7 @@ public sealed partial class Scheduler
                 return;
             }
         }
-        else if (IsNews(task, failed.Count(1)))
+        else if (ChangesStatus(task, failed.Count(1)))
         {
             decisions.Add(new PlacementDecision(task, null, failed.Count(1)));
         }
@@ -124,7 +124,7 @@ public sealed partial class Scheduler
 
             if (_picker.Next() is not { } node)
             {
-                group.Blockage = new Blockage(group, _nodes, _log, _volumes, _carriers);
+                group.Blockage = new Blockage(group, _nodes, _log, _volumes, _drivers);
                 break;
             }
 
@@ -134,7 +134,7 @@ public sealed partial class Scheduler
 
         _picker.End();
         group.Waiting.Drop(done);
-        group.Waiting.Told = 0;
+        group.Waiting.Reported = 0;
     }
 
     private static bool Sync(PlacementGroup group, Blockage blockage)
@@ -143,7 +143,7 @@ public sealed partial class Scheduler
         var isPlaceable = blockage.Sync();
         if (!ReferenceEquals(text, blockage.Text))
         {
-            group.Waiting.Told = 0;
+            group.Waiting.Reported = 0;
         }
 
         return isPlaceable;
@@ -161,7 +161,7 @@ public sealed partial class Scheduler
         return new PlacementDecision(task, node.Node, "") { Outcome = outcome, Claims = claims, TasksThere = there };
     }
 
-    private void Tell(PlacementGroup group, List<PlacementDecision> decisions, int max)
+    private void ReportPending(PlacementGroup group, List<PlacementDecision> decisions, int max)
     {
         if (group.Blockage is not { } blockage)
         {
@@ -170,10 +170,10 @@ public sealed partial class Scheduler
 
         _canPlaceMore |= Sync(group, blockage);
         var waiting = group.Waiting;
-        for (; waiting.Told < waiting.All.Count && decisions.Count < max; waiting.Told++)
+        for (; waiting.Reported < waiting.All.Count && decisions.Count < max; waiting.Reported++)
         {
-            var task = waiting.All[waiting.Told];
-            if (IsWaiting(task) && IsNews(task, blockage.Text))
+            var task = waiting.All[waiting.Reported];
+            if (IsWaiting(task) && ChangesStatus(task, blockage.Text))
             {
                 decisions.Add(new PlacementDecision(task, null, blockage.Text));
             }
@@ -186,7 +186,7 @@ public sealed partial class Scheduler
     }
 
     // The same explanation written again would wake everybody for nothing.
-    private static bool IsNews(SwarmTask task, string text) => task.Observed() != TaskState.Pending || task.Status.Err != text;
+    private static bool ChangesStatus(SwarmTask task, string text) => task.Observed() != TaskState.Pending || task.Status.Err != text;
 
     private bool IsWaiting(SwarmTask task) => IsWaiting(ref CollectionsMarshal.GetValueRefOrNullRef(_tasks, task.Id), task);
 

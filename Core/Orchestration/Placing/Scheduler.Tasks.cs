@@ -134,7 +134,7 @@ public sealed partial class Scheduler
             return ref entry;
         }
 
-        var group = ServiceOf(task.ServiceId).GroupOf(task, _volumes, _engines, _carriers);
+        var group = ServiceOf(task.ServiceId).GroupOf(task, _volumes, _engines, _drivers);
         group.References++;
         if (exists)
         {
@@ -185,7 +185,7 @@ public sealed partial class Scheduler
         entry.IsActive = isActive;
         entry.Claims = claims;
         node.Add(entry.Group, isActive, claims?.Generic);
-        _carriers.Add(entry.Group.Carried, node);
+        _drivers.Add(entry.Group.OverlayKeys, node);
         if (isActive)
         {
             entry.Group.Service.Add(node.Index);
@@ -209,7 +209,7 @@ public sealed partial class Scheduler
 
         var node = _nodes[entry.Node]!;
         node.Subtract(entry.Group, entry.IsActive, entry.Claims?.Generic);
-        _carriers.Subtract(entry.Group.Carried, node);
+        _drivers.Subtract(entry.Group.OverlayKeys, node);
         if (entry.IsActive)
         {
             entry.Group.Service.Subtract(node.Index);

@@ -19,7 +19,7 @@ public sealed partial class Scheduler
     private bool _isPackingDefault;
     private bool _hasWork;
 
-    // What the last plan has placed made room for tasks that it had passed over.
+    // What the last plan has placed made room for tasks that it had skipped.
     private bool _canPlaceMore;
 
     /// <summary>Knows of no node and no task yet.</summary>
@@ -70,7 +70,7 @@ public sealed partial class Scheduler
         }
         else if (decision.Node is null)
         {
-            entry.Group.Waiting.Told = 0;
+            entry.Group.Waiting.Reported = 0;
             _waitingGroups.Add(entry.Group);
         }
         else if (entry.Node != TaskEntry.NoNode && _nodes[entry.Node]!.Id == decision.Node.Id)

@@ -22,14 +22,14 @@ internal sealed class ServiceLoad(string id)
     /// <summary>The order of nodes that was used last, if one was needed.</summary>
     public ServiceOrder? Order { get; set; }
 
-    /// <summary>Nodes passed over because it runs there already, since it had an order.</summary>
+    /// <summary>Nodes skipped because it runs there already, since it had an order.</summary>
     public long Skipped { get; set; }
 
     /// <summary>True when nothing of it needs to be remembered.</summary>
     public bool IsEmpty => _groups.Count == 0 && Failures is not { IsEmpty: false };
 
     /// <summary>The group of a task, made when it is the first of it.</summary>
-    public PlacementGroup GroupOf(SwarmTask task, VolumeSet volumes, EngineCensus? engines = null, NetworkCarriers? carriers = null)
+    public PlacementGroup GroupOf(SwarmTask task, VolumeSet volumes, EngineCensus? engines = null, OverlayDriverUsage? drivers = null)
     {
         foreach (var group in _groups)
         {
@@ -39,7 +39,7 @@ internal sealed class ServiceLoad(string id)
             }
         }
 
-        var added = new PlacementGroup(task, this, volumes, engines, carriers);
+        var added = new PlacementGroup(task, this, volumes, engines, drivers);
         _groups.Add(added);
         return added;
     }

@@ -72,7 +72,7 @@ internal sealed class ServiceOrder
     /// <summary>The service has no tasks any more.</summary>
     public void Forget() => (Service, _pool) = (null, null!);
 
-    /// <summary>Takes in what changed since it was used; false when it must be made anew.</summary>
+    /// <summary>Takes in what changed since it was used; false when it must be made again.</summary>
     public bool TrySync(NodePool pool, ulong version, ChangeLog log)
     {
         if (pool != _pool || pool.Structure != _structure || version != _version || !log.Reaches(_synced))

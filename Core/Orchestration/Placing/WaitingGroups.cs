@@ -1,9 +1,6 @@
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>
-/// The groups with tasks that wait, in the order in which they began to. What a plan has told once stays true until a node or a volume changes: until then a plan
-/// looks at the groups alone in which something is new, however many others wait.
-/// </summary>
+/// <summary>The groups with pending tasks, oldest first. Until a node or volume changes, a plan revisits only the groups that changed.</summary>
 internal sealed class WaitingGroups(ChangeLog log, VolumeSet volumes)
 {
     private readonly LinkedList<PlacementGroup> _all = [];

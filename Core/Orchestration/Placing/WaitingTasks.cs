@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Tasks of one group without a node. Tasks that were replaced or removed meanwhile are passed over.</summary>
+/// <summary>The unscheduled tasks of one group. Replaced and removed tasks are skipped.</summary>
 internal sealed class WaitingTasks
 {
     private readonly List<SwarmTask> _tasks = [];
@@ -12,7 +12,7 @@ internal sealed class WaitingTasks
     public int Count { get; set; }
 
     /// <summary>How many at the beginning have been told why they wait.</summary>
-    public int Told { get; set; }
+    public int Reported { get; set; }
 
     /// <summary>All that were added, in the order in which they are to be placed after <see cref="Sort"/>.</summary>
     public IReadOnlyList<SwarmTask> All => _tasks;
@@ -28,7 +28,7 @@ internal sealed class WaitingTasks
     public void Clear()
     {
         _tasks.Clear();
-        (_isSorted, Told) = (true, 0);
+        (_isSorted, Reported) = (true, 0);
     }
 
     /// <summary>Brings them into the order of their slots.</summary>
@@ -45,7 +45,7 @@ internal sealed class WaitingTasks
     public void Drop(int count)
     {
         _tasks.RemoveRange(0, count);
-        Told = Math.Max(0, Told - count);
+        Reported = Math.Max(0, Reported - count);
     }
 
     /// <summary>Keeps only what still waits.</summary>
@@ -57,13 +57,13 @@ internal sealed class WaitingTasks
         {
             if (isWaiting(_tasks[i]))
             {
-                told += i < Told ? 1 : 0;
+                told += i < Reported ? 1 : 0;
                 _tasks[kept++] = _tasks[i];
             }
         }
 
         _tasks.RemoveRange(kept, _tasks.Count - kept);
-        Told = told;
+        Reported = told;
     }
 
     private static int Compare(SwarmTask a, SwarmTask b) =>

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>All that decides which tasks of a service should run on other nodes. Nothing in it is changed.</summary>
+/// <summary>The read-only input of a rebalance plan.</summary>
 public sealed class BalanceInput
 {
     /// <summary>The service.</summary>
@@ -38,11 +38,11 @@ public sealed class BalanceInput
 /// <param name="To">The node that its replacement goes to.</param>
 public sealed record BalanceMove(SwarmTask Task, Node To);
 
-/// <summary>What a rebalance would do.</summary>
+/// <summary>The moves of a rebalance.</summary>
 /// <param name="Moves">In the order in which to make them; each makes the spread more even, or as even at a preference that comes before.</param>
 /// <param name="Reason">Why nothing is moved although it might be wanted; empty when moves are left, or none is needed.</param>
-/// <param name="LookAgainAt">When a node that is too new will be old enough; null when there is none.</param>
-public sealed record BalancePlan(IReadOnlyList<BalanceMove> Moves, string Reason = "", DateTimeOffset? LookAgainAt = null)
+/// <param name="RetryAt">When a node that is too new will be old enough; null when there is none.</param>
+public sealed record BalancePlan(IReadOnlyList<BalanceMove> Moves, string Reason = "", DateTimeOffset? RetryAt = null)
 {
     /// <summary>Nothing to do.</summary>
     public static BalancePlan None { get; } = new([]);

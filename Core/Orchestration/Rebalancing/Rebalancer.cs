@@ -14,7 +14,7 @@ public static class Rebalancer
     public static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(5);
 
     /// <summary>Why the service's tasks never move; empty when they may.</summary>
-    public static string Hindrance(Service service, Cluster? cluster)
+    public static string BlockingReason(Service service, Cluster? cluster)
     {
         ArgumentNullException.ThrowIfNull(service);
         var spec = service.Spec.Task;
@@ -37,7 +37,7 @@ public static class Rebalancer
     public static BalancePlan Plan(BalanceInput input, int max = int.MaxValue)
     {
         ArgumentNullException.ThrowIfNull(input);
-        if (Hindrance(input.Service, input.Cluster) is { Length: > 0 } hindrance)
+        if (BlockingReason(input.Service, input.Cluster) is { Length: > 0 } hindrance)
         {
             return new BalancePlan([], hindrance);
         }
@@ -51,7 +51,7 @@ public static class Rebalancer
 
         var group = new PlacementGroup(Sample(input), new ServiceLoad(input.Service.Id), new VolumeSet(), new EngineCensus(input.AllNodes));
         var (root, lookAgainAt) = Root(input, group, onNode, new SpreadTree(descriptors));
-        var room = new NodeRoom(group, input.TasksOnNode);
+        var room = new NodeCapacity(group, input.TasksOnNode);
         return new BalancePlan([.. Improve(root, room).Take(max)], "", lookAgainAt);
     }
 
@@ -71,13 +71,13 @@ public static class Rebalancer
         return sample;
     }
 
-    private static (BalanceBranch Root, DateTimeOffset? LookAgainAt) Root(
+    private static (BalanceBranch Root, DateTimeOffset? RetryAt) Root(
         BalanceInput input, PlacementGroup group, Dictionary<string, List<SwarmTask>> onNode, SpreadTree tree)
     {
         var nodes = InTurn(input);
         var leaves = nodes.ConvertAll(tree.LeafOf);
         var branches = BranchesOf(tree);
-        var openings = new BalanceOpenings(input, group);
+        var openings = new BalanceTargets(input, group);
         var movable = Movable(input);
         var capacity = input.Service.Spec.Task.Placement?.MaxReplicas is { } most and > 0 and < int.MaxValue ? (int)most : int.MaxValue;
         for (var i = 0; i < nodes.Count; i++)
@@ -91,7 +91,7 @@ public static class Rebalancer
 
         var root = branches[^1];
         root.Build(node => onNode.GetValueOrDefault(node.Id)?.Count ?? 0);
-        return (root, openings.LookAgainAt);
+        return (root, openings.RetryAt);
     }
 
     // The branch of each leaf by the leaf's number, and at last the root.
@@ -129,16 +129,16 @@ public static class Rebalancer
 
         var turn = (int)(input.Service.Id.Aggregate(0L, (sum, letter) => ((sum * 31) + letter) & 0xFFFFFF) % nodes.Count);
 
-        if (nodes.Count > NodeRoom.MaxNodes)
+        if (nodes.Count > NodeCapacity.MaxNodes)
         {
             // Not all of them may be looked into: others are in the next minute.
-            turn = (int)((turn + (input.Now.ToUnixTimeSeconds() / 60 * NodeRoom.MaxNodes)) % nodes.Count);
+            turn = (int)((turn + (input.Now.ToUnixTimeSeconds() / 60 * NodeCapacity.MaxNodes)) % nodes.Count);
         }
 
         return [.. nodes[turn..], .. nodes[..turn]];
     }
 
-    private static IEnumerable<BalanceMove> Improve(BalanceBranch branch, NodeRoom room)
+    private static IEnumerable<BalanceMove> Improve(BalanceBranch branch, NodeCapacity room)
     {
         while (branch.Fullest() is { } from && branch.Emptiest() is { } to && from.Count - to.Count >= 2)
         {

@@ -17,7 +17,7 @@ internal static class DrainStep
         var config = work.Service.Spec.Update ?? new UpdateConfig { Parallelism = 1 };
 
         // What has no room beside a running task stops holding up the others once that one may stop first.
-        _ = moving.RemoveWhere(k => config.Order != Order.StartFirst && OverlapStep.WaitsForRoom(work, k));
+        _ = moving.RemoveWhere(k => config.Order != Order.StartFirst && OverlapStep.WaitsForCapacity(work, k));
         var busy = moving.Count + work.Moves.All.Count(m => !moving.Contains(SlotKey.Numbered(m.Slot)))
             + (work.Progress.Update?.Slots.Count(s => s.SettledAt is null && !moving.Contains(SlotKey.Numbered(s.Slot_))) ?? 0);
         foreach (var (key, _) in slots)
@@ -60,7 +60,7 @@ internal static class DrainStep
             }
         }
 
-        return leaving is null || (OverlapStep.HasStaying(work, key) && (isStartFirst || !OverlapStep.WaitsForRoom(work, key))) ? null : leaving;
+        return leaving is null || (OverlapStep.HasStaying(work, key) && (isStartFirst || !OverlapStep.WaitsForCapacity(work, key))) ? null : leaving;
     }
 
     private static bool IsUnderWay(Workspace work, SlotKey key)

@@ -15,7 +15,7 @@ internal static class GlobalStep
         foreach (var task in work.Tasks)
         {
             var node = work.NodeOf(task);
-            if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.Suits(node!) || IsOver(work, task, node!, fit)))
+            if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.MatchesPlacement(node!) || IsOver(work, task, node!, fit)))
             {
                 // What never reached its node is no past of the slot: the node gets another when it is open again, whatever the restart policy says.
                 work.SetDesired(task, task.Observed() < TaskState.Assigned ? TaskState.Remove : TaskState.Shutdown);

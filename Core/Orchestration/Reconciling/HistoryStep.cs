@@ -3,8 +3,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Deletes task objects that nobody needs any more (REA-2 to REA-5). Restart attempts are stored apart, so that the limit is the operator's alone (REA-4),
-/// and jobs' history is trimmed too (REA-6).
+/// Prunes task history (REA-2 to REA-5), also of jobs (REA-6). Restart attempts are stored separately, so only the operator's limit applies (REA-4).
 /// </summary>
 internal static class HistoryStep
 {

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Where one slot of a job is.</summary>
+/// <summary>The state of one job slot.</summary>
 internal enum JobSlotState
 {
     /// <summary>Nobody is at it.</summary>
@@ -18,7 +18,7 @@ internal enum JobSlotState
     GivenUp,
 }
 
-/// <summary>Questions about a job's tasks.</summary>
+/// <summary>Predicates on a job's tasks.</summary>
 internal static class JobFacts
 {
     /// <summary>The task belongs to the job's present iteration; tasks of other services always do.</summary>

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts.Constraints;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Which nodes get a task of a service with one task per node. Unlike SwarmKit it looks at platforms and plugins too, so that no task waits for ever on a node
+/// Which nodes get a task of a service with one task per node. Unlike SwarmKit it looks at platforms and plugins too, so that no task waits forever on a node
 /// that can never run it (GLO-8).
 /// </summary>
 internal sealed class NodeFit
@@ -24,7 +24,7 @@ internal sealed class NodeFit
     }
 
     /// <summary>The node is one of those that the service is for.</summary>
-    public bool Suits(Node node) => _constraints.Matches(node) && _platforms.Matches(node);
+    public bool MatchesPlacement(Node node) => _constraints.Matches(node) && _platforms.Matches(node);
 
     /// <summary>The node has the engine and the plugins that a task needs to begin there.</summary>
     public bool IsEquipped(Node node) => CanRunImage(node) && _plugins?.Passes(node) != false;
@@ -33,5 +33,5 @@ internal sealed class NodeFit
     public bool CanRunImage(Node node) => _engine?.Passes(node) != false;
 
     /// <summary>What it lacks, for the user.</summary>
-    public string LackOf(Node node) => CanRunImage(node) ? _plugins!.Describe(node) : _engine!.Describe();
+    public string MissingFeature(Node node) => CanRunImage(node) ? _plugins!.Describe(node) : _engine!.Describe();
 }

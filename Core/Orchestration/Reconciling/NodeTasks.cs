@@ -9,7 +9,7 @@ internal static class NodeTasks
     public static SortedSet<SlotKey> OpenNodes(Workspace work)
     {
         var fit = new NodeFit(work);
-        return [.. work.Nodes.Where(n => TaskFacts.IsOpen(n) && fit.Suits(n) && fit.IsEquipped(n)).Select(n => SlotKey.OnNode(n.Id))];
+        return [.. work.Nodes.Where(n => TaskFacts.IsOpen(n) && fit.MatchesPlacement(n) && fit.IsEquipped(n)).Select(n => SlotKey.OnNode(n.Id))];
     }
 
     /// <summary>Tasks of nodes that are no members any more are deleted (GLO-5).</summary>

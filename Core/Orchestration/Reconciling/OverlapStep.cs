@@ -33,13 +33,13 @@ internal static class OverlapStep
         .FirstOrDefault();
 
     /// <summary>A task that its slot can rely on: wanted, alive, up to date, on no node that it must leave, and not about to move.</summary>
-    public static bool IsStaying(Workspace work, SwarmTask task) => IsSound(work, task) && !work.IsDirty(task) && !IsMoving(work, task);
+    public static bool IsStaying(Workspace work, SwarmTask task) => IsViable(work, task) && !work.IsDirty(task) && !IsMoving(work, task);
 
     /// <summary>
     /// A task that is to start before another of its slot stops has no node yet: there may be no room for both. Those that move for the sake of balance are not
     /// meant.
     /// </summary>
-    public static bool WaitsForRoom(Workspace work, SlotKey key) => !work.Moves.Contains(key) && NextWithoutNode(work, key) is { } next
+    public static bool WaitsForCapacity(Workspace work, SlotKey key) => !work.Moves.Contains(key) && NextWithoutNode(work, key) is { } next
         && Array.Exists(work.InSlot(key), t => t.Id != next.Id && t.IsWanted() && t.Observed() is >= TaskState.Assigned and <= TaskState.Running);
 
     /// <summary>The task of the slot that may start and has no node yet; null when there is none.</summary>
@@ -49,9 +49,9 @@ internal static class OverlapStep
     // For the sake of balance: as long as there is hope for its replacement.
     private static bool IsMoving(Workspace work, SwarmTask task) =>
         work.Moves.Count > 0 && work.Moves.Find(work.KeyOf(task)) is { } move && move.LeavingId == task.Id
-        && work.Find(move.TaskId) is { } next && IsSound(work, next);
+        && work.Find(move.TaskId) is { } next && IsViable(work, next);
 
-    private static bool IsSound(Workspace work, SwarmTask task) =>
+    private static bool IsViable(Workspace work, SwarmTask task) =>
         task.IsWanted() && !task.HasEnded() && (task.NodeId.Length == 0 || !TaskFacts.IsInvalid(work.NodeOf(task)));
 
     private static void Resolve(Workspace work, SwarmTask[] wanted)

@@ -147,7 +147,7 @@ internal static class RebalanceStep
             Begin(work, move);
         }
 
-        if (plan.LookAgainAt is { } at)
+        if (plan.RetryAt is { } at)
         {
             work.Wake(at);
         }

@@ -3,8 +3,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Ends a removed service: its tasks stop first, and what the service holds (name, ports, virtual addresses) is free only when their agents have said so
-/// (DEA-1; SwarmKit removes the object at once). Nodes that are down do not hold it up.
+/// Stops a removed service's tasks, and frees its name, ports and virtual IPs only when the agents confirm (DEA-1; SwarmKit removes the object at once).
+/// Nodes that are down do not block it.
 /// </summary>
 internal static class RemovalStep
 {

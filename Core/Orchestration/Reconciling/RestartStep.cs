@@ -19,7 +19,7 @@ internal static class RestartStep
             }
 
             var node = work.NodeOf(task);
-            if (HasEnded(work, task) || (task.NodeId.Length > 0 && TaskFacts.IsInvalid(node) && !IsMovedWithCare(work, node) && !IsDone(work, task)))
+            if (HasEnded(work, task) || (task.NodeId.Length > 0 && TaskFacts.IsInvalid(node) && !IsDrainedGracefully(work, node) && !IsDone(work, task)))
             {
                 Restart(work, task, node);
             }
@@ -67,7 +67,7 @@ internal static class RestartStep
     private static bool IsDone(Workspace work, SwarmTask task) => work.Service.IsJob() && task.Observed() == TaskState.Complete;
 
     // A replicated service's tasks leave a draining node a few at a time.
-    private static bool IsMovedWithCare(Workspace work, Node? node) => work.Service.IsReplicated() && TaskFacts.IsDraining(node);
+    private static bool IsDrainedGracefully(Workspace work, Node? node) => work.Service.IsReplicated() && TaskFacts.IsDraining(node);
 
     private static void Restart(Workspace work, SwarmTask task, Node? node)
     {

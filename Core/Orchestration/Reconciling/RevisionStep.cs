@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Notes the specs that a service has had, and lets a rollout go on when a new spec changes nothing that it is about.</summary>
+/// <summary>Records a service's revisions, and continues a rollout when a new spec does not affect it.</summary>
 internal static class RevisionStep
 {
     private const uint DefaultLimit = 10;

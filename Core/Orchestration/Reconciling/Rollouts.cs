@@ -7,7 +7,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>An operator's actions on a rollout. Each returns the changed service, or null when there is no rollout for it.</summary>
 public static class Rollouts
 {
-    /// <summary>No further slot is begun until <see cref="Resume"/>; null unless an update or rollback is under way.</summary>
+    /// <summary>No further slot is begun until <see cref="Resume"/>; null unless an update or rollback is in progress.</summary>
     public static Service? Pause(Service service)
     {
         ArgumentNullException.ThrowIfNull(service);

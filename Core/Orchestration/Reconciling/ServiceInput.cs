@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>All that decides what one service's tasks should be. Nothing in it is changed.</summary>
+/// <summary>The read-only input of a service reconciliation.</summary>
 public sealed class ServiceInput
 {
     /// <summary>The service; null when it has been removed.</summary>

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Whether what fills a slot can be relied on: a task in a crash loop is RUNNING now and then.</summary>
+/// <summary>Decides whether a slot is stable: a task in a crash loop is intermittently RUNNING.</summary>
 internal static class SlotHealth
 {
     /// <summary>For how long a failure speaks against a slot.</summary>

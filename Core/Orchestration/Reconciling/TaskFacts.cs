@@ -4,7 +4,7 @@ using Condition = SwarmOrleans.Contracts.RestartPolicy.Types.RestartCondition;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Questions about tasks and nodes that several rules ask.</summary>
+/// <summary>Predicates on tasks and nodes that several steps share.</summary>
 public static class TaskFacts
 {
     /// <summary>How long a task may take to stop when its spec does not say (API-23).</summary>

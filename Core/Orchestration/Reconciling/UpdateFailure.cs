@@ -8,7 +8,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Pauses a rollout, or rolls it back, when too many of its tasks fail (UPD-12).</summary>
 internal static class UpdateFailure
 {
-    public static void Act(Workspace work, Notes<SlotKey, Slot> slots, UpdateConfig config, Slot failed)
+    public static void Act(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config, Slot failed)
     {
         var isRollback = work.Service.UpdateStatus?.State == State.RollbackStarted;
         var wantsRollback = !isRollback && config.FailureAction == Action.Rollback;

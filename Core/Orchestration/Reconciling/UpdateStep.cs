@@ -14,14 +14,14 @@ internal sealed class UpdateStep
     private readonly Workspace _work;
     private readonly UpdateRun _run;
     private readonly UpdateConfig _config;
-    private readonly Notes<SlotKey, Slot> _slots;
+    private readonly ProgressIndex<SlotKey, Slot> _slots;
 
     private UpdateStep(Workspace work, UpdateRun run)
     {
         _work = work;
         _run = run;
         _config = ConfigOf(work.Service);
-        _slots = new Notes<SlotKey, Slot>(run.Slots, KeyOf);
+        _slots = new ProgressIndex<SlotKey, Slot>(run.Slots, KeyOf);
     }
 
     public static void Run(Workspace work, List<SlotView> slots)
@@ -136,7 +136,7 @@ internal sealed class UpdateStep
             return;
         }
 
-        var crowded = _slots.All.Where(s => s.SettledAt is null && OverlapStep.WaitsForRoom(_work, KeyOf(s))).ToList();
+        var crowded = _slots.All.Where(s => s.SettledAt is null && OverlapStep.WaitsForCapacity(_work, KeyOf(s))).ToList();
         var down = _slots.All.Count(s => s.SettledAt is null) - crowded.Count;
         foreach (var slot in crowded.TakeWhile(_ => _config.Parallelism == 0 || (ulong)down++ < _config.Parallelism))
         {
@@ -215,7 +215,7 @@ internal sealed class UpdateStep
 
     private static SlotKey KeyOf(Slot slot) => new(slot.Slot_, slot.NodeId);
 
-    /// <summary>The settings of the update or rollback that is under way, or would be.</summary>
+    /// <summary>The settings of the update or rollback that is in progress, or would be.</summary>
     internal static UpdateConfig ConfigOf(Service service) =>
         (service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused ? service.Spec.Rollback : service.Spec.Update) ?? new UpdateConfig { Parallelism = 1 };
 }

@@ -19,7 +19,7 @@ internal static class UpdateWatch
     }
 
     /// <summary>Notes what has become of the slots that had their turn.</summary>
-    public static void Observe(Workspace work, Notes<SlotKey, Slot> slots, UpdateConfig config, bool isPaused)
+    public static void Observe(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config, bool isPaused)
     {
         foreach (var slot in slots.All)
         {
@@ -37,7 +37,7 @@ internal static class UpdateWatch
     }
 
     /// <summary>The slot that was one failure too many; null while there are not too many.</summary>
-    public static Slot? FailureToActOn(UpdateRun run, Notes<SlotKey, Slot> slots, UpdateConfig config)
+    public static Slot? FailureToActOn(UpdateRun run, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config)
     {
         if (config.FailureAction == UpdateConfig.Types.FailureAction.Continue)
         {

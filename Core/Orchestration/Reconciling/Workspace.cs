@@ -29,10 +29,10 @@ internal sealed class Workspace
         _service = input.Service;
         _isPerNode = input.Service.IsPerNode();
         Progress = input.Progress?.Clone() ?? new ServiceProgress { Id = input.ServiceId };
-        NoteTimes.Rebase(Progress, input.Now);
-        Starts = new Notes<string, DelayedStart>(Progress.Starts, s => s.TaskId);
-        Restarts = new Notes<SlotKey, SlotRestarts>(Progress.Restarts, r => new SlotKey(r.Slot, r.NodeId));
-        Moves = new Notes<SlotKey, RebalanceRun.Types.Move>(Progress.Rebalance?.Moves ?? [], m => SlotKey.Numbered(m.Slot));
+        ClockSkew.Rebase(Progress, input.Now);
+        Starts = new ProgressIndex<string, DelayedStart>(Progress.Starts, s => s.TaskId);
+        Restarts = new ProgressIndex<SlotKey, SlotRestarts>(Progress.Restarts, r => new SlotKey(r.Slot, r.NodeId));
+        Moves = new ProgressIndex<SlotKey, RebalanceRun.Types.Move>(Progress.Rebalance?.Moves ?? [], m => SlotKey.Numbered(m.Slot));
         _originals = new Dictionary<string, SwarmTask>(input.Tasks.Count);
         _slots = new Dictionary<SlotKey, SwarmTask[]>(input.Tasks.Count);
         foreach (var task in input.Tasks)
@@ -50,12 +50,12 @@ internal sealed class Workspace
 
     public ServiceProgress Progress { get; }
 
-    public Notes<string, DelayedStart> Starts { get; }
+    public ProgressIndex<string, DelayedStart> Starts { get; }
 
-    public Notes<SlotKey, SlotRestarts> Restarts { get; }
+    public ProgressIndex<SlotKey, SlotRestarts> Restarts { get; }
 
     /// <summary>Tasks on their way to other nodes for the sake of balance. Written back by the rebalance step alone.</summary>
-    public Notes<SlotKey, RebalanceRun.Types.Move> Moves { get; }
+    public ProgressIndex<SlotKey, RebalanceRun.Types.Move> Moves { get; }
 
     /// <summary>The service as decided so far. Change it through <see cref="EditService"/> alone.</summary>
     public Service Service => _service!;

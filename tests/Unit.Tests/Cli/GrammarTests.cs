@@ -58,7 +58,7 @@ public sealed class GrammarTests
     [InlineData("10m", 1893455400, 0)]
     public void Moments_MayHaveOffsets(string text, long seconds, int nanos)
     {
-        var parsed = Moments.Parse("--since", text, DateTimeOffset.FromUnixTimeSeconds(1893456000));
+        var parsed = Timestamps.Parse("--since", text, DateTimeOffset.FromUnixTimeSeconds(1893456000));
         Assert.Equal((seconds, nanos), (parsed.Seconds, parsed.Nanos));
     }
 

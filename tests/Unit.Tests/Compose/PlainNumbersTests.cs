@@ -32,5 +32,5 @@ public sealed class PlainNumbersTests
     [InlineData("5m", null)]
     [InlineData("0x", null)]
     [InlineData("", null)]
-    public void Number_IsWritten_AsDockerWritesIt(string text, string? expected) => Assert.Equal(expected, PlainNumbers.Spell(text));
+    public void Number_IsWritten_AsDockerWritesIt(string text, string? expected) => Assert.Equal(expected, PlainNumbers.Format(text));
 }

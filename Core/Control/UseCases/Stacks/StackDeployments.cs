@@ -4,14 +4,14 @@ using SwarmOrleans.Store.Trying;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Deploys stacks: services with what they need, all of them or none.</summary>
+/// <summary>Deploys a stack's services and their dependencies atomically.</summary>
 /// <param name="store">The replica.</param>
 /// <param name="ids">Ids for new objects.</param>
 /// <param name="time">Clock.</param>
-/// <param name="requireServed">Refuses specs that ask for more than the swarm's agents can do; null when they can do everything.</param>
+/// <param name="requireSupported">Refuses specs that ask for more than the swarm's agents can do; null when they can do everything.</param>
 /// <param name="resolveImage">Asks registries; null when this manager asks none.</param>
 public sealed class StackDeployments(
-    ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireServed = null, ImageResolver? resolveImage = null)
+    ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null, ImageResolver? resolveImage = null)
 {
     /// <summary>
     /// Makes the stack what the request says. All of it is tried before anything is written. New networks, secrets and configs are written first: they change
@@ -24,7 +24,7 @@ public sealed class StackDeployments(
         ArgumentNullException.ThrowIfNull(request);
         var view = await ReadyAsync(request, cancellationToken);
         await TryAsync(new TrialStore(view, time), request, cancellationToken);
-        var run = new StackRun(store, request, new StackIds(ids), time, requireServed);
+        var run = new StackRun(store, request, new StackIds(ids), time, requireSupported);
         IReadOnlyList<StackChange> changes;
         try
         {
@@ -32,7 +32,7 @@ public sealed class StackDeployments(
         }
         catch (Exception)
         {
-            await TakeBackAsync(run);
+            await UndoAsync(run);
             throw;
         }
 
@@ -44,7 +44,7 @@ public sealed class StackDeployments(
     /// <summary>Waits until nothing that the request needs is being removed.</summary>
     /// <returns>The state then.</returns>
     /// <exception cref="UseCaseException">It takes too long.</exception>
-    public Task<StoreView> ReadyAsync(DeployStackRequest request, CancellationToken cancellationToken) => store.WaitForDeparturesAsync(request, time, cancellationToken);
+    public Task<StoreView> ReadyAsync(DeployStackRequest request, CancellationToken cancellationToken) => store.WaitForRemovalsAsync(request, time, cancellationToken);
 
     /// <summary>Pins the request's images to what their registries have, as far as it asks for that.</summary>
     /// <returns>Why images were not pinned.</returns>
@@ -60,15 +60,15 @@ public sealed class StackDeployments(
     public Task<IReadOnlyList<StackChange>> TryAsync(TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(trial);
-        return new StackRun(trial, request, new StackIds(ids), time, requireServed).DeployAsync(trial.Current, cancellationToken);
+        return new StackRun(trial, request, new StackIds(ids), time, requireSupported).DeployAsync(trial.Current, cancellationToken);
     }
 
     // Whoever asked may have gone. What cannot be removed now is used by the next deployment, or goes with the stack.
-    private static async Task TakeBackAsync(StackRun run)
+    private static async Task UndoAsync(StackRun run)
     {
         try
         {
-            await run.TakeBackAsync(CancellationToken.None);
+            await run.UndoAsync(CancellationToken.None);
         }
         catch (UseCaseException)
         {

@@ -7,16 +7,16 @@ namespace SwarmOrleans.Control;
 
 /// <summary>Asks an image's registry what the image is now.</summary>
 /// <param name="image">Its name with a tag.</param>
-/// <param name="login">The service's login for the registry; empty for none.</param>
-/// <param name="cancellationToken">Gives up.</param>
+/// <param name="registryAuth">The service's login for the registry; empty for none.</param>
+/// <param name="cancellationToken">Cancels the operation.</param>
 /// <returns>Its digest, and the platforms that it runs on.</returns>
 /// <exception cref="UseCaseException">The registry does not say.</exception>
-public delegate Task<(string Digest, IReadOnlyList<Platform> Platforms)> ImageResolver(string image, string login, CancellationToken cancellationToken);
+public delegate Task<(string Digest, IReadOnlyList<Platform> Platforms)> ImageResolver(string image, string registryAuth, CancellationToken cancellationToken);
 
 /// <summary>Pins the images of a stack to what their registries have, so that all nodes run the same one.</summary>
 internal static class StackImages
 {
-    private const int MostAtOnce = 8;
+    private const int MaxConcurrency = 8;
 
     /// <summary>Pins them where the request asks for it. An image whose registry does not say keeps its tag, which each node resolves by itself.</summary>
     /// <returns>Why images were not pinned.</returns>
@@ -24,7 +24,7 @@ internal static class StackImages
     {
         var images = request.Services.Where(s => s.Task?.Container is not null && MustAsk(request.ResolveImage, view, s)).ToLookup(s => s.Task.Container.Image);
         var warnings = new ConcurrentBag<string>();
-        await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MostAtOnce, CancellationToken = cancellationToken }, async (services, stop) =>
+        await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken }, async (services, stop) =>
         {
             try
             {

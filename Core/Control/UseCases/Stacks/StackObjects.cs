@@ -5,7 +5,7 @@ namespace SwarmOrleans.Control;
 /// <summary>The objects of a stack, as refusals name them: the client knows by that where they stand in its files.</summary>
 internal static class StackObjects
 {
-    /// <exception cref="UseCaseException">It breaks a rule: <c>service shop_web: …</c>.</exception>
+    /// <exception cref="UseCaseException">It is invalid: <c>service shop_web: …</c>.</exception>
     public static void Check(string kind, Annotations? annotations, Action check)
     {
         try

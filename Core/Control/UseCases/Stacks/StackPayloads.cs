@@ -64,7 +64,7 @@ internal static class StackPayloads
     private static string Start(string name) => name.Length > MaxName - MarkLength - 1 ? name[..(MaxName - MarkLength - 1)] : name;
 }
 
-/// <summary>What a secret or config is.</summary>
+/// <summary>The content of a secret or config.</summary>
 internal sealed record PayloadContent(Annotations Annotations, ByteString Data, Driver? Templating)
 {
     /// <summary>A container gets the same file of both.</summary>

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>What deploying a stack changes, decided on one view of the store.</summary>
+/// <summary>The changes of a deployment, planned on one view of the store.</summary>
 /// <param name="NewObjects">Networks, secrets and configs to create: nothing that runs depends on them yet.</param>
 /// <param name="Relabelled">Secrets and configs that stay, with other labels.</param>
 /// <param name="Services">The services with their specs as they are to be stored; those that stay as they are left out.</param>

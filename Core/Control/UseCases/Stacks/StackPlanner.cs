@@ -15,7 +15,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     private readonly Dictionary<string, (string Id, string Name)> _secrets = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Id, string Name)> _configs = new(StringComparer.Ordinal);
 
-    /// <exception cref="UseCaseException">A spec breaks a rule, or a name is taken by what does not belong to the stack.</exception>
+    /// <exception cref="UseCaseException">A spec is invalid, or a name is taken by what does not belong to the stack.</exception>
     public StackPlan Plan(StoreView view)
     {
         if (request.Name.Length == 0)
@@ -59,11 +59,11 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         if (stored is null)
         {
             _new.Add(stored = new Network { Id = ids.Of(ObjectKind.Network, name), Spec = spec });
-            Tell(StackChange.Types.Action.Create, "network", name, stored.Id);
+            RecordChange(StackChange.Types.Action.Create, "network", name, stored.Id);
         }
         else
         {
-            Tell(StackChange.Types.Action.Keep, "network", name, stored.Id);
+            RecordChange(StackChange.Types.Action.Keep, "network", name, stored.Id);
         }
 
         _networks[name] = stored.Id;
@@ -87,7 +87,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         }
 
         var name = DisplayNames.Of(found.Item);
-        Tell(action, found.Item.Kind.ToString().ToLowerInvariant(), name, found.Item.Id);
+        RecordChange(action, found.Item.Kind.ToString().ToLowerInvariant(), name, found.Item.Id);
         return (found.Item.Id, name);
     }
 
@@ -101,7 +101,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         {
             StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
             var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
-            Tell(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
+            RecordChange(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
             return created;
         }
 
@@ -122,7 +122,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ServiceChange.Check(stored.Spec, spec);
         });
         var isSame = stored.Spec.Equals(spec);
-        Tell(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
+        RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
     }
 
@@ -131,9 +131,9 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     {
         next.Task.ForceUpdate = old.Task.ForceUpdate;
         StackImages.Keep(old, next);
-        if (next.Task.Container is { PullOptions: null } container && old.Task.Container?.PullOptions is { } login)
+        if (next.Task.Container is { PullOptions: null } container && old.Task.Container?.PullOptions is { } registryAuth)
         {
-            container.PullOptions = login.Clone();
+            container.PullOptions = registryAuth.Clone();
         }
     }
 
@@ -172,15 +172,15 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     {
         var staying = request.Services.Select(s => s.Annotations.Name).ToHashSet(StringComparer.Ordinal);
         var removed = view.All<Service>().Where(s => !s.PendingDelete && StackLabels.BelongsTo(request.Name, s.Spec.Annotations) && !staying.Contains(s.Spec.Annotations.Name)).ToList();
-        removed.ForEach(s => Tell(StackChange.Types.Action.Remove, "service", s.Spec.Annotations.Name, s.Id, s.Spec));
+        removed.ForEach(s => RecordChange(StackChange.Types.Action.Remove, "service", s.Spec.Annotations.Name, s.Id, s.Spec));
         return removed;
     }
 
-    private void Tell(StackChange.Types.Action action, string kind, string name, string id, ServiceSpec? old = null, ServiceSpec? next = null) =>
-        _changes.Add(new StackChange { Action = action, Kind = kind, Name = name, Id = id, OldSpec = WithoutLogin(old), NewSpec = WithoutLogin(next) });
+    private void RecordChange(StackChange.Types.Action action, string kind, string name, string id, ServiceSpec? old = null, ServiceSpec? next = null) =>
+        _changes.Add(new StackChange { Action = action, Kind = kind, Name = name, Id = id, OldSpec = WithoutRegistryAuth(old), NewSpec = WithoutRegistryAuth(next) });
 
     // No answer shows it.
-    private static ServiceSpec? WithoutLogin(ServiceSpec? spec)
+    private static ServiceSpec? WithoutRegistryAuth(ServiceSpec? spec)
     {
         if (spec?.Task?.Container?.PullOptions is null)
         {

@@ -25,7 +25,7 @@ public sealed class StackRemovals(ISwarmStore store)
             {
                 var services = view.All<Service>().Where(s => !s.PendingDelete && StackLabels.BelongsTo(name, s.Spec.Annotations)).OrderBy(DisplayNames.Of, StringComparer.Ordinal).ToList();
                 changes = [.. services.Select(s => Removal(s))];
-                return services.Aggregate(new StoreTransaction(), (transaction, service) => transaction.Update(ServiceChange.Leave(service)));
+                return services.Aggregate(new StoreTransaction(), (transaction, service) => transaction.Update(ServiceChange.MarkForRemoval(service)));
             },
             cancellationToken);
 

@@ -6,19 +6,16 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>
-/// One deployment on one store. Whatever happens between two writes, it looks again and decides what is still to be done: first new networks, secrets and configs,
-/// which change nothing that runs, then all services at once.
-/// </summary>
+/// <summary>Runs one deployment, replanning after each write: first new networks, secrets and configs, then all services in one transaction.</summary>
 /// <param name="store">The replica, or a trial.</param>
 /// <param name="request">What the stack is to be.</param>
 /// <param name="ids">Ids for new objects.</param>
 /// <param name="time">Clock.</param>
-/// <param name="requireServed">Refuses specs that ask for more than the swarm's agents can do.</param>
-internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, StackIds ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireServed)
+/// <param name="requireSupported">Refuses specs that ask for more than the swarm's agents can do.</param>
+internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, StackIds ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported)
 {
     // Far below what a transaction may have; a secret or config is never divided.
-    private const int PieceSize = 512 << 10;
+    private const int BatchSize = 512 << 10;
     private const int Attempts = 10;
 
     private readonly PortCursor _cursor = new();
@@ -27,7 +24,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
     /// <summary>Deploys.</summary>
     /// <returns>What has changed, and what has stayed.</returns>
-    /// <exception cref="UseCaseException">It is refused, or nothing can be written. <see cref="TakeBackAsync"/> removes what was written before.</exception>
+    /// <exception cref="UseCaseException">It is refused, or nothing can be written. <see cref="UndoAsync"/> removes what was written before.</exception>
     public async Task<IReadOnlyList<StackChange>> DeployAsync(StoreView view, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; view = store.Current)
@@ -52,7 +49,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     }
 
     /// <summary>Removes the new objects again, but for those that somebody uses by now. A deployment whose outcome is not known keeps what it needs.</summary>
-    public async Task TakeBackAsync(CancellationToken cancellationToken)
+    public async Task UndoAsync(CancellationToken cancellationToken)
     {
         foreach (var item in _written)
         {
@@ -68,11 +65,11 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
     private async Task<StoreConflict?> CreateAsync(IEnumerable<IStoreObject> items, CancellationToken cancellationToken)
     {
-        foreach (var piece in Pieces(items))
+        foreach (var batch in Batches(items))
         {
             // Before it is known whether they were written: they go again in any case.
-            _written.AddRange(piece);
-            if (await store.TryAsync(piece.Aggregate(new StoreTransaction(), (t, item) => t.Create(item)), cancellationToken) is { } conflict)
+            _written.AddRange(batch);
+            if (await store.TryAsync(batch.Aggregate(new StoreTransaction(), (t, item) => t.Create(item)), cancellationToken) is { } conflict)
             {
                 return conflict;
             }
@@ -88,7 +85,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         var ports = new Dictionary<(PortConfig.Types.Protocol, uint), string>();
         foreach (var (stored, spec, id) in plan.Services)
         {
-            StackObjects.Check("service", spec.Annotations, () => requireServed?.Invoke(view, stored?.Spec, spec));
+            StackObjects.Check("service", spec.Annotations, () => requireSupported?.Invoke(view, stored?.Spec, spec));
             var next = stored is null ? New(id, spec, now) : ServiceChange.Apply(stored, spec, isRollback: false, now);
             PublishedPorts.Take(transaction, view, next, _cursor);
             RequireOwnPorts(ports, next);
@@ -96,7 +93,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         }
 
         plan.Relabelled.ToList().ForEach(item => transaction.Update(item));
-        plan.Removed.ToList().ForEach(s => transaction.Update(ServiceChange.Leave(s)));
+        plan.Removed.ToList().ForEach(s => transaction.Update(ServiceChange.MarkForRemoval(s)));
         return transaction;
     }
 
@@ -124,25 +121,25 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         }
     }
 
-    private static IEnumerable<IReadOnlyList<IStoreObject>> Pieces(IEnumerable<IStoreObject> items)
+    private static IEnumerable<IReadOnlyList<IStoreObject>> Batches(IEnumerable<IStoreObject> items)
     {
-        var (piece, size) = (new List<IStoreObject>(), 0);
+        var (batch, size) = (new List<IStoreObject>(), 0);
         foreach (var item in items)
         {
             var length = ((IMessage)item).CalculateSize();
-            if (piece.Count > 0 && size + length > PieceSize)
+            if (batch.Count > 0 && size + length > BatchSize)
             {
-                yield return piece;
-                (piece, size) = ([], 0);
+                yield return batch;
+                (batch, size) = ([], 0);
             }
 
-            piece.Add(item);
+            batch.Add(item);
             size += length;
         }
 
-        if (piece.Count > 0)
+        if (batch.Count > 0)
         {
-            yield return piece;
+            yield return batch;
         }
     }
 }

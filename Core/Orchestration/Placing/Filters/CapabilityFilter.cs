@@ -8,7 +8,7 @@ internal sealed class CapabilityFilter(IReadOnlyList<NodeCapability> required)
 {
     public override bool IsStatic => true;
 
-    public override string Asks => $"support for {Features(required)}";
+    public override string Requirement => $"support for {Features(required)}";
 
     /// <summary>Equal for filters that accept the same nodes.</summary>
     public string Key => string.Join('\n', required.Select(c => c.Name));

@@ -2,11 +2,11 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>The node encrypts what the task's encrypted networks carry (NET-13). Docker engines that are members of the swarm themselves always do.</summary>
+/// <summary>The node supports the task's encrypted networks (NET-13). Docker engines that joined directly always do.</summary>
 internal sealed class EncryptionFilter(bool isIngress)
     : PlacementFilter(PlacementRule.Encryption, "network encryption unavailable on 1 node", "network encryption unavailable on {0} nodes")
 {
-    public override string Asks => isIngress ? "support for an encrypted ingress network" : "support for encrypted overlay networks";
+    public override string Requirement => isIngress ? "support for an encrypted ingress network" : "support for encrypted overlay networks";
 
     public static EncryptionFilter? For(SwarmTask task) => task.Networks.Where(n => n.Network?.IsEncrypted() == true).ToList() is { Count: > 0 } encrypted
         ? new EncryptionFilter(encrypted.Exists(n => n.Network.IsIngress()))

@@ -11,7 +11,7 @@ internal sealed class EngineFilter(bool hasCommand, EngineCensus engines)
 {
     public override bool IsStatic => true;
 
-    public override string Asks => "a container engine";
+    public override string Requirement => "a container engine";
 
     /// <summary>Equal for tasks that the same nodes can run.</summary>
     public string Key => hasCommand ? "command" : "image";

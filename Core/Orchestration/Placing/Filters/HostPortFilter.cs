@@ -7,7 +7,7 @@ namespace SwarmOrleans.Orchestration;
 internal sealed class HostPortFilter(HostPort[] ports)
     : PlacementFilter(PlacementRule.HostPorts, "host-mode port already in use on 1 node", "host-mode port already in use on {0} nodes")
 {
-    public override string Asks => $"host ports {string.Join<HostPort>(", ", ports)}";
+    public override string Requirement => $"host ports {string.Join<HostPort>(", ", ports)}";
 
     public override bool Passes(NodeLoad node)
     {

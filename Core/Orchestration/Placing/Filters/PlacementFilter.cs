@@ -15,7 +15,7 @@ internal abstract class PlacementFilter(PlacementRule rule, string one, string m
     public virtual bool IsStatic => false;
 
     /// <summary>What the tasks ask for, in words.</summary>
-    public abstract string Asks { get; }
+    public abstract string Requirement { get; }
 
     public abstract bool Passes(NodeLoad node);
 

@@ -12,7 +12,7 @@ internal sealed class PluginFilter(IReadOnlyList<(string Type, string Name)> plu
 
     public override bool IsStatic => true;
 
-    public override string Asks => Spell(plugins);
+    public override string Requirement => Format(plugins);
 
     /// <summary>Equal for tasks that need the same plugins.</summary>
     public string Key => string.Join(',', plugins);
@@ -54,13 +54,13 @@ internal sealed class PluginFilter(IReadOnlyList<(string Type, string Name)> plu
 
     public override string Describe(NodeLoad node) => Describe(node.Node);
 
-    public string Describe(Node? node) => $"it has no {Spell(Missing(node))}";
+    public string Describe(Node? node) => $"it has no {Format(Missing(node))}";
 
     // An engine that says nothing about itself may have any of them.
     private IEnumerable<(string Type, string Name)> Missing(Node? node) =>
         node?.Description?.Engine is { } engine ? plugins.Where(p => !Has(engine, p)) : [];
 
-    private static string Spell(IEnumerable<(string Type, string Name)> plugins) =>
+    private static string Format(IEnumerable<(string Type, string Name)> plugins) =>
         string.Join(", ", plugins.Distinct().Select(p => $"{p.Type.ToLowerInvariant()} plugin {p.Name}{(p == Overlay ? " (needs swarmd running as root on a Docker host, or a Docker engine that joined directly)" : "")}"));
 
     private static bool Has(EngineDescription engine, (string Type, string Name) plugin)

@@ -8,7 +8,7 @@ internal sealed class ReadyFilter()
 {
     public static readonly ReadyFilter Instance = new();
 
-    public override string Asks => "a node that is READY and ACTIVE";
+    public override string Requirement => "a node that is READY and ACTIVE";
 
     public override bool Passes(NodeLoad node) => node.IsReady;
 

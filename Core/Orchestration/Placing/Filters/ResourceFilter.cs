@@ -19,12 +19,12 @@ internal sealed class ResourceFilter(Resources reserved)
             ? new ResourceFilter(reserved)
             : null;
 
-    public override string Asks => string.Join(", ", Asked().Where(a => a.Amount > 0).Select(a => Amount(a.Resource, a.Amount)));
+    public override string Requirement => string.Join(", ", Asked().Where(a => a.Amount > 0).Select(a => Amount(a.Resource, a.Amount)));
 
     public override bool Passes(NodeLoad node) =>
         node.FreeCpu >= _cpu && node.FreeMemory >= _memory && (!_hasGeneric || HasGeneric(node));
 
-    public override string Describe(NodeLoad node) => string.Join("; ", Shortages(node).Select(Spell).DefaultIfEmpty("it has no such generic resources"));
+    public override string Describe(NodeLoad node) => string.Join("; ", Shortages(node).Select(Format).DefaultIfEmpty("it has no such generic resources"));
 
     /// <summary>What is asked for and not free.</summary>
     public IEnumerable<Shortage> Shortages(NodeLoad node) => Asked().Select(a => new Shortage
@@ -48,7 +48,7 @@ internal sealed class ResourceFilter(Resources reserved)
             .Select(g => (g.Key.Kind, g.Sum(r => r.DiscreteResourceSpec?.Value ?? 1), g.Key.IsNamed)),
     ];
 
-    private static string Spell(Shortage shortage) => string.Create(
+    private static string Format(Shortage shortage) => string.Create(
         CultureInfo.InvariantCulture, $"{Amount(shortage.Resource, shortage.Asked)} are reserved, {Number(shortage)} are free");
 
     private static string Amount(string resource, long amount) => resource switch

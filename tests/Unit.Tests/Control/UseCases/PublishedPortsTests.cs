@@ -105,7 +105,7 @@ public sealed class PublishedPortsTests : IAsyncDisposable
     [Fact]
     public async Task IngressPorts_NeedANodeThatCarriesThem_WhenTheyAreNew()
     {
-        var services = new UseCases.Services(_world.Store, new RandomIdSource(new Random(5)), _world.Time, SwarmOrleans.Control.Validation.ServedFeatures.Require);
+        var services = new UseCases.Services(_world.Store, new RandomIdSource(new Random(5)), _world.Time, SwarmOrleans.Control.Validation.SupportedFeatures.Require);
         await _world.CreateIngressAsync();
         await _world.CreateAsync(NodeWith("ours", "host"));
         var host = await services.CreateAsync(Spec("host", s => s.Endpoint = Ports(Port(8080, PortConfig.Types.PublishMode.Host))), Stop);

@@ -21,8 +21,8 @@ public sealed class ClusterVolumeTests
     {
         await using var test = SwarmOrleans.Testing.TestStore.Create();
         var ids = new RandomIdSource(new Random(1));
-        var volumes = new Volumes(test.Store, ids, ServedFeatures.RefuseVolume);
-        var services = new Services(test.Store, ids, TimeProvider.System, ServedFeatures.Require);
+        var volumes = new Volumes(test.Store, ids, SupportedFeatures.RefuseVolume);
+        var services = new Services(test.Store, ids, TimeProvider.System, SupportedFeatures.Require);
         await RefusedAsync(UseCaseError.Unimplemented, "cluster volumes are not supported", () => volumes.CreateAsync(Spec, Stop));
         await InvalidAsync("driver must be specified", () => volumes.CreateAsync(new VolumeSpec { Annotations = new Annotations { Name = "data" } }, Stop));
         ServiceSpec Mounting(Mount.Types.Type type) =>

@@ -17,7 +17,7 @@ public sealed class ProcessTasksTests : IAsyncDisposable
     private readonly UseCases.Services _services;
     private string _shop = "", _host = "";
 
-    public ProcessTasksTests() => _services = new UseCases.Services(_world.Store, new RandomIdSource(new Random(5)), _world.Time, ServedFeatures.Require);
+    public ProcessTasksTests() => _services = new UseCases.Services(_world.Store, new RandomIdSource(new Random(5)), _world.Time, SupportedFeatures.Require);
 
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 

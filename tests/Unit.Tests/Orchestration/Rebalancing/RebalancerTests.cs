@@ -97,11 +97,11 @@ public sealed class RebalancerTests
         var world = new BalanceWorld([BalanceWorld.Shape.Of(4), BalanceWorld.Shape.Of(0)], new());
         world.Nodes["n1"].Meta = new Meta { UpdatedAt = BalanceWorld.Before(TimeSpan.FromSeconds(10)) };
         var plan = Rebalancer.Plan(world.Input(steadyFor: TimeSpan.FromSeconds(30)));
-        Assert.Equal((0, BalanceWorld.Now + TimeSpan.FromSeconds(20)), (plan.Moves.Count, plan.LookAgainAt));
+        Assert.Equal((0, BalanceWorld.Now + TimeSpan.FromSeconds(20)), (plan.Moves.Count, plan.RetryAt));
         Assert.Equal(2, Rebalancer.Plan(world.Input(steadyFor: TimeSpan.FromSeconds(10))).Moves.Count);
         world.AddFailure("n1", TimeSpan.FromMinutes(4));
         plan = Rebalancer.Plan(world.Input());
-        Assert.Equal((0, BalanceWorld.Now + TimeSpan.FromMinutes(1)), (plan.Moves.Count, plan.LookAgainAt));
+        Assert.Equal((0, BalanceWorld.Now + TimeSpan.FromMinutes(1)), (plan.Moves.Count, plan.RetryAt));
     }
 
     [Fact]

@@ -2,11 +2,8 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>
-/// Whether nodes have the resources and host ports free for more tasks of one group. What runs on a node is looked at when the node is asked about first, and
-/// only so many nodes are looked at, so that no plan looks at all tasks of a large, full swarm.
-/// </summary>
-internal sealed class NodeRoom(PlacementGroup group, Func<string, IEnumerable<SwarmTask>> tasksOnNode)
+/// <summary>Checks nodes for free resources and host ports. Load is read lazily and for a bounded number of nodes, so that no plan scans all tasks.</summary>
+internal sealed class NodeCapacity(PlacementGroup group, Func<string, IEnumerable<SwarmTask>> tasksOnNode)
 {
     /// <summary>Most nodes that one plan looks into.</summary>
     public const int MaxNodes = 256;

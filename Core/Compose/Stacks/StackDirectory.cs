@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Compose.Stacks;
 
-/// <summary>The files that stack files name, seen from the directory of the first stack file, wherever the others are.</summary>
-internal sealed class StackHome(IStackFiles files, string firstStackFile)
+/// <summary>Resolves the paths in all stack files relative to the first file's directory.</summary>
+internal sealed class StackDirectory(IStackFiles files, string firstStackFile)
 {
     /// <summary>The whole path, without a slash at its end.</summary>
     public string PathOf(string path) => Path.TrimEndingDirectorySeparator(files.PathOf(firstStackFile, path));

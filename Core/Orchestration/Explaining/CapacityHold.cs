@@ -3,8 +3,8 @@ using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Says that a start-first service has no room for two tasks of a slot at once, and how its update goes on all the same.</summary>
-internal static class RoomHold
+/// <summary>Explains that a start-first update lacks the capacity for both tasks of a slot, and suggests stop-first.</summary>
+internal static class CapacityHold
 {
     /// <summary>One entry, or none while there is room, or while the old tasks' going would not make any.</summary>
     public static IEnumerable<Hold> Of(Workspace work, ExplainInput input)
@@ -14,7 +14,7 @@ internal static class RoomHold
             yield break;
         }
 
-        var crowded = work.Slots.Where(k => OverlapStep.WaitsForRoom(work, k)).ToList();
+        var crowded = work.Slots.Where(k => OverlapStep.WaitsForCapacity(work, k)).ToList();
         if (crowded.Count == 0)
         {
             yield break;
@@ -38,5 +38,5 @@ internal static class RoomHold
         };
     }
 
-    private static bool Fits(SwarmTask task, ExplainInput input) => new NodeExaminer(task, input).Explain(0).FittingNodes > 0;
+    private static bool Fits(SwarmTask task, ExplainInput input) => new NodeEvaluator(task, input).Explain(0).FittingNodes > 0;
 }

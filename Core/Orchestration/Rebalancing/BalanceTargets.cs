@@ -2,14 +2,14 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Which nodes may get tasks of a service by a rebalance.</summary>
-internal sealed class BalanceOpenings
+/// <summary>The nodes that are eligible to receive a service's tasks in a rebalance.</summary>
+internal sealed class BalanceTargets
 {
     private readonly BalanceInput _input;
     private readonly PlacementGroup _group;
     private readonly Dictionary<string, DateTimeOffset> _failures = [];
 
-    public BalanceOpenings(BalanceInput input, PlacementGroup group)
+    public BalanceTargets(BalanceInput input, PlacementGroup group)
     {
         (_input, _group) = (input, group);
         foreach (var task in input.Tasks)
@@ -22,12 +22,12 @@ internal sealed class BalanceOpenings
     }
 
     /// <summary>When the next node that was refused for its youth alone, or for a failure, will not be any more.</summary>
-    public DateTimeOffset? LookAgainAt { get; private set; }
+    public DateTimeOffset? RetryAt { get; private set; }
 
     /// <summary>The node is READY and ACTIVE, suits the tasks, has been so for a while, and no task of the service failed there lately.</summary>
     public bool IsOpen(Node node)
     {
-        if (!TaskFacts.IsOpen(node) || !Suits(node))
+        if (!TaskFacts.IsOpen(node) || !MatchesPlacement(node))
         {
             return false;
         }
@@ -45,11 +45,11 @@ internal sealed class BalanceOpenings
             return true;
         }
 
-        LookAgainAt = LookAgainAt is null || from < LookAgainAt ? from : LookAgainAt;
+        RetryAt = RetryAt is null || from < RetryAt ? from : RetryAt;
         return false;
     }
 
-    private bool Suits(Node node)
+    private bool MatchesPlacement(Node node)
     {
         if (_group.StaticFilters.Length == 0)
         {

@@ -2,8 +2,8 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Progress;
 
-/// <summary>The pause between two looks: longer where a look takes long, since managers have other work.</summary>
-internal sealed class PollPause(TimeProvider time)
+/// <summary>The delay between polls. It grows when polls are slow, to limit the load on managers.</summary>
+internal sealed class PollInterval(TimeProvider time)
 {
     private const int Factor = 10;
 

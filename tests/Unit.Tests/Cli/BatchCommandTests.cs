@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
 /// <summary>Commands take several names, and files by position, as Docker's do.</summary>
-public sealed class SeveralNamesTests : CommandLineTest
+public sealed class BatchCommandTests : CommandLineTest
 {
     [Fact]
     public async Task Services_AreRemovedShownAndListedTogether_OneThatIsMissingHoldsUpNone()

@@ -3,8 +3,8 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Names of those who write logs, each looked up once: <c>service.slot@node</c>.</summary>
-internal sealed class LogWriters(ControlRpc.ControlClient client, bool showsIds)
+/// <summary>Caches the name of each log source: <c>service.slot@node</c>.</summary>
+internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool showsIds)
 {
     private readonly Dictionary<LogContext, string> _names = [];
     private readonly Dictionary<string, string> _nodes = [];

@@ -2,18 +2,18 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>The node is of the kind that carries the task's networks already (NET-10).</summary>
-internal sealed class CarrierFilter(string[] carried, NetworkCarriers carriers)
+/// <summary>The node has the overlay driver that the task's networks already use (NET-10).</summary>
+internal sealed class OverlayDriverFilter(string[] overlayKeys, OverlayDriverUsage drivers)
     : PlacementFilter(PlacementRule.Carrier, "incompatible overlay driver on 1 node", "incompatible overlay driver on {0} nodes")
 {
-    public override string Asks => "the overlay driver that its networks already use";
+    public override string Requirement => "the overlay driver that its networks already use";
 
-    public static CarrierFilter? For(string[] carried, NetworkCarriers carriers) => carried.Length == 0 ? null : new CarrierFilter(carried, carriers);
+    public static OverlayDriverFilter? For(string[] overlayKeys, OverlayDriverUsage drivers) => overlayKeys.Length == 0 ? null : new OverlayDriverFilter(overlayKeys, drivers);
 
     public override bool Passes(NodeLoad node)
     {
         var isAgent = node.Node?.HasCarryingAgent() == true;
-        return Array.TrueForAll(carried, key => (carriers.AreAgents(key) ?? isAgent) == isAgent);
+        return Array.TrueForAll(overlayKeys, key => (drivers.AreAgents(key) ?? isAgent) == isAgent);
     }
 
     public override string Describe(NodeLoad node) => node.Node?.HasCarryingAgent() == true

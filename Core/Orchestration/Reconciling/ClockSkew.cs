@@ -4,10 +4,10 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// The times in a service's progress are those of the manager that wrote it. When its clock was ahead of this one's, or was set back since, what is to happen
-/// "then" would wait for as long as the clocks differ, be it days: the notes are brought to this manager's time.
+/// Shifts the timestamps in a service's progress to this manager's clock. Otherwise a deadline written under a clock that was ahead would be late by the
+/// whole skew.
 /// </summary>
-internal static class NoteTimes
+internal static class ClockSkew
 {
     /// <summary>Clocks that are kept right differ by less.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);

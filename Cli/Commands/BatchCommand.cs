@@ -3,8 +3,8 @@ using Grpc.Core;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Commands that take several names: one that fails does not keep the others from being done, and all failures are said at the end.</summary>
-internal static class SeveralNames
+/// <summary>Runs a command for several names, continues after a failure, and reports all failures at the end.</summary>
+internal static class BatchCommand
 {
     public static Command Command(GlobalOptions globals, string verb, string description, string argument, Func<ParseResult, string, CancellationToken, Task> actAsync)
     {

@@ -2,8 +2,8 @@ using System.Text;
 
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>Fields with commas between, as one line of a CSV file: a field that has a comma itself stands in double quotes, and a quote in it is doubled.</summary>
-internal static class CommaFields
+/// <summary>Parses one CSV record: a field with a comma is double-quoted, and a quote inside it is doubled.</summary>
+internal static class CsvFields
 {
     public static IReadOnlyList<string> Parse(string field, string text)
     {

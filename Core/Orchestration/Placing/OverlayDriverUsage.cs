@@ -3,15 +3,15 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Which kind of node carries what: agents of ours, or Docker engines that are members of the swarm themselves. The two do not hear each other, so the first task
-/// decides for a network, and for the published ports of a service; when the last is gone, the next decides anew (NET-10).
+/// Tracks whether swarmd's or Docker's overlay driver serves each network and each service's published ports. The drivers do not interoperate, so the
+/// first task decides until the last one is gone (NET-10).
 /// </summary>
-internal sealed class NetworkCarriers
+internal sealed class OverlayDriverUsage
 {
     private readonly Dictionary<string, Dictionary<NodeLoad, int>> _nodes = [];
 
     /// <summary>What of the task one kind carries alone: its networks, but for that of published ports, and the ports of its service.</summary>
-    public static string[] CarriedFor(SwarmTask task)
+    public static string[] KeysOf(SwarmTask task)
     {
         if (task.IsGuestRange())
         {
@@ -19,14 +19,14 @@ internal sealed class NetworkCarriers
             return [];
         }
 
-        var carried = task.Networks.Where(n => n.Network is { } network && !network.IsNodeLocal() && !network.IsIngress()).Select(n => n.Network.Id);
-        return [.. task.Endpoint?.Spec.NeedsIngress() == true ? carried.Append($"ports of {task.ServiceId}") : carried];
+        var overlayKeys = task.Networks.Where(n => n.Network is { } network && !network.IsNodeLocal() && !network.IsIngress()).Select(n => n.Network.Id);
+        return [.. task.Endpoint?.Spec.NeedsIngress() == true ? overlayKeys.Append($"ports of {task.ServiceId}") : overlayKeys];
     }
 
     /// <summary>A task is on the node.</summary>
-    public void Add(string[] carried, NodeLoad node)
+    public void Add(string[] overlayKeys, NodeLoad node)
     {
-        foreach (var key in carried)
+        foreach (var key in overlayKeys)
         {
             if (!_nodes.TryGetValue(key, out var nodes))
             {
@@ -38,9 +38,9 @@ internal sealed class NetworkCarriers
     }
 
     /// <summary>A task is there no more.</summary>
-    public void Subtract(string[] carried, NodeLoad node)
+    public void Subtract(string[] overlayKeys, NodeLoad node)
     {
-        foreach (var key in carried)
+        foreach (var key in overlayKeys)
         {
             if (_nodes.TryGetValue(key, out var nodes) && --nodes[node] == 0)
             {
@@ -54,10 +54,10 @@ internal sealed class NetworkCarriers
     }
 
     /// <summary>A number that is another one when another kind of node carries one of them.</summary>
-    public long KindsOf(string[] carried)
+    public long KindsOf(string[] overlayKeys)
     {
         var kinds = 0L;
-        foreach (var key in carried)
+        foreach (var key in overlayKeys)
         {
             kinds = (3 * kinds) + AreAgents(key) switch { null => 0, false => 1, true => 2 };
         }

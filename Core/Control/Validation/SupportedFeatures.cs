@@ -4,8 +4,8 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Validation;
 
-/// <summary>Refuses features that no part of the swarm provides: a task without them would run wrongly, or wait for ever.</summary>
-public static class ServedFeatures
+/// <summary>Refuses features that no node provides: their tasks would run incorrectly or stay pending.</summary>
+public static class SupportedFeatures
 {
     private const string NoVolumes = "cluster volumes are not supported by this version: CSI plugins are not run";
 

@@ -3,8 +3,8 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Output;
 
-/// <summary>Values as Docker's clients spell them in their lists: scripts take them apart.</summary>
-internal static class DockerWords
+/// <summary>Formats values as the docker CLI does in lists, which scripts parse.</summary>
+internal static class DockerText
 {
     private const int IdLength = 12;
     private const int ErrorLength = 30;
@@ -59,8 +59,8 @@ internal static class DockerWords
             return true;
         }
 
-        public override string ToString() => $"*:{Spell(first.PublishedPort, _published)}->{Spell(first.TargetPort, _target)}/{first.Protocol.ToString().ToLowerInvariant()}";
+        public override string ToString() => $"*:{Format(first.PublishedPort, _published)}->{Format(first.TargetPort, _target)}/{first.Protocol.ToString().ToLowerInvariant()}";
 
-        private static string Spell(uint from, uint to) => to > from ? string.Create(CultureInfo.InvariantCulture, $"{from}-{to}") : from.ToString(CultureInfo.InvariantCulture);
+        private static string Format(uint from, uint to) => to > from ? string.Create(CultureInfo.InvariantCulture, $"{from}-{to}") : from.ToString(CultureInfo.InvariantCulture);
     }
 }

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Compose.Variables;
 /// <c>${A:?why it is needed}</c>, <c>${A?why}</c>; the text after the sign may hold variables in braces itself. <c>$$</c> is a dollar sign.
 /// </summary>
 /// <param name="valueOf">Null for a variable that is not set.</param>
-internal sealed class Substitution(Func<string, string?> valueOf)
+internal sealed class Interpolation(Func<string, string?> valueOf)
 {
     private const int MaxDepth = 20;
 

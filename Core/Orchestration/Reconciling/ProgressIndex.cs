@@ -2,8 +2,8 @@ using Google.Protobuf.Collections;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>What is remembered about things with a key, found at once; written back by <see cref="Flush"/>.</summary>
-internal sealed class Notes<TKey, TNote>
+/// <summary>A keyed index over progress records, written back by <see cref="Flush"/>.</summary>
+internal sealed class ProgressIndex<TKey, TNote>
     where TKey : notnull
     where TNote : class
 {
@@ -11,7 +11,7 @@ internal sealed class Notes<TKey, TNote>
     private readonly Func<TNote, TKey> _keyOf;
     private readonly Dictionary<TKey, TNote> _notes;
 
-    public Notes(RepeatedField<TNote> field, Func<TNote, TKey> keyOf)
+    public ProgressIndex(RepeatedField<TNote> field, Func<TNote, TKey> keyOf)
     {
         _field = field;
         _keyOf = keyOf;

@@ -2,7 +2,7 @@ using SwarmOrleans.Compose.Variables;
 
 namespace SwarmOrleans.Tests.Unit.Compose;
 
-public sealed class SubstitutionTests
+public sealed class InterpolationTests
 {
     private static readonly Dictionary<string, string> Set = new() { ["A"] = "a", ["EMPTY"] = "" };
 
@@ -32,5 +32,5 @@ public sealed class SubstitutionTests
     [InlineData("${1}", "\"${1}\" has invalid interpolation syntax; write $$ for a dollar sign")]
     public void BadUse_IsRefused(string text, string message) => Assert.Equal(message, Assert.Throws<FormatException>(() => New().Apply(text)).Message);
 
-    private static Substitution New() => new(name => Set.GetValueOrDefault(name));
+    private static Interpolation New() => new(name => Set.GetValueOrDefault(name));
 }

@@ -3,11 +3,8 @@ using YamlDotNet.Core.Events;
 
 namespace SwarmOrleans.Compose.Yaml;
 
-/// <summary>
-/// Looks at a file's shape before its tree is built: to build one that is too deep would end the process, and to compare keys that are made of aliases of each other
-/// would never end.
-/// </summary>
-internal sealed class ShapeCheck(string file, int maxDepth)
+/// <summary>Checks YAML before its tree is built: deep nesting would overflow the stack, and comparing keys made of aliases might never finish.</summary>
+internal sealed class YamlStructureCheck(string file, int maxDepth)
 {
     // For each open map, whether a key comes next; null for a list.
     private readonly Stack<bool?> _open = new();
@@ -70,5 +67,5 @@ internal sealed class ShapeCheck(string file, int maxDepth)
         }
     }
 
-    private Place At(ParsingEvent node) => new(file, node.Start.Line, node.Start.Column);
+    private SourceLocation At(ParsingEvent node) => new(file, node.Start.Line, node.Start.Column);
 }

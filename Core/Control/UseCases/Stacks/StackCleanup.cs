@@ -3,11 +3,8 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>
-/// Removes former secrets and configs of a stack: those whose content has changed since, when no service can need them any more, be it by its spec, its previous
-/// spec or a revision that it can return to.
-/// </summary>
-internal static class StackRetirement
+/// <summary>Removes a stack's superseded secrets and configs once no spec, previous spec or revision references them.</summary>
+internal static class StackCleanup
 {
     /// <returns>What was removed.</returns>
     public static async Task<IReadOnlyList<StackChange>> RetireAsync(this ISwarmStore store, DeployStackRequest request, CancellationToken cancellationToken)

@@ -7,16 +7,16 @@ namespace SwarmOrleans.Control;
 /// A removed service keeps its name, ports and networks until its tasks have stopped (DEA-1). A deployment that needs them waits for that, so that a stack can be
 /// removed and deployed again at once.
 /// </summary>
-internal static class StackDepartures
+internal static class StackRemovalWait
 {
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromMinutes(2);
 
     /// <returns>A view in which nothing that the request needs is being removed.</returns>
     /// <exception cref="UseCaseException">It takes too long.</exception>
-    public static async Task<StoreView> WaitForDeparturesAsync(this ISwarmStore store, DeployStackRequest request, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<StoreView> WaitForRemovalsAsync(this ISwarmStore store, DeployStackRequest request, TimeProvider time, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
-        if (Leaving(view, request) is null)
+        if (PendingRemoval(view, request) is null)
         {
             return view;
         }
@@ -28,7 +28,7 @@ internal static class StackDepartures
             await foreach (var batch in store.WatchAsync(view.Version, stop.Token))
             {
                 view = batch.View;
-                if (Leaving(view, request) is null)
+                if (PendingRemoval(view, request) is null)
                 {
                     return view;
                 }
@@ -39,10 +39,10 @@ internal static class StackDepartures
             // Said below.
         }
 
-        throw UseCaseException.Precondition($"{Leaving(view, request)} is being removed, and its tasks have not stopped within {RemovalTimeout.TotalMinutes} minutes; try again later");
+        throw UseCaseException.Precondition($"{PendingRemoval(view, request)} is being removed, and its tasks have not stopped within {RemovalTimeout.TotalMinutes} minutes; try again later");
     }
 
-    private static string? Leaving(StoreView view, DeployStackRequest request)
+    private static string? PendingRemoval(StoreView view, DeployStackRequest request)
     {
         var network = request.Networks.Select(n => view.FindByName<Network>(n.Annotations?.Name ?? "")).FirstOrDefault(n => n?.PendingDelete == true);
         return network is not null ? $"network {network.Spec.Annotations.Name}"

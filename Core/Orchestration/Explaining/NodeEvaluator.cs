@@ -2,11 +2,8 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>
-/// Asks the scheduler's own filters about every node for one task, on the state of a view. Only what the task asks for is counted; a task that asks for nothing
-/// that others can take looks at no other task.
-/// </summary>
-internal sealed class NodeExaminer
+/// <summary>Evaluates the scheduler's filters on every node for one task. Other tasks are read only if the task competes with them for resources.</summary>
+internal sealed class NodeEvaluator
 {
     private readonly PlacementGroup _group;
     private readonly List<NodeLoad> _nodes = [];
@@ -14,27 +11,27 @@ internal sealed class NodeExaminer
 
     /// <param name="task">A task that has no node yet; one that was made for a node is asked about at that node alone.</param>
     /// <param name="input">The view.</param>
-    public NodeExaminer(SwarmTask task, ExplainInput input)
+    public NodeEvaluator(SwarmTask task, ExplainInput input)
     {
         _input = input;
         var service = new ServiceLoad(task.ServiceId);
         var volumes = new VolumeSet();
-        var carriers = new NetworkCarriers();
+        var drivers = new OverlayDriverUsage();
         var attached = WithNetworks(task, input);
-        _group = new PlacementGroup(attached, service, volumes, new EngineCensus(input.AllNodes), carriers);
+        _group = new PlacementGroup(attached, service, volumes, new EngineCensus(input.AllNodes), drivers);
         if (_group.VolumeMounts is not null)
         {
             Fill(volumes, input);
         }
 
-        Fill(carriers, attached, input);
+        Fill(drivers, attached, input);
 
         // The number of its tasks of the service is counted from the service.
         var mustCount = Array.Exists(_group.LoadFilters, f => f.Rule is PlacementRule.Resources or PlacementRule.HostPorts);
         var reader = new NodeLoadReader(mustCount ? input.TasksOnNode : _ => []);
         foreach (var node in task.NodeId.Length == 0 ? input.AllNodes() : input.FindNode(task.NodeId) is { } own ? [own] : [])
         {
-            _nodes.Add(reader.Read(node, _nodes.Count, IsThere));
+            _nodes.Add(reader.Read(node, _nodes.Count, OccupiesNode));
         }
 
         if (Array.Exists(_group.LoadFilters, f => f.Rule == PlacementRule.MaxReplicas))
@@ -61,7 +58,7 @@ internal sealed class NodeExaminer
         }
 
         var rules = Enumerable.Range(0, filters.Length).Where(i => failed[i] > 0)
-            .Select(i => new RuleSummary { Rule = filters[i].Rule, Asks = filters[i].Asks, Nodes = failed[i], OnlyNodes = only[i] })
+            .Select(i => new RuleSummary { Rule = filters[i].Rule, Asks = filters[i].Requirement, Nodes = failed[i], OnlyNodes = only[i] })
             .OrderByDescending(r => r.Nodes).ThenBy(r => r.Rule);
         var shown = _nodes.Zip(failures).OrderBy(n => n.Second.Length).ThenBy(n => n.First.Node!.DisplayName(), StringComparer.Ordinal)
             .ThenBy(n => n.First.Id, StringComparer.Ordinal).Take(limit);
@@ -76,7 +73,7 @@ internal sealed class NodeExaminer
     }
 
     // As the scheduler counts: what has a node, until it has ended (SCH-4).
-    private static bool IsThere(SwarmTask task) => task.Observed() >= TaskState.Assigned && task.NodeId.Length > 0 && !task.HasEnded();
+    private static bool OccupiesNode(SwarmTask task) => task.Observed() >= TaskState.Assigned && task.NodeId.Length > 0 && !task.HasEnded();
 
     // Which network plugins a task needs is known once it is on its networks; one that waits for a node has that still to come.
     private static SwarmTask WithNetworks(SwarmTask task, ExplainInput input)
@@ -93,14 +90,14 @@ internal sealed class NodeExaminer
     }
 
     // One task is enough to know the kind.
-    private void Fill(NetworkCarriers carriers, SwarmTask task, ExplainInput input)
+    private void Fill(OverlayDriverUsage drivers, SwarmTask task, ExplainInput input)
     {
-        foreach (var key in _group.Carried)
+        foreach (var key in _group.OverlayKeys)
         {
             var others = task.Networks.Any(n => n.Network?.Id == key) ? input.TasksOnNetwork(key) : input.TasksOfService(task.ServiceId);
-            if (others.Where(t => t.Id != task.Id && IsThere(t)).Select(t => input.FindNode(t.NodeId)).FirstOrDefault(n => n is not null) is { } node)
+            if (others.Where(t => t.Id != task.Id && OccupiesNode(t)).Select(t => input.FindNode(t.NodeId)).FirstOrDefault(n => n is not null) is { } node)
             {
-                carriers.Add([key], new NodeLoadReader(_ => []).Read(node, 0, IsThere));
+                drivers.Add([key], new NodeLoadReader(_ => []).Read(node, 0, OccupiesNode));
             }
         }
     }
@@ -112,7 +109,7 @@ internal sealed class NodeExaminer
             volumes.Set(volume.Id, volume);
         }
 
-        foreach (var task in input.AllNodes().SelectMany(n => input.TasksOnNode(n.Id)).Where(t => t.Volumes.Count > 0 && IsThere(t)))
+        foreach (var task in input.AllNodes().SelectMany(n => input.TasksOnNode(n.Id)).Where(t => t.Volumes.Count > 0 && OccupiesNode(t)))
         {
             foreach (var volume in task.Volumes)
             {
@@ -127,7 +124,7 @@ internal sealed class NodeExaminer
         var indexes = _nodes.ToDictionary(n => n.Id, n => n.Index);
         foreach (var task in tasks)
         {
-            if (task.IsWanted() && IsThere(task) && indexes.TryGetValue(task.NodeId, out var index))
+            if (task.IsWanted() && OccupiesNode(task) && indexes.TryGetValue(task.NodeId, out var index))
             {
                 service.Add(index);
             }
@@ -157,7 +154,7 @@ internal sealed class NodeExaminer
         return refusal;
     }
 
-    private IEnumerable<PortUse> Uses(NodeLoad node, HashSet<HostPort> ports) => _input.TasksOnNode(node.Id).Where(IsThere)
+    private IEnumerable<PortUse> Uses(NodeLoad node, HashSet<HostPort> ports) => _input.TasksOnNode(node.Id).Where(OccupiesNode)
         .SelectMany(task => HostPort.Of(task).Where(ports.Contains).Select(port => new PortUse
         {
             Protocol = port.Protocol,

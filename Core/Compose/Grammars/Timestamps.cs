@@ -4,11 +4,8 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace SwarmOrleans.Compose.Grammars;
 
-/// <summary>
-/// Points in time: how long ago (<c>10m</c>), a date with or without a time and an offset (<c>2030-01-01T12:00:00+02:00</c>), or seconds since 1970. Without an
-/// offset they are times of this machine.
-/// </summary>
-internal static partial class Moments
+/// <summary>Parses a relative time (<c>10m</c>), a date with optional time and offset, or Unix seconds. The default time zone is the local one.</summary>
+internal static partial class Timestamps
 {
     public static Timestamp Parse(string field, string text, DateTimeOffset now)
     {
