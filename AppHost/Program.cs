@@ -23,7 +23,6 @@ static async Task<int> RunAsync(AppHostOptions options, CancellationToken cancel
         builder.Configuration["ASPIRE_CLI_PID"] ??= launcher;
     }
 
-    LocalCertificate.Use(builder.Services);
     var swarm = builder.AddSwarm("swarm", options.Managers, options.Workers, options.Port).WithExecutor(options.Executor);
     if (options.StateDirectory is { } directory)
     {

@@ -91,11 +91,6 @@ public static class SwarmListener
 
     private static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, PeerConnections? peers)
     {
-        if (connection.Features.Get<ISslStreamFeature>() is { } tls)
-        {
-            IdleTls.ReleaseIdleBuffers(tls.SslStream);
-        }
-
         using (PeerOf(connection) is { } peer ? peers?.Track(connection, peer.NodeId, isManagers: false) : null)
         {
             await next(connection);
