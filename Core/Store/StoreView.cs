@@ -119,7 +119,7 @@ public sealed class StoreView
     /// <summary>Some object holds the key: one of <see cref="StoreKeys"/>.</summary>
     public bool IsHeld(string key) => IdGroup.ToArray(_tables.Index(IndexName.HolderOfKey, key)).Length > 0;
 
-    /// <summary>Debug builds: throws if anyone changed an object of this view.</summary>
+    /// <summary>Throws if an object of this view was mutated and <see cref="FreezeGuard"/> is enabled.</summary>
     internal void VerifyFrozen() => FreezeGuard.Verify(_tables);
 
     internal IReadOnlyCollection<T> ByIndex<T>(IndexName index, string key)

@@ -175,7 +175,6 @@ public sealed class ProposingTests
         Assert.Equal(2, lacking.Current.Count<Service>());
     }
 
-#if DEBUG
     [Fact]
     public async Task ObjectOfTheStoreChanged_IsNoticed()
     {
@@ -184,7 +183,6 @@ public sealed class ProposingTests
         service.Spec.Annotations.Name = "changed";
         await Assert.ThrowsAsync<InvalidOperationException>(async () => await test.DisposeAsync());
     }
-#endif
 
     private static SwarmStoreOptions Options(string id, TimeProvider? time = null) =>
         new() { ManagerId = id, BootId = "boot", Keyring = Keys, TimeProvider = time ?? TimeProvider.System, CommitDeadline = TimeSpan.FromDays(1) };
