@@ -1,5 +1,7 @@
+using SwarmOrleans.Tests.EndToEnd.Harness;
 using Xunit.Sdk;
 using Xunit.v3;
 
-// Each test starts up to six processes: side by side they would only measure each other.
-[assembly: Parallelization(Mode = ParallelMode.None)]
+// A test mostly waits for its swarm of up to six processes: two classes at a time fit on two cores.
+[assembly: Parallelization(Mode = ParallelMode.Collections, MaxThreads = 2)]
+[assembly: AssemblyFixture(typeof(SharedSwarms))]

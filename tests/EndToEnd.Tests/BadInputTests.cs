@@ -3,13 +3,13 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>What an operator gets wrong: a clear line, an exit code, and nothing lost.</summary>
-public sealed class BadInputTests
+public sealed class BadInputTests(SharedSwarms shared)
 {
     [Fact]
     public async Task Daemon_NamesWhatIsWrong()
     {
-        await using var swarm = new TestSwarm();
-        var address = await swarm.StartFirstAsync("m1");
+        var swarm = await shared.WithProcessesAsync();
+        var address = swarm.AddressOf("m1");
         var (worker, _) = await swarm.TokensAsync();
         var other = swarm.DirectoryOf("other");
         await FailsAsync("invalid join token", "-d", other, "--join-addr", address, "--join-token", "SWMTKN-1-abc-def");
@@ -106,7 +106,6 @@ public sealed class BadInputTests
         string[] quick = arguments.Contains("--listen-remote-api") ? [] : ["--listen-remote-api", TestSwarm.FreeAddress()];
         using var process = NodeProcess.Start(BuiltPrograms.Swarmd, [.. arguments, .. quick, "--executor", "process"]);
         var exitCode = await process.WaitAsync(TimeSpan.FromSeconds(30));
-        await Task.Delay(100, TestContext.Current.CancellationToken);
         Assert.Contains(message, process.Log, StringComparison.Ordinal);
         Assert.Equal(1, exitCode);
     }

@@ -47,9 +47,6 @@ public sealed class DockerTests
         await swarm.KillAsync("m1");
         swarm.Restart("m1");
         await swarm.UntilAsync("back", async () => (await swarm.RunAsync("node", "ls")).Contains(" READY ", StringComparison.Ordinal));
-        await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
-        Assert.Equal(before, await swarm.RunningAsync("spec"));
-        Assert.Equal(container, (await docker.DoAsync("ps", "-q")).Trim());
 
         await swarm.DoAsync(
             "service", "create", "--name", "fails", "--image", "busybox:1", "--command", "/bin/sh", "--args", "-c", "--args", "echo trying; echo cannot >&2; exit 1",
@@ -59,6 +56,10 @@ public sealed class DockerTests
         Assert.Equal(("fails.1@m1❯ trying\n", "fails.1@m1❯ cannot\n"), (logs.StandardOutput, logs.StandardError));
         await swarm.DoAsync("service", "create", "--name", "missing", "--image", "no-such-image:1", "--restart-condition", "none");
         await swarm.UntilAsync("rejected", async () => (await swarm.RunAsync("service", "ps", "-a", "missing")).Contains("REJECTED", StringComparison.Ordinal));
+
+        // The restarted agent has run later assignments, so it has adopted the earlier one.
+        Assert.Equal(before, await swarm.RunningAsync("spec"));
+        Assert.Equal(container, (await docker.DoAsync("ps", "-q")).Trim());
         await swarm.DoAsync("service", "rm", "spec");
         await swarm.UntilAsync("container gone", async () => !(await docker.DoAsync("ps", "-aq")).Contains(container, StringComparison.Ordinal));
     }

@@ -6,6 +6,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
+[Collection(typeof(Exclusive))]
 public sealed class DoctorTests
 {
     [Fact]

@@ -28,7 +28,7 @@ public sealed partial class DurabilityTests
         }
 
         Assert.All(swarm.Names, name => Assert.True(IsWrittenThrough(swarm[name].Id), $"{name}: term and vote are not written through"));
-        await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+        await swarm.UntilAsync("strace is attached", () => Task.FromResult(tracers.TrueForAll(t => t.Log.Contains("attached", StringComparison.Ordinal))));
         var acknowledged = new List<(double Begin, double End)>();
         for (var i = 0; i < 10; i++)
         {

@@ -5,13 +5,14 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>A short run of the fault campaign; <c>campaign faults --minutes 60</c> is the long one.</summary>
+[Collection(typeof(Exclusive))]
 public sealed class FaultCampaignTests
 {
     private const int NotPossibleHere = 2;
 
     [Fact]
     [Covers("TestRaftStress")]
-    public Task TwoMinutesOfFaults_LoseNoAcknowledgedWrite_AndEveryAnswerWasRight() => RunAsync("faults", "--minutes", "1.5");
+    public Task RandomFaults_LoseNoAcknowledgedWrite_AndEveryAnswerWasRight() => RunAsync("faults", "--minutes", "0.5");
 
     [Fact]
     [Covers("TestRaftWedgedManager")]

@@ -4,38 +4,30 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>What images bring along: their health checks, and new content under an old tag.</summary>
-public sealed class ImageTests
+public sealed class ImageTests(SharedSwarms shared)
 {
     [Fact]
     public async Task HealthCheckOfTheImage_Counts_AndAContainerThatBecomesUnhealthyIsReplaced()
     {
-        DockerDaemon.RequireDocker();
-        await using var docker = await DockerDaemon.StartAsync();
-        await docker.ImportAsync("busybox:1");
-        await MakeAsync(docker, "web:1", "HEALTHCHECK --interval=1s --retries=1 CMD test ! -e /ill");
-        await using var swarm = new TestSwarm("docker", docker.Socket);
-        await swarm.StartFirstAsync("m1");
-        await swarm.DoAsync("service", "create", "--name", "web", "--image", "web:1");
-        await swarm.UntilAsync("healthy and running", async () => (await swarm.RunningAsync("web")).Count == 1);
-        var task = (await swarm.RunningAsync("web"))[0].Id;
-        Assert.Equal("healthy", (await docker.DoAsync("inspect", "--format", "{{.State.Health.Status}}", $"web.1.{task}")).Trim());
-        await docker.DoAsync("exec", $"web.1.{task}", "/bin/sh", "-c", "echo > /ill");
-        await swarm.UntilAsync("replaced", async () => (await swarm.RunningAsync("web")) is [var next] && next.Id != task);
-        Assert.Contains("unhealthy container", await swarm.DoAsync("service", "ps", "-a", "web"), StringComparison.Ordinal);
+        var (swarm, docker) = await shared.WithDockerAsync();
+        await MakeAsync(docker, "checked:1", "HEALTHCHECK --interval=1s --retries=1 CMD test ! -e /ill");
+        await swarm.DoAsync("service", "create", "--name", "checked", "--image", "checked:1");
+        await swarm.UntilAsync("healthy and running", async () => (await swarm.RunningAsync("checked")).Count == 1);
+        var task = (await swarm.RunningAsync("checked"))[0].Id;
+        Assert.Equal("healthy", (await docker.DoAsync("inspect", "--format", "{{.State.Health.Status}}", $"checked.1.{task}")).Trim());
+        await docker.DoAsync("exec", $"checked.1.{task}", "/bin/sh", "-c", "echo > /ill");
+        await swarm.UntilAsync("replaced", async () => (await swarm.RunningAsync("checked")) is [var next] && next.Id != task);
+        Assert.Contains("unhealthy container", await swarm.DoAsync("service", "ps", "-a", "checked"), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Tag_IsLookedUpAtEachStart_WithTheServicesCredentials_AndServesFromTheNodeWithoutItsRegistry()
     {
-        DockerDaemon.RequireDocker();
+        var (swarm, docker) = await shared.WithDockerAsync();
         ImageRegistry.Require();
-        await using var docker = await DockerDaemon.StartAsync();
         await using var registry = await ImageRegistry.StartAsync();
-        await docker.ImportAsync("busybox:1");
         var image = $"{registry.Address}/web:1";
         await PublishAsync("old");
-        await using var swarm = new TestSwarm("docker", docker.Socket);
-        await swarm.StartFirstAsync("m1");
 
         await swarm.DoAsync("service", "create", "--name", "stranger", "--image", image, "--restart-condition", "none");
         await swarm.UntilAsync("rejected", async () => (await swarm.RunAsync("service", "ps", "-a", "stranger")).Contains("no basic auth credentials", StringComparison.Ordinal));

@@ -3,7 +3,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>The session of SwarmKit's README, step by step, with real processes.</summary>
-public sealed class ReadmeSessionTests
+public sealed class ReadmeSessionTests(SharedSwarms shared)
 {
     [Fact]
     public async Task ProcessExecutor_WholeSession()
@@ -15,8 +15,7 @@ public sealed class ReadmeSessionTests
     [Fact]
     public async Task ServiceWithoutCommand_WaitsWhereNoNodeHasAnEngine_AndSaysWhy()
     {
-        await using var swarm = new TestSwarm();
-        await swarm.StartFirstAsync("node-1");
+        var swarm = await shared.WithProcessesAsync();
         await swarm.DoAsync("service", "create", "--name", "redis", "--image", "redis:3.0.5");
         await swarm.UntilAsync("pending", async () => (await swarm.RunAsync("service", "inspect", "redis"))
             .Contains("no container engine on 1 node", StringComparison.Ordinal));
@@ -60,7 +59,7 @@ public sealed class ReadmeSessionTests
         Assert.Equal(4, perNode.Count);
         Assert.True(perNode.Max() - perNode.Min() <= 1);
 
-        await swarm.DoAsync("service", "update", "redis", "--image", "redis:3.0.6");
+        await swarm.DoAsync("service", "update", "redis", "--image", "redis:3.0.6", "--update-monitor", "1s");
         await swarm.UntilAsync("update completed", async () => (await swarm.RunAsync("service", "inspect", "redis"))
             .Contains("update completed", StringComparison.Ordinal), 120);
         await RunningAsync(swarm, "redis:3.0.6", 6);

@@ -3,15 +3,14 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary><c>swarmctl service</c> as scripts use it.</summary>
-public sealed class ServiceCommandTests
+public sealed class ServiceCommandTests(SharedSwarms shared)
 {
     private const string Talk = "echo hello; exec sleep 1000";
 
     [Fact]
     public async Task Create_WaitsWhenItIsTold_AndAUpdateThatFailsSaysSo()
     {
-        await using var swarm = new TestSwarm();
-        await swarm.StartFirstAsync("m1");
+        var swarm = await shared.WithProcessesAsync();
         string[] settings = ["--replicas", "3", "--update-monitor", "1s", "--update-parallelism", "1", "--command", "/bin/sh"];
         var created = await swarm.TryAsync(["service", "create", "--detach=false", "--name", "web", .. settings, "x", "-c", Talk]);
         Assert.Equal((0, 3), (created.ExitCode, (await swarm.RunningAsync("web")).Count));
@@ -29,11 +28,7 @@ public sealed class ServiceCommandTests
     [Fact]
     public async Task Logs_ThatAreFollowed_HaveAllThatLaterContainersWrite_AndTheirDetails()
     {
-        DockerDaemon.RequireDocker();
-        await using var docker = await DockerDaemon.StartAsync();
-        await docker.ImportAsync("busybox:1");
-        await using var swarm = new TestSwarm("docker", docker.Socket);
-        await swarm.StartFirstAsync("m1");
+        var (swarm, _) = await shared.WithDockerAsync();
         await swarm.DoAsync(
             "service", "create", "--name", "talk", "--replicas", "0", "--entrypoint", "/bin/sh", "--container-label", "tier=front", "--log-driver", "json-file", "--log-opt", "labels=tier",
             "busybox:1", "-c", Talk);

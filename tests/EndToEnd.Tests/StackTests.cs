@@ -76,12 +76,18 @@ public sealed class StackTests
         await File.WriteAllTextAsync(file, Many(services, "old"), TestContext.Current.CancellationToken);
         await swarm.DoAsync("stack", "deploy", "--detach", "-c", file, "s");
         await File.WriteAllTextAsync(file, Many(services, "new"), TestContext.Current.CancellationToken);
-        var nodes = (await swarm.DoAsync("node", "ls")).Split('\n');
-        var leader = swarm.Names.Single(name => nodes.Any(line => line.Contains($" {name} ", StringComparison.Ordinal) && line.Contains("REACHABLE *", StringComparison.Ordinal)));
+        var leader = await swarm.LeaderAsync();
         swarm.Contact = swarm.Names.First(name => name != leader);
 
+        // Kill the leader as soon as it has applied any part of the deployment.
+        using var connection = ControlConnection.Open(swarm.SocketOf(leader));
         var deployment = swarm.TryAsync("stack", "deploy", "--detach", "-c", file, "s");
-        await Task.Delay(400, TestContext.Current.CancellationToken);
+        for (var hasBegun = false; !hasBegun && !deployment.IsCompleted;)
+        {
+            var listed = await connection.Client.ListServicesAsync(new(), cancellationToken: TestContext.Current.CancellationToken);
+            hasBegun = listed.Services.Any(s => s.Spec.Annotations.Labels["round"] == "new");
+        }
+
         await swarm.KillAsync(leader);
         var isDone = (await deployment).ExitCode == 0;
 

@@ -32,9 +32,9 @@ internal sealed class DockerDaemon : IAsyncDisposable
     /// <summary>Skips the test, saying why, where there is no Docker or no right to start it.</summary>
     public static void RequireDocker(bool needsNetworkNamespaces = false)
     {
-        if (!File.Exists("/usr/sbin/dockerd"))
+        if (!(Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(directory => File.Exists(Path.Combine(directory, "dockerd"))))
         {
-            Assert.Skip("Docker's daemon is not installed (Debian package docker.io)");
+            Assert.Skip("dockerd is not on the PATH (Debian package docker.io)");
         }
 
         if (Environment.UserName != "root")

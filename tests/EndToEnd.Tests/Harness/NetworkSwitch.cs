@@ -5,7 +5,9 @@ namespace SwarmOrleans.Tests.EndToEnd.Harness;
 /// <summary>Network namespaces that reach each other, as machines on one switch, and nothing else.</summary>
 internal sealed class NetworkSwitch : IAsyncDisposable
 {
-    private readonly string _name = string.Create(CultureInfo.InvariantCulture, $"swarmswitch{Environment.ProcessId}");
+    private static int _count;
+
+    private readonly string _name = string.Create(CultureInfo.InvariantCulture, $"swarmswitch{Environment.ProcessId}x{Interlocked.Increment(ref _count)}");
     private readonly List<string> _hosts = [];
 
     /// <param name="hosts">How many machines are on it.</param>

@@ -7,18 +7,21 @@ namespace SwarmOrleans.Tests.EndToEnd.Harness;
 /// <summary>A client that writes one object after the other, through another manager whenever one does not answer.</summary>
 internal sealed class RovingLoad : IAsyncDisposable
 {
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ControlConnection[] _managers;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
     private long _longest;
+    private int _acknowledged;
 
     private RovingLoad(IEnumerable<string> sockets)
     {
         _managers = [.. sockets.Select(ControlConnection.Open)];
         _running = RunAsync();
     }
+
+    public int Acknowledged => Volatile.Read(ref _acknowledged);
 
     /// <summary>The longest time between two acknowledgements.</summary>
     public TimeSpan LongestPause => TimeSpan.FromTicks(Interlocked.Read(ref _longest));
@@ -46,6 +49,7 @@ internal sealed class RovingLoad : IAsyncDisposable
             try
             {
                 await _managers[at].WriteAsync(string.Create(CultureInfo.InvariantCulture, $"r{i}"), CallTimeout);
+                Interlocked.Increment(ref _acknowledged);
                 _longest = Math.Max(_longest, Stopwatch.GetElapsedTime(last).Ticks);
                 last = Stopwatch.GetTimestamp();
             }

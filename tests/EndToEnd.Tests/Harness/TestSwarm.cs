@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using CliWrap;
@@ -47,12 +46,7 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
     /// <summary>Number of tasks that a manager knows of.</summary>
     public static async Task<int> TasksAsync(ControlConnection connection) => (await connection.Client.ListTasksAsync(new ListTasksRequest())).Tasks.Count;
 
-    public static string FreeAddress(IPAddress? address = null)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(address ?? IPAddress.Loopback, 0));
-        return socket.LocalEndPoint!.ToString()!;
-    }
+    public static string FreeAddress(IPAddress? address = null) => TestPorts.Next(address ?? IPAddress.Loopback).ToString();
 
     /// <summary>Starts the first manager.</summary>
     public async Task<string> StartFirstAsync(string name, string? address = null)
@@ -145,7 +139,15 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
         return tasks;
     }
 
-    public async Task UntilAsync(string what, Func<Task<bool>> condition, int seconds = 60)
+    /// <summary>Waits for a Raft leader and returns its name.</summary>
+    public async Task<string> LeaderAsync()
+    {
+        string? row = null;
+        await UntilAsync("a leader", async () => (row = Array.Find((await RunAsync("node", "ls")).Split('\n'), l => l.Contains("REACHABLE *", StringComparison.Ordinal))) is not null);
+        return Names.Single(name => row!.Contains($" {name} ", StringComparison.Ordinal));
+    }
+
+    public async Task UntilAsync(string what, Func<Task<bool>> condition, int seconds = 120)
     {
         var watch = Stopwatch.StartNew();
         while (!await condition())
@@ -155,7 +157,8 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
                 Assert.Fail($"not within {seconds} s: {what}\n{await DescribeAsync()}");
             }
 
-            await Task.Delay(100, TestContext.Current.CancellationToken);
+            // Most conditions start swarmctl: back off, to leave the CPU to the swarm.
+            await Task.Delay((int)Math.Clamp(watch.ElapsedMilliseconds / 5, 100, 1000), TestContext.Current.CancellationToken);
         }
     }
 

@@ -2,6 +2,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd.Telemetry;
 
+[Collection(typeof(Exclusive))]
 public sealed class TelemetryTests
 {
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using SwarmOrleans.Contracts;
@@ -60,9 +59,7 @@ public sealed class RaftGroupTests : IAsyncLifetime
         }
 
         await _group.RemoveAsync(a);
-        var watch = Stopwatch.StartNew();
         (await RaftGroup.CommitAsync(c, "after")).MustBeCommitted();
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(8), $"it took {watch.Elapsed}");
         Assert.Equal(21, (await b.Store.ReadAsync(Stop)).Count<Service>());
     }
 

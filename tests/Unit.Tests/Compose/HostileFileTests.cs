@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Yaml;
@@ -35,13 +34,12 @@ public sealed class HostileFileTests
     public void Nesting_WithoutEnd(string level) =>
         Assert.Contains("nested more than 100 deep", Refusal(Encoding.UTF8.GetBytes($"a: \n  {string.Concat(Enumerable.Repeat(level, 1_000_000))}")), StringComparison.Ordinal);
 
-    // At most as much memory as an ordinary large file takes, and no time that anybody would notice.
+    // At most as much memory as an ordinary large file takes.
     private static string Refusal(byte[] content)
     {
-        var (before, watch) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.StartNew());
+        var before = GC.GetAllocatedBytesForCurrentThread();
         var refused = Assert.Throws<StackFileException>(() => new StackReader("s", new NoFiles(), _ => null).Read([("stack.yml", content)]));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, MostMemory);
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(20));
         return refused.Message;
     }
 

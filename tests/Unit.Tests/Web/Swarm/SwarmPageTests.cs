@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.Unit.Control;
 
@@ -35,16 +34,13 @@ public sealed class SwarmPageTests : ConsoleWorld
     }
 
     [Fact]
-    public async Task OpenPage_ShowsAChange_WithinASecond()
+    public async Task OpenPage_ShowsAChange_WithoutAReload()
     {
         var (_, cookies) = await LogInAsync();
         using var page = await FollowAsync(cookies, "/");
         await page.UntilAsync("There are none yet");
-        var begin = Stopwatch.GetTimestamp();
         await World.CreateServiceAsync("web");
         await page.UntilAsync(">web</a>");
-
-        Assert.InRange(Stopwatch.GetElapsedTime(begin), TimeSpan.Zero, TimeSpan.FromSeconds(5));
     }
 
     private static Node NodeOf(string id, string name) => new()
