@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Smoke-tests the programs inside the Debian package, the native swarmctl and the single-file swarmd: in a new swarm,
+# and on the stored state of each release. As root, after ./package linux-x64.
+# Usage: tests/package-smoke.sh PACKAGE.deb
+set -euo pipefail
+# shellcheck source=tests/lib.sh
+. "$(dirname "$0")/lib.sh"
+isolate "$@"
+dpkg-deb -x "${1:?PACKAGE.deb}" "$work/root"
+export PATH=$work/root/usr/bin:$PATH DOTNET_BUNDLE_EXTRACT_BASE_DIR=$work/cache SWARM_SOCKET=$work/control.sock
+
+# The programs must not need an installed .NET.
+if dotnet=$(command -v dotnet); then mount -t tmpfs tmpfs "$(dirname "$(realpath "$dotnet")")"; fi
+
+start() { # STATE [OPTION...]
+  swarmd -d "$work/$1" --hostname m1 --executor process --listen-remote-api 127.0.0.1:4242 --listen-control-api "$SWARM_SOCKET" \
+    --stop-tasks-on-exit "${@:2}" > "$work/$1.log" 2>&1 &
+  daemon=$!
+  await "the manager on state $1" prints 1 ' READY ' swarmctl node ls
+}
+stop() { kill "$daemon"; wait "$daemon" || fail "swarmd exited with status $?"; }
+read_secret() { # VALUE
+  # shellcheck disable=SC2016 # The task's shell expands the variable.
+  swarmctl service create --name reader --image none --secret password --command sh --args -c \
+    --args 'echo "read $(cat "$SWARM_SECRETS_DIR/password")"; exec sleep 1000' > /dev/null
+  await 'a task that reads the secret' prints 1 "read $1\$" swarmctl service logs reader
+}
+
+start new --listen-docker-api "unix://$work/docker.sock" --listen-web 127.0.0.1:4280 --listen-metrics 127.0.0.1:9324
+echo hidden | swarmctl secret create password > /dev/null
+read_secret hidden
+cat > "$work/stack.yml" << 'YAML'
+services:
+  web: {image: none, entrypoint: sleep 1000, networks: [host], deploy: {replicas: 2}}
+networks:
+  host: {external: true}
+YAML
+swarmctl stack deploy --detach -c "$work/stack.yml" shop > /dev/null
+await 'the stack' prints 1 '^shop_web 2/2' swarmctl stack services shop --format '{{.Name}} {{.Replicas}}'
+prints 1 '"name": "shop_web"' swarmctl service inspect shop_web --output json || fail 'JSON output'
+get() { curl -fsSL --noproxy '*' --max-time 60 "$@"; }
+prints 1 shop_web get --unix-socket "$work/docker.sock" http://localhost/services || fail 'Docker API'
+prints 1 '<html' get http://127.0.0.1:4280/login || fail 'web console'
+prints 1 '^swarm_manager_leader' get http://127.0.0.1:9324/metrics || fail 'metrics'
+stop
+echo 'ok: new swarm'
+
+for archive in "$(dirname "$0")"/Testing/States/format-*.tar.gz; do
+  format=$(basename "$archive" .tar.gz)
+  mkdir "$work/$format"
+  tar -C "$work/$format" -xzf "$archive"
+  start "$format"
+  prints 5 ' (large|lost|once|web|worker) ' swarmctl service ls || fail "services of $format"
+  read_secret "$(sed -n 's/^Secret .*"name": "password".*"data": "\([^"]*\)".*/\1/p' "${archive%.tar.gz}.txt" | base64 -d)"
+  swarmctl service update web --replicas 4 > /dev/null
+  await "four tasks on $format" prints 1 ' web .* 4/4' swarmctl service ls
+  stop
+  echo "ok: stored state, $format"
+done
