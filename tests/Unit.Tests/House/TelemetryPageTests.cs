@@ -49,7 +49,7 @@ public sealed partial class TelemetryPageTests
     [Fact]
     public void Bounds_AreThoseOfTheCode()
     {
-        Assert.Contains($"a manager begins {SpanBudget.MaxSpans} spans a trace at most, and has {SpanBudget.MaxSpans} tasks followed", Page, StringComparison.Ordinal);
+        Assert.Contains($"a manager starts at most {SpanBudget.MaxSpans} spans of each name per trace, and traces {SpanBudget.MaxSpans} tasks", Page, StringComparison.Ordinal);
 
         // Of five names, one a commit each, on three managers.
         Assert.Contains($"With three managers that is {3 * 5 * SpanBudget.MaxSpans} spans", Page, StringComparison.Ordinal);
