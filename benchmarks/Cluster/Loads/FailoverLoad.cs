@@ -59,6 +59,25 @@ internal static class FailoverLoad
         report.Set("failoverWriteMaxSeconds", writes.Max());
         report.Set("tasksMoved", moved);
         report.Set("nodesDown", down);
+
+        var pause = await GracefulStopAsync(managers);
+        report.Line($"slowest write while the leader shuts down on SIGTERM: {pause:F2} s");
+        report.Set("gracefulStopWriteMaxSeconds", pause);
+    }
+
+    private static async Task<double> GracefulStopAsync(ManagerProcesses managers)
+    {
+        var leader = await managers.LeaderAsync();
+        var stopping = managers[leader].StopAsync();
+        var writes = new List<double>();
+        while (!stopping.IsCompleted)
+        {
+            writes.Add(await WriteAsync(managers, leader, $"stopping-{writes.Count}"));
+        }
+
+        await stopping;
+        writes.Add(await WriteAsync(managers, leader, "stopped"));
+        return writes.Max();
     }
 
     private static async Task<double> ConnectedAsync(AgentFleet fleet, string dead)
