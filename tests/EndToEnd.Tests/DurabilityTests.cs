@@ -15,7 +15,8 @@ public sealed partial class DurabilityTests
             Assert.Skip("strace is not installed (Debian package strace)");
         }
 
-        await using var swarm = new TestSwarm();
+        // strace slows the managers enough to cause elections at the default timeout.
+        await using var swarm = new TestSwarm { ArgumentsOf = _ => ["--election-timeout", "3000"] };
         await swarm.StartAsync(managers: 3, workers: 0);
         var traces = Path.Combine(swarm.DirectoryOf(""), "trace");
         Directory.CreateDirectory(traces);

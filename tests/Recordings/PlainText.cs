@@ -89,7 +89,7 @@ internal static partial class PlainText
     private static partial Regex Issuers();
 
     // Of engines and their API.
-    [GeneratedRegex(@"\b2\d\.\d+\.\d+(-master|\+dfsg1)|(?<=API version is )\d\.\d+")]
+    [GeneratedRegex(@"\b\d\d\.\d+\.\d+(-master|\+(dfsg|ds)\d*)|(?<=API version is )\d\.\d+")]
     private static partial Regex Versions();
 
     // Of machines, which have more of it than tasks ask for.
