@@ -21,7 +21,7 @@ internal static class UsageErrors
                 $"unknown command \"{word}\" for \"{path}\"; {Hint(word, command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name)))}",
             { } word => $"unexpected argument \"{word}\"; {help}",
             _ when parsed.Errors.Count == 0 => null,
-            _ when command.Action is null => $"\"{path}\" needs a command: {string.Join(", ", command.Subcommands.Select(c => c.Name))}; {help}",
+            _ when command.Action is null && parsed.Errors.All(e => e.SymbolResult is CommandResult) => $"\"{path}\" needs a command: {string.Join(", ", command.Subcommands.Select(c => c.Name))}; {help}",
             _ => $"{string.Join("; ", parsed.Errors.Select(MessageOf).Distinct())}; {help}",
         };
     }
@@ -33,9 +33,13 @@ internal static class UsageErrors
         return parsed.Tokens.TakeWhile(t => t.Type != TokenType.DoubleDash).FirstOrDefault(t => t.Value is ['-', '-', ..] && arguments.Contains(t))?.Value;
     }
 
-    private static string MessageOf(ParseError error) => error.SymbolResult is ArgumentResult { Parent: CommandResult, Tokens.Count: 0 } missing
-        ? $"missing argument {missing.Argument.Name}"
-        : string.Join(' ', error.Message.Split('\n', StringSplitOptions.TrimEntries)).TrimEnd('.');
+    private static string MessageOf(ParseError error) => error.SymbolResult switch
+    {
+        ArgumentResult { Parent: CommandResult, Tokens.Count: 0 } missing => $"missing argument {missing.Argument.Name}",
+        OptionResult { Option: { ValueType.IsEnum: true } option, Tokens: [var token] } =>
+            $"{option.Name}: \"{token.Value}\" must be one of {string.Join(", ", Enum.GetNames(option.ValueType)).ToLowerInvariant()}",
+        _ => string.Join(' ', error.Message.Split('\n', StringSplitOptions.TrimEntries)).TrimEnd('.'),
+    };
 
     private static IEnumerable<string> FlagsOf(Command command) => Lineage(command)
         .SelectMany(c => c.Options.Where(o => !o.Hidden && (c == command || o.Recursive)))

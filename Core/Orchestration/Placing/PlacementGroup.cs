@@ -125,7 +125,7 @@ internal sealed class PlacementGroup
             ConstraintFilter.For(task),
             PlatformFilter.For(task),
             EngineFilter.For(task.Spec, engines),
-            CapabilityFilter.For(task.Spec),
+            CapabilityFilter.For(task.Spec, NodeCapabilities.All),
             HostPorts.Length == 0 ? null : new HostPortFilter(HostPorts),
             MaxReplicasFilter.For(task, Service),
             VolumeMounts is null ? null : new VolumeFilter(volumes, VolumeMounts),

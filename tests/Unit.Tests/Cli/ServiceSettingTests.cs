@@ -87,6 +87,16 @@ public sealed class ServiceSettingTests : CommandLineTest
     }
 
     [Fact]
+    public async Task OutdatedNode_IsNotPromoted_WhileAServiceUsesWhatItLacks()
+    {
+        await World.CreateAsync(NodeWith("old", NodeRole.Worker));
+        var id = await DoAsync("service", "create", "--name=proxy", "--bind=/var/run/docker.sock:/s", "x");
+        await FailsAsync("which service proxy uses; upgrade its swarmd first", "node", "promote", "old");
+        await World.RemoveServiceAsync(id);
+        await DoAsync("node", "promote", "old");
+    }
+
+    [Fact]
     public async Task ClusterDefaults_HaveFlags()
     {
         var spec = new ClusterSpec { Annotations = new Annotations { Name = "default" }, Orchestration = new OrchestrationConfig(), CaConfig = new CAConfig() };

@@ -13,6 +13,8 @@ public sealed class UsageErrorTests : CommandLineTest
     [InlineData("frobnicate", "unknown command \"frobnicate\" for \"swarmctl\"; see 'swarmctl --help'")]
     [InlineData("service create --replcas 3 nginx", "did you mean \"--replicas\"?")]
     [InlineData("service ls --ouptut=json", "unknown flag \"--ouptut\" for \"swarmctl service ls\"; did you mean \"--output\"?")]
+    [InlineData("service ls --output x", "--output: \"x\" must be one of table, json")]
+    [InlineData("--socket s --version", "--version")]
     [InlineData("cluster ls extra", "unexpected argument \"extra\"")]
     [InlineData("service update", "missing argument SERVICE")]
     [InlineData("secret", "\"swarmctl secret\" needs a command: ")]

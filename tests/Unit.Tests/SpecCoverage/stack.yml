@@ -20,7 +20,7 @@ services:
     secrets: [key]
     configs: [settings]
     volumes:
-      - {type: bind, source: /a, target: /a, read_only: true, bind: {propagation: shared, create_host_path: true}}
+      - {type: bind, source: /var/run/docker.sock, target: /a, read_only: true, bind: {propagation: shared, create_host_path: true}}
       - {type: volume, source: data, target: /v, volume: {nocopy: true, subpath: s}}
     tmpfs: "/t:size=1m,mode=700,exec"
     extra_hosts: ["h:192.0.2.1"]

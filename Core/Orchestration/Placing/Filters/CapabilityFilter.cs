@@ -13,8 +13,8 @@ internal sealed class CapabilityFilter(IReadOnlyList<NodeCapability> required)
     /// <summary>Equal for filters that accept the same nodes.</summary>
     public string Key => string.Join('\n', required.Select(c => c.Name));
 
-    public static CapabilityFilter? For(TaskSpec? spec) =>
-        spec is not null && NodeCapabilities.All.Where(c => c.IsUsedByTask(spec)).ToList() is { Count: > 0 } used ? new CapabilityFilter(used) : null;
+    public static CapabilityFilter? For(TaskSpec? spec, IEnumerable<NodeCapability> known) =>
+        spec is not null && known.Where(c => c.IsUsedByTask(spec)).ToList() is { Count: > 0 } used ? new CapabilityFilter(used) : null;
 
     public override bool Passes(NodeLoad node) => required.All(c => c.IsSupportedBy(node.Node));
 
