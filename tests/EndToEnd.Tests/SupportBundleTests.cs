@@ -8,9 +8,12 @@ public sealed class SupportBundleTests
     [Fact]
     public async Task Bundle_IsPrivate_AndOmitsCommandLinesInTaskErrors()
     {
-        await using var swarm = new TestSwarm();
+        DockerDaemon.RequireDocker();
+        await using var docker = await DockerDaemon.StartAsync();
+        await docker.ImportAsync("busybox:1");
+        await using var swarm = new TestSwarm("docker", docker.Socket);
         await swarm.StartFirstAsync("m1");
-        await swarm.DoAsync("service", "create", "--name", "broken", "--image", "none", "--command", "/missing/hunter2", "--restart-delay", "1s");
+        await swarm.DoAsync("service", "create", "--name", "broken", "--image", "busybox:1", "--command", "/missing/hunter2", "--restart-delay", "1s");
         await swarm.UntilAsync("the error quotes the command", async () => (await swarm.DoAsync("service", "explain", "broken")).Contains("hunter2", StringComparison.Ordinal));
         await File.WriteAllTextAsync(swarm.DirectoryOf("existing"), "old", TestContext.Current.CancellationToken);
 
