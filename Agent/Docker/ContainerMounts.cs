@@ -9,7 +9,7 @@ using Version = System.Version;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>What a container has mounted: the mounts of its spec, and the files of its secrets and configs.</summary>
+/// <summary>Maps a spec's mounts, secrets and configs to the engine's mounts.</summary>
 internal static class ContainerMounts
 {
     private static readonly Version SubpathApi = new(1, 45);
@@ -100,7 +100,7 @@ internal static class ContainerMounts
         }
         catch (JsonException e)
         {
-            throw new TaskException($"mount {mount.Target}: tmpfs options {tmpfs.Options} are not a JSON list of lists of words", inner: e);
+            throw new TaskException($"mount {mount.Target}: tmpfs options {tmpfs.Options} must be a JSON array of string arrays", inner: e);
         }
     }
 

@@ -4,12 +4,12 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl access</c>: who may use the web console.</summary>
+/// <summary><c>swarmctl access</c>: manages web console tokens.</summary>
 internal static class AccessCommands
 {
     private static readonly (string Word, AccessRole Role)[] Roles = [("read-only", AccessRole.ReadOnly), ("operator", AccessRole.Operator)];
 
-    public static Command Create(GlobalOptions globals) => new("access", "Tokens that log in to the managers' web console")
+    public static Command Create(GlobalOptions globals) => new("access", "Manage access tokens for the web console")
     {
         List(globals), Make(globals), Revoke(globals),
     };
@@ -27,11 +27,11 @@ internal static class AccessCommands
 
     private static Command Make(GlobalOptions globals)
     {
-        var name = new Argument<string>("NAME") { Description = "whom it is for; it is shown with what is done under it" };
-        var role = new Option<string>("--role") { Description = "read-only, or operator: may change the swarm", DefaultValueFactory = _ => "read-only" };
-        var expires = new Option<string?>("--expires") { Description = "how long it can be used, as 720h; by default until it is revoked" };
-        var once = new Option<bool>("--once") { Description = "it logs in once, within an hour unless --expires is given" };
-        var command = new Command("create", "Make a token, and show it this once") { name, role, expires, once };
+        var name = new Argument<string>("NAME") { Description = "user name, recorded with each change" };
+        var role = new Option<string>("--role") { Description = "role of the token: read-only or operator", DefaultValueFactory = _ => "read-only" };
+        var expires = new Option<string?>("--expires") { Description = "token lifetime, such as 720h (default: no expiry)" };
+        var once = new Option<bool>("--once") { Description = "make the token single-use; it expires after an hour unless --expires is set" };
+        var command = new Command("create", "Create an access token and print it (it cannot be shown again)") { name, role, expires, once };
         command.SetAction(async (result, cancellationToken) =>
         {
             var request = new CreateAccessTokenRequest
@@ -48,7 +48,7 @@ internal static class AccessCommands
     }
 
     private static Command Revoke(GlobalOptions globals) => BatchCommand.Command(
-        globals, "revoke", "End tokens, and the pages that are open under them", "TOKEN", async (result, name, cancellationToken) =>
+        globals, "revoke", "Revoke access tokens and close their sessions", "TOKEN", async (result, name, cancellationToken) =>
         {
             await Client(globals, result).RevokeAccessTokenAsync(new RevokeAccessTokenRequest { Token = name }, cancellationToken: cancellationToken);
             globals.Output.WriteLine(name);
@@ -56,7 +56,7 @@ internal static class AccessCommands
 
     private static AccessRole Parse(string text) => Array.Find(Roles, r => r.Word == text) is { Word: not null } known
         ? known.Role
-        : throw new InvalidValueException("--role", text, "is not read-only or operator");
+        : throw new InvalidValueException("--role", text, "must be read-only or operator");
 
     private static string Spell(AccessRole role) => Array.Find(Roles, r => r.Role == role).Word ?? "";
 }

@@ -6,26 +6,26 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl login</c>: certificates with which people and programs use the Docker API over the network.</summary>
+/// <summary><c>swarmctl login</c>: manages client certificates for the Docker API over TCP.</summary>
 internal static class LoginCommands
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    public static Command Create(GlobalOptions globals) => new("login", "Logins: certificates for the Docker API over the network") { New(globals), List(globals), Revoke(globals) };
+    public static Command Create(GlobalOptions globals) => new("login", "Manage client certificates for the Docker API over TCP") { New(globals), List(globals), Revoke(globals) };
 
     private static Command New(GlobalOptions globals)
     {
-        var name = new Argument<string>("NAME") { Description = "whose login it is" };
-        var readOnly = new Option<bool>("--read-only") { Description = "reads alone, and no join tokens or keys; without it, the login has root's rights on every node" };
-        var valid = new Option<int>("--days") { Description = "days until it expires", DefaultValueFactory = _ => 365 };
-        var directory = new Option<string>("--directory", "-d") { Description = "where ca.pem, cert.pem and key.pem are written, for DOCKER_CERT_PATH", Required = true };
-        var command = new Command("create", "Make a login") { name, readOnly, valid, directory };
+        var name = new Argument<string>("NAME") { Description = "user name" };
+        var readOnly = new Option<bool>("--read-only") { Description = "read-only access; join tokens and keys are hidden (the default role is equivalent to root on every node)" };
+        var valid = new Option<int>("--days") { Description = "certificate lifetime in days", DefaultValueFactory = _ => 365 };
+        var directory = new Option<string>("--directory", "-d") { Description = "output directory for ca.pem, cert.pem and key.pem; use it as DOCKER_CERT_PATH", Required = true };
+        var command = new Command("create", "Create a client certificate") { name, readOnly, valid, directory };
         command.SetAction(async (result, cancellationToken) =>
         {
             var path = result.GetValue(directory)!;
             if (File.Exists(Path.Combine(path, "key.pem")))
             {
-                throw new CommandException($"--directory: {path} has a key.pem already; give another directory");
+                throw new CommandException($"--directory: {path} already contains key.pem; use another directory");
             }
 
             var created = await Client(globals, result).CreateLoginAsync(
@@ -62,7 +62,7 @@ internal static class LoginCommands
         l => [l.Serial, l.Name, l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), l.RevokedAt is null ? "valid" : "revoked"]);
 
     private static Command Revoke(GlobalOptions globals) =>
-        BatchCommand.Command(globals, "revoke", "End logins before their time", "LOGIN", async (result, name, cancellationToken) =>
+        BatchCommand.Command(globals, "revoke", "Revoke client certificates by user name or serial number", "LOGIN", async (result, name, cancellationToken) =>
         {
             await Client(globals, result).RevokeLoginAsync(new RevokeLoginRequest { Login = name }, cancellationToken: cancellationToken);
             globals.Output.WriteLine(name);

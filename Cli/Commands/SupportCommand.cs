@@ -6,7 +6,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl support</c>: what other commands show, in one archive. None of them shows payloads, keys, tokens, environment variables or command lines.</summary>
+/// <summary><c>swarmctl support</c>: archives the output of diagnostic commands, without payloads, keys, tokens, environment variables or command lines.</summary>
 internal static class SupportCommand
 {
     private const int MaxServices = 200;
@@ -21,7 +21,7 @@ internal static class SupportCommand
     public static Command Create(GlobalOptions globals, Func<TextWriter, SwarmctlCommand> another)
     {
         var file = new Argument<string>("FILE") { Description = "archive to write", DefaultValueFactory = _ => "swarm-support.tar.gz" };
-        var command = new Command("support", "Write what helps to find a fault into one archive, without secrets") { file };
+        var command = new Command("support", "Create a support bundle (contains no secrets)") { file };
         command.SetAction(async (result, cancellationToken) =>
         {
             var path = result.GetValue(file)!;
@@ -38,7 +38,7 @@ internal static class SupportCommand
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                throw new CommandException($"{path} cannot be written: {e.Message}");
+                throw new CommandException($"cannot write {path}: {e.Message}");
             }
 
             globals.Output.WriteLine(path);
@@ -50,7 +50,7 @@ internal static class SupportCommand
     {
         const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-        // An existing bundle would keep its mode. Devices such as /dev/null have no length and are left alone.
+        // An existing bundle would keep its mode. Devices such as /dev/null must keep theirs.
         if (new FileInfo(path) is { Exists: true, LinkTarget: null } existing && (existing.Length > 0 || !existing.FullName.StartsWith("/dev/", StringComparison.Ordinal)))
         {
             existing.UnixFileMode = OwnerOnly;

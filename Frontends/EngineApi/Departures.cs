@@ -4,8 +4,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.EngineApi;
 
 /// <summary>
-/// A service that is removed keeps its name and ports until its tasks have stopped. Clients of an engine expect them to be free at once: what
-/// is refused while a service is leaving is tried again until it has left.
+/// A removed service holds its name and ports until its tasks stop, but Docker clients expect them to be free immediately. Conflicting requests are retried
+/// while a removal is pending.
 /// </summary>
 internal sealed class Departures(SwarmClients swarm, TimeProvider time)
 {

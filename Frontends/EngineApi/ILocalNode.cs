@@ -2,7 +2,7 @@ using SwarmOrleans.EngineApi.Membership;
 
 namespace SwarmOrleans.EngineApi;
 
-/// <summary>What the API tells of the node that serves it.</summary>
+/// <summary>The state of the node that serves the API.</summary>
 public interface ILocalNode
 {
     /// <summary>Its host name.</summary>
@@ -14,7 +14,7 @@ public interface ILocalNode
     /// <summary>How it stands to a swarm.</summary>
     LocalNodeState State { get; }
 
-    /// <summary>Why it cannot go on; empty while it can.</summary>
+    /// <summary>The node's fatal error; empty if there is none.</summary>
     string Error { get; }
 
     /// <summary>Its id in the swarm; empty while it has none.</summary>

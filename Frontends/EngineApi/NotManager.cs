@@ -3,7 +3,7 @@ using SwarmOrleans.EngineApi.Membership;
 
 namespace SwarmOrleans.EngineApi;
 
-/// <summary>Says why this node cannot answer for a swarm.</summary>
+/// <summary>Docker's errors for a node that is not an active manager.</summary>
 internal static class NotManager
 {
     public const string Locked =

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.EngineApi;
 
-/// <summary>What the API calls itself.</summary>
+/// <summary>The product name and versions that the API reports.</summary>
 internal static class Product
 {
     public const string Name = "SwarmOrleans";

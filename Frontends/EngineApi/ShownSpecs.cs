@@ -4,8 +4,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.EngineApi;
 
 /// <summary>
-/// The specs that clients have read. The swarm writes to its objects too, and their versions grow with that: a client that changes what it has just read must not be
-/// told that it came too late.
+/// Caches the specs that clients have read. Managers also increment an object's version; that must not cause a version conflict while the spec is unchanged.
 /// </summary>
 /// <typeparam name="T">The spec.</typeparam>
 internal sealed class ShownSpecs<T>

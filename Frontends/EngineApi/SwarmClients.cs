@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi;
 
-/// <summary>The swarm as its own tools reach it: validation, authorization, reads without a leader and logs have one code path.</summary>
+/// <summary>gRPC clients for the local manager, so that all front ends share validation and authorization.</summary>
 internal sealed class SwarmClients(CallInvoker invoker)
 {
     public Contracts.Control.ControlClient Control { get; } = new(invoker);

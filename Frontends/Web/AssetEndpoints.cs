@@ -7,7 +7,7 @@ using SwarmOrleans.Web.Access;
 
 namespace SwarmOrleans.Web;
 
-/// <summary>Styles and scripts, which are in the assembly. Their addresses change with their content, so that browsers may keep them.</summary>
+/// <summary>Embedded styles and scripts. Their URLs include a content hash, so browsers can cache them.</summary>
 internal static class AssetEndpoints
 {
     public const string Path = "/assets";

@@ -14,9 +14,7 @@ using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web;
 
-/// <summary>
-/// A manager's web console. Pages are made of the manager's replica; what changes the swarm goes through its control API, as <c>swarmctl</c>'s requests do.
-/// </summary>
+/// <summary>A manager's web console. Pages read the local replica; changes go through the control API.</summary>
 public static class WebConsole
 {
     // Forms have a few short fields.

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace SwarmOrleans.Web;
 
-/// <summary>Where the console is served.</summary>
+/// <summary>The console's listen address and certificate.</summary>
 /// <param name="Listen">Address and port.</param>
 /// <param name="Certificate">With its key; null for HTTP, which is served on loopback alone.</param>
 public sealed record WebConsoleOptions(IPEndPoint Listen, X509Certificate2? Certificate)

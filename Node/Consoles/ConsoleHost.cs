@@ -46,6 +46,6 @@ internal sealed partial class ConsoleHost : IAsyncDisposable
         _manager.Dispose();
     }
 
-    [LoggerMessage(7200, LogLevel.Information, "the web console is served at {Address}; swarmctl access create makes a token to log in")]
+    [LoggerMessage(7200, LogLevel.Information, "the web console is listening at {Address}; create a login token with swarmctl access create")]
     private static partial void LogServing(ILogger logger, string address);
 }

@@ -23,7 +23,7 @@ internal static class ConsoleOptions
             return IPAddress.IsLoopback(address.Address)
                 ? new WebConsoleOptions(address, null)
                 : throw new FormatException(
-                    $"--listen-web: {address} can be reached from other machines, and needs a certificate that browsers trust: give --web-cert, or listen on 127.0.0.1");
+                    $"--listen-web: {address} is not a loopback address and requires TLS; set --web-cert, or listen on 127.0.0.1");
         }
 
         try
@@ -32,7 +32,7 @@ internal static class ConsoleOptions
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {
-            throw new FormatException($"--web-cert: no certificate with its key can be read: {e.Message}", e);
+            throw new FormatException($"--web-cert: cannot load the certificate and key: {e.Message}", e);
         }
     }
 

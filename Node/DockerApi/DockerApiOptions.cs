@@ -3,7 +3,7 @@ using SwarmOrleans.EngineApi.Sockets;
 
 namespace SwarmOrleans.Daemon.DockerApi;
 
-/// <summary>Where the Docker Engine API is served.</summary>
+/// <summary>The listeners and settings of the Docker API.</summary>
 /// <param name="Sockets">None: it is not served.</param>
 /// <param name="Addresses">For clients that come over the network with a login.</param>
 /// <param name="Names">Names by which those reach this machine, beside its host name and addresses.</param>

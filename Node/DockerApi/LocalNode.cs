@@ -7,7 +7,7 @@ using SwarmOrleans.Silo.Rpc;
 
 namespace SwarmOrleans.Daemon.DockerApi;
 
-/// <summary>This node as the Docker API tells of it. Whoever runs the node says here how far it is.</summary>
+/// <summary>The node's state as the Docker API reports it, updated by the daemon.</summary>
 internal sealed class LocalNode(NodeOptions options) : ILocalNode
 {
     private volatile Part? _part;

@@ -3,7 +3,7 @@ using Grpc.Core.Interceptors;
 
 namespace SwarmOrleans.Daemon.DockerApi;
 
-/// <summary>Takes calls of the control API, and those that follow changes, straight to the manager in this process. While there is none, they go over the control socket, as all others do.</summary>
+/// <summary>Sends control and watch calls directly to the manager in this process. Other calls, and all calls while it is not ready, use the control socket.</summary>
 internal sealed class ShortCalls(LocalNode self) : Interceptor
 {
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(

@@ -3,7 +3,7 @@ using SwarmOrleans.Silo.Dispatching;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Answers to agents: refusals as gRPC spells them, streams that end with their reader.</summary>
+/// <summary>Error mapping and stream handling for agents' RPCs.</summary>
 internal static class AgentCalls
 {
     /// <summary>Sends the messages until they end or the caller has gone.</summary>

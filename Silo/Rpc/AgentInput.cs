@@ -5,10 +5,7 @@ using SwarmOrleans.Silo.Dispatching;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>
-/// What agents say of themselves and of their tasks, before it is stored: it is copied to every manager and read by all that decides, so that a node that means
-/// harm, or is broken, must not fill or upset them.
-/// </summary>
+/// <summary>Validates and bounds agents' reports before they are replicated, so that a faulty or malicious node cannot exhaust or crash managers.</summary>
 internal static class AgentInput
 {
     private const int LargestDescription = 256 << 10;

@@ -8,13 +8,10 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>
-/// Lets a call through only if the role table says so and the caller has not been removed from the swarm. A manager that was demoted is a worker from then on,
-/// not only when its certificate has been renewed.
-/// </summary>
+/// <summary>Authorizes each RPC by node role and user role, and rejects removed nodes. Demotion takes effect immediately, before the certificate is renewed.</summary>
 public sealed class Authorization(SecurityConfig security, ISwarmStore store)
 {
-    /// <summary>Who makes the call, with the role that it has by now; null without a certificate.</summary>
+    /// <summary>The calling node with its current role; null without a certificate.</summary>
     /// <exception cref="RpcException">PermissionDenied: it may not. Unavailable: this manager cannot find out.</exception>
     public async ValueTask<PeerIdentity?> AdmitAsync(ServerCallContext context)
     {

@@ -10,7 +10,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Writes the cluster's state to a client's file, and takes one back.</summary>
+/// <summary>Backup and restore over gRPC.</summary>
 public sealed class BackupService(ISwarmStore store, ManagerOptions options) : Backups.BackupsBase
 {
     /// <inheritdoc />
@@ -90,7 +90,7 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
         }
         finally
         {
-            // What still comes is not waited for.
+            // Discard the rest of the upload.
             await pipe.Reader.CompleteAsync();
         }
     }
@@ -132,7 +132,7 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
         }
         catch (NotLeaderException e)
         {
-            throw new RpcException(new Status(StatusCode.Unavailable, $"{e.Message}; a backup of what this manager knows can be made with --stale"));
+            throw new RpcException(new Status(StatusCode.Unavailable, $"{e.Message}; use --stale to back up this manager's local state"));
         }
     }
 

@@ -7,10 +7,7 @@ using SwarmOrleans.Silo.Tracing;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>
-/// Lets in who may call, and keeps workers, and machines that want to join, from using up a manager: each has so many calls open at once, and a failure that
-/// nobody foresaw is a status for the caller and a line in the log.
-/// </summary>
+/// <summary>Authorizes calls, limits the concurrent calls of workers and joining nodes, and turns unexpected exceptions into a status and a log entry.</summary>
 public sealed partial class CallGuard(Authorization authorization, ILogger<CallGuard> logger) : Interceptor
 {
     /// <summary>Calls of one node at once: as many as one connection carries, and agents have one.</summary>
@@ -57,7 +54,7 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
         if (key is not null && _open.AddOrUpdate(key, 1, (_, open) => open + 1) > MaxCalls)
         {
             Leave(key);
-            throw new RpcException(new Status(StatusCode.ResourceExhausted, $"{key} has {MaxCalls} calls open"));
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, $"{key} reached the limit of {MaxCalls} concurrent calls"));
         }
 
         try
@@ -67,7 +64,7 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
         catch (Exception e) when (e is not RpcException && !context.CancellationToken.IsCancellationRequested)
         {
             LogUnforeseen(e, context.Method);
-            throw new RpcException(new Status(StatusCode.Internal, "the manager has failed to answer; its log says why"));
+            throw new RpcException(new Status(StatusCode.Internal, "internal error; see the manager's log"));
         }
         finally
         {

@@ -8,7 +8,7 @@ using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Who makes a call.</summary>
+/// <summary>Identifies the node behind a call.</summary>
 internal static class CallerContext
 {
     /// <summary>Marks connections of the control socket: whoever may open it is taken for this manager.</summary>

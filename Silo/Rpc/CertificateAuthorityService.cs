@@ -6,7 +6,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>The facts about the authority that a node needs before it has a certificate (CA-3).</summary>
+/// <summary>Serves the root CA certificate (CA-3) and the unlock key.</summary>
 public sealed class CertificateAuthorityService(ISwarmStore store) : CA.CABase
 {
     /// <inheritdoc />

@@ -7,7 +7,7 @@ using ClusterStatusRpc = SwarmOrleans.Contracts.ClusterStatus;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>How the managers are doing: each is asked for itself, and one that does not answer within a second is shown as what it is.</summary>
+/// <summary>Collects the status of each manager. One that does not respond within a second is reported as unreachable.</summary>
 /// <param name="store">This manager's replica.</param>
 /// <param name="peers">Calls to the others.</param>
 /// <param name="time">Clock.</param>

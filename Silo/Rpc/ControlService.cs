@@ -3,7 +3,7 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>The Control API over gRPC, a file a noun: requests go to the use cases, their refusals come back as status codes.</summary>
+/// <summary>The Control API over gRPC, one file per object type. It calls the use cases and maps their errors to status codes.</summary>
 public sealed partial class ControlService(
     Services services,
     ServiceRollouts rollouts,

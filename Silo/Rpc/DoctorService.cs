@@ -8,7 +8,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Lets managers and nodes examine themselves and each other, and says what is wrong and what to do.</summary>
+/// <summary>Runs diagnostic checks on managers and nodes, and reports findings with remedies.</summary>
 internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, DispatcherCore agents, ManagerOptions options) : Doctor.DoctorBase
 {
     // A manager that reaches no other waits for each of them, all at once, and for its nodes.

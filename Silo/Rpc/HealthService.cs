@@ -5,10 +5,7 @@ using HealthRpc = SwarmOrleans.Contracts.Health;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>
-/// Tells whether this manager does all that a manager should: it knows a leader, and nothing is wrong with it. Asked for the service <c>Raft</c>, it tells only
-/// whether it knows a leader.
-/// </summary>
+/// <summary>Health check: the manager knows a leader and reports no problem. For the service <c>Raft</c>, only the leader is checked.</summary>
 public sealed class HealthService(ISwarmStore store) : HealthRpc.HealthBase
 {
     private const string RaftService = "Raft";

@@ -8,7 +8,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>What was decided about services. While its grain cannot be reached, this manager's copy is shown.</summary>
+/// <summary>Service event history. Falls back to this manager's copy while the grain is unreachable.</summary>
 public sealed class HistoryService(ISwarmStore store, HistoryBook book, DecisionJournal journal, Func<Orleans.IGrainFactory?> grains, TimeProvider time) : Histories.HistoriesBase
 {
     private const int MaxText = 1000;

@@ -4,10 +4,7 @@ using WatchRpc = SwarmOrleans.Contracts.Watch;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>
-/// The control API of a manager, and its changes, for its own process: the checks are those of the control socket, and requests and answers are handed over as they
-/// are. What an answer contains is frozen, as in a view.
-/// </summary>
+/// <summary>In-process access to the control and watch APIs, with the control socket's checks and no serialization. Objects in responses are frozen.</summary>
 public sealed class LocalApi
 {
     private readonly CallGuard _guard;
@@ -17,7 +14,7 @@ public sealed class LocalApi
     /// <param name="control">Is called.</param>
     /// <param name="watch">Is called, too.</param>
     /// <param name="guard">Checks the calls.</param>
-    /// <param name="stopped">The manager stops: nobody waits for it any longer.</param>
+    /// <param name="stopped">Cancels pending calls when the manager stops.</param>
     public LocalApi(ControlService control, WatchService watch, CallGuard guard, CancellationToken stopped)
     {
         (_guard, _stopped) = (guard, stopped);

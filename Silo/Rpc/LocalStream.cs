@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>The answers of a call within the process: who makes them waits for who reads them.</summary>
+/// <summary>An in-process response stream with backpressure.</summary>
 internal sealed class LocalStream<T> : IServerStreamWriter<T>, IAsyncStreamReader<T>
 {
     private const int Ahead = 16;

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Answers who wants to unlock a manager that is not locked.</summary>
+/// <summary>Rejects unlock requests on a manager that is already unlocked.</summary>
 public sealed class LockingService : Locking.LockingBase
 {
     /// <inheritdoc />

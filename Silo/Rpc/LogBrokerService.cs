@@ -6,7 +6,7 @@ using SwarmOrleans.Silo.TaskLogs;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Agents hear which logs are wanted, and send them.</summary>
+/// <summary>Sends log subscriptions to agents and receives their logs.</summary>
 public sealed class LogBrokerService(LogRelay relay, DispatcherCore dispatcher, SecurityConfig security) : LogBroker.LogBrokerBase
 {
     /// <inheritdoc />
@@ -29,7 +29,7 @@ public sealed class LogBrokerService(LogRelay relay, DispatcherCore dispatcher, 
             }
             catch (Exception e) when (e is IOException or OperationCanceledException)
             {
-                throw new DispatcherException(DispatcherError.Aborted, "the stream of logs was cut off");
+                throw new DispatcherException(DispatcherError.Aborted, "the log stream was interrupted");
             }
 
             return new PublishLogsResponse();

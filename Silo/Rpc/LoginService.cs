@@ -5,7 +5,7 @@ using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Logins over gRPC.</summary>
+/// <summary>Client certificates over gRPC.</summary>
 public sealed class LoginService(UserLogins logins) : Logins.LoginsBase
 {
     /// <inheritdoc />

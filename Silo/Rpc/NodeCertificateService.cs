@@ -27,7 +27,7 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
 
         if (!Enum.IsDefined(request.Availability))
         {
-            throw Refused($"availability: {request.Availability} is none");
+            throw Refused($"availability: unknown value {request.Availability}");
         }
 
         RequireReadable(request.Csr);
@@ -40,7 +40,7 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
             var node = isRenewal ? Known(view, caller!.NodeId) : NewNode(view.Cluster!, newId, request, context);
             node.Certificate = Certify(view.Cluster!, node, request.Csr, isRenewal);
 
-            // What signs now must still be what signs when this is applied, or a rotation of the root would miss the node.
+            // The signer must be unchanged when this commits, or a CA rotation would miss the node.
             var transaction = new StoreTransaction().RequireUnchanged(view.Cluster!);
             var result = await store.CommitAsync(isRenewal ? transaction.Update(node) : transaction.Create(node), context.CancellationToken);
             if (result.IsCommitted)
@@ -50,7 +50,7 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
 
             if (result.Outcome != CommitOutcome.Conflict || attempt == Attempts)
             {
-                throw new RpcException(new Status(StatusCode.Unavailable, "the certificate could not be stored now"));
+                throw new RpcException(new Status(StatusCode.Unavailable, "cannot store the certificate; try again"));
             }
         }
     }

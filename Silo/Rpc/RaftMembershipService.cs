@@ -9,7 +9,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Managers that come into the group and leave it, over gRPC (MGR-5). Joining is the leader's to grant.</summary>
+/// <summary>Raft membership over gRPC (MGR-5). Only the leader admits a member.</summary>
 public sealed class RaftMembershipService(GroupMembers members, ISwarmStore store, Nodes nodes, SecurityConfig security) : RaftMembership.RaftMembershipBase
 {
     /// <inheritdoc />
@@ -46,7 +46,7 @@ public sealed class RaftMembershipService(GroupMembers members, ISwarmStore stor
             UseCaseError.NotFound, "raft: member unknown");
         if (manager.Id != id)
         {
-            throw new UseCaseException(UseCaseError.PermissionDenied, "a manager leaves the group for itself; others are demoted");
+            throw new UseCaseException(UseCaseError.PermissionDenied, "a manager can remove only itself from the Raft group; demote other managers");
         }
 
         var node = await nodes.GetAsync(id, context.CancellationToken);

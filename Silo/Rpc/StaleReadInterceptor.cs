@@ -4,7 +4,7 @@ using SwarmOrleans.Silo.Serving;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Lets callers that ask for it read without a leader, and tells them when they did.</summary>
+/// <summary>Allows stale reads on request when there is no leader, and marks the response.</summary>
 public sealed class StaleReadInterceptor : Interceptor
 {
     /// <inheritdoc />

@@ -6,7 +6,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>What nodes use: known to the manager that a node has its session with, which the others ask.</summary>
+/// <summary>Node resource usage, fetched from the manager that holds the node's session.</summary>
 public sealed class UsageService(ISwarmStore store, UsageTable usages, PeerChannels peers, TimeProvider time) : Usages.UsagesBase
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);

@@ -3,7 +3,7 @@ using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Refusals of use cases as gRPC spells them.</summary>
+/// <summary>Maps use case errors to gRPC statuses and trailers.</summary>
 internal static class UseCaseErrors
 {
     /// <summary>The call's answer, or its refusal as a status.</summary>

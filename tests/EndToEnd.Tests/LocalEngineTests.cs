@@ -25,7 +25,7 @@ public sealed class LocalEngineTests
         }
 
         await docker.StopAsync();
-        Assert.Contains("does not answer", (await node.TryAsync("ps")).StandardError, StringComparison.Ordinal);
+        Assert.Contains("cannot connect to the Docker engine", (await node.TryAsync("ps")).StandardError, StringComparison.Ordinal);
         var address = TestSwarm.FreeAddress();
         await node.DoAsync("swarm", "init", "--listen-addr", address, "--advertise-addr", address);
         await docker.StartAgainAsync();

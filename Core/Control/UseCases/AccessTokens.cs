@@ -19,13 +19,13 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
     /// <summary>How long a token that logs in once can be used, unless it says so itself.</summary>
     private static readonly TimeSpan OnceValid = TimeSpan.FromHours(1);
 
-    /// <summary>What was opened with a token that logs in once ends after this time.</summary>
+    /// <summary>Session lifetime of a single-use token.</summary>
     private static readonly TimeSpan OnceOpen = TimeSpan.FromHours(12);
 
     private static readonly TimeSpan LongestValid = TimeSpan.FromDays(3650);
 
     /// <summary>Makes a token.</summary>
-    /// <returns>The token, and the text to log in with, which nobody can ask for again.</returns>
+    /// <returns>The token and its secret, which cannot be retrieved later.</returns>
     /// <exception cref="UseCaseException">A field breaks a rule, or the name is taken.</exception>
     public async Task<(AccessToken Token, string Text)> CreateAsync(CreateAccessTokenRequest request, CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
         var found = Find((await store.ViewAsync(cancellationToken)).Cluster?.ConsoleAccess, hash);
         if (found.Once)
         {
-            // Who comes second finds no hash any more, at whichever manager.
+            // Removing the hash makes a second login fail on every manager.
             await ChangeAsync(access => found = UseUp(Find(access, hash)), cancellationToken);
         }
 
@@ -115,12 +115,12 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
 
         if (access.Tokens.Any(t => IsNamed(t, token.Name)))
         {
-            throw new UseCaseException(UseCaseError.AlreadyExists, $"name: there is an access token {token.Name} already");
+            throw new UseCaseException(UseCaseError.AlreadyExists, $"name: access token {token.Name} already exists");
         }
 
         if (access.Tokens.Count >= MaxTokens)
         {
-            throw UseCaseException.Precondition(string.Create(CultureInfo.InvariantCulture, $"there are {MaxTokens} access tokens, which is the most: revoke one first"));
+            throw UseCaseException.Precondition(string.Create(CultureInfo.InvariantCulture, $"cannot create access token: the limit of {MaxTokens} is reached; revoke one first"));
         }
 
         if (access.SessionKey.IsEmpty)
@@ -133,7 +133,7 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
 
     private AccessToken Find(ConsoleAccess? access, byte[] hash) =>
         access?.Tokens.FirstOrDefault(t => CryptographicOperations.FixedTimeEquals(t.Hash.Span, hash) && t.IsValid(time.GetUtcNow()))
-        ?? throw new UseCaseException(UseCaseError.NotFound, "this token is not known, has expired or was revoked or used up");
+        ?? throw new UseCaseException(UseCaseError.NotFound, "this token is unknown, expired, revoked or already used");
 
     private AccessToken UseUp(AccessToken token)
     {

@@ -7,7 +7,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Use cases of logins: certificates with which people and programs use the Docker API over the network.</summary>
+/// <summary>Issues, lists and revokes client certificates for the Docker API.</summary>
 public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
 {
     /// <summary>How many may be valid at once.</summary>
@@ -20,7 +20,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
 
     /// <summary>Makes a login.</summary>
     /// <param name="name">Whose it is.</param>
-    /// <param name="isReadOnly">Reads alone.</param>
+    /// <param name="isReadOnly">True for the read-only role.</param>
     /// <param name="validity">How long it lasts.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="UseCaseException">A field breaks a rule, or there are too many.</exception>
@@ -43,7 +43,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
             {
                 if (logins.Logins.Count >= Limit)
                 {
-                    throw UseCaseException.Precondition($"there are {Limit} logins already; those that expire make room");
+                    throw UseCaseException.Precondition($"cannot create client certificate: the limit of {Limit} unexpired certificates is reached");
                 }
 
                 var now = time.GetUtcNow();
@@ -118,7 +118,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
         await store.ViewAsync(cancellationToken),
         view =>
         {
-            var cluster = (view.Cluster ?? throw UseCaseException.Precondition("there is no cluster yet")).Clone();
+            var cluster = (view.Cluster ?? throw UseCaseException.Precondition("the cluster is not initialized yet")).Clone();
             using var authority = cluster.Logins is null ? LoginCa.Create(time.GetUtcNow()) : AuthorityOf(cluster.Logins);
             cluster.Logins ??= new LoginAuthority { CaCert = ByteString.CopyFrom(authority.CertificatePem), CaKey = ByteString.CopyFrom(authority.KeyPem) };
             foreach (var expired in cluster.Logins.Logins.Where(l => l.ExpiresAt.ToDateTimeOffset() <= time.GetUtcNow()).ToList())

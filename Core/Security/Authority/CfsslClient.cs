@@ -9,7 +9,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>Asks authorities that speak cfssl's protocol (CA-8), over mutual TLS with the manager's certificate of the moment.</summary>
+/// <summary>Client for external CAs that use the cfssl protocol (CA-8), over mTLS with the manager's current certificate.</summary>
 public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IExternalSigner
 {
     /// <summary>The profile under which an authority signs another authority's key.</summary>
@@ -83,7 +83,7 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
 
     private async Task<byte[]> AskAsync(IReadOnlyList<string> urls, byte[] rootPem, CfsslRequest request, CancellationToken cancellationToken)
     {
-        var failure = new ExternalAuthorityException("no external authority is configured for this root", isFinal: false);
+        var failure = new ExternalAuthorityException("no external CA is configured for this root", isFinal: false);
         using var client = new HttpClient(new SocketsHttpHandler { SslOptions = Options(rootPem), UseProxy = false })
         {
             MaxResponseContentBufferSize = MaxReplyLength,
@@ -104,7 +104,7 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
             catch (Exception e) when (e is HttpRequestException or IOException or JsonException or OperationCanceledException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                failure = new ExternalAuthorityException($"external authority {url} cannot be asked: {e.Message}", isFinal: false, e);
+                failure = new ExternalAuthorityException($"request to external CA {url} failed: {e.Message}", isFinal: false, e);
             }
         }
 
@@ -122,16 +122,16 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
         }
 
         var reply = JsonSerializer.Deserialize<CfsslReply>(await response.Content.ReadAsByteArrayAsync(cancellationToken))
-            ?? throw new JsonException("it answers nothing");
+            ?? throw new JsonException("the response is empty");
         if (!reply.Success)
         {
             throw new ExternalAuthorityException(
-                $"external authority {url} refuses: {string.Join("; ", (reply.Errors ?? []).Select(e => e.Message))}", isFinal: true);
+                $"external CA {url} rejected the request: {string.Join("; ", (reply.Errors ?? []).Select(e => e.Message))}", isFinal: true);
         }
 
         return reply.Result?.Certificate is { Length: > 0 } certificate
             ? Encoding.ASCII.GetBytes(certificate.TrimEnd() + "\n")
-            : throw new JsonException("it answers no certificate");
+            : throw new JsonException("the response contains no certificate");
     }
 
     // The authority's own certificate is of the root that it signs with, or of the one that the cluster trusts already.

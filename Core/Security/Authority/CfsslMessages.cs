@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>What cfssl's sign call takes.</summary>
+/// <summary>A cfssl sign request.</summary>
 public sealed record CfsslRequest
 {
     /// <summary>Names that the certificate is to have.</summary>
@@ -47,7 +47,7 @@ public sealed record CfsslExtension(
     [property: JsonPropertyName("critical")] bool IsCritical,
     [property: JsonPropertyName("value")] string Value);
 
-/// <summary>What it answers.</summary>
+/// <summary>A cfssl sign response.</summary>
 /// <param name="Success">False when it refuses.</param>
 /// <param name="Result">The certificate.</param>
 /// <param name="Errors">Why it refuses.</param>
@@ -60,7 +60,7 @@ public sealed record CfsslReply(
 /// <param name="Certificate">PEM.</param>
 public sealed record CfsslCertificate([property: JsonPropertyName("certificate")] string Certificate);
 
-/// <summary>A reason.</summary>
+/// <summary>A cfssl error.</summary>
 /// <param name="Code">cfssl's number for it.</param>
 /// <param name="Message">In words.</param>
 public sealed record CfsslError([property: JsonPropertyName("code")] int Code, [property: JsonPropertyName("message")] string Message);

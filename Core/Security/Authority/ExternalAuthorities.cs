@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>Which external authorities a cluster's settings name for a root (CA-8).</summary>
+/// <summary>Selects the external CAs configured for a root (CA-8).</summary>
 public static class ExternalAuthorities
 {
     /// <summary>Those that sign with the root <paramref name="wantedPem"/>; one without a certificate is taken to sign with the current root.</summary>

@@ -2,15 +2,15 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>Authorities outside of the cluster that hold its root key.</summary>
+/// <summary>An external CA that holds the cluster's root key.</summary>
 public interface IExternalSigner
 {
     /// <summary>Certifies a node's key.</summary>
     /// <param name="urls">Authorities to ask, one after the other.</param>
     /// <param name="rootPem">The root that they sign with; they may also show a certificate of it themselves.</param>
     /// <param name="csrPem">The node's request.</param>
-    /// <param name="subject">Who the node is.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="subject">The node's identity.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>The certificate, PEM.</returns>
     /// <exception cref="ExternalAuthorityException">None did.</exception>
     Task<byte[]> SignAsync(IReadOnlyList<string> urls, byte[] rootPem, byte[] csrPem, PeerIdentity subject, CancellationToken cancellationToken);
@@ -23,7 +23,7 @@ public interface IExternalSigner
     Task<string?> CheckAsync(string url, byte[] rootPem, CancellationToken cancellationToken);
 }
 
-/// <summary>An external authority has not signed.</summary>
+/// <summary>An external CA failed to sign a certificate.</summary>
 /// <param name="message">Why not.</param>
 /// <param name="isFinal">True when it has refused: asking again cannot help.</param>
 /// <param name="inner">The cause.</param>

@@ -5,8 +5,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Security;
 
 /// <summary>
-/// What a cluster's nodes are certified with at one moment (CA-7): its own key, or external authorities. While the root is being replaced the new key signs,
-/// and a certificate of that key by the old root goes with each leaf, so that nodes which know only the old root trust it too.
+/// The current signer of node certificates (CA-7): the cluster's key or an external CA. During CA rotation the new key signs, and each leaf includes a cross-
+/// signed certificate so that nodes with only the old root trust it.
 /// </summary>
 public sealed class NodeAuthority
 {
@@ -33,7 +33,7 @@ public sealed class NodeAuthority
     public bool CanSign => _signer is not null && ExternalUrls.Count == 0;
 
     /// <summary>Reads it from the cluster.</summary>
-    /// <exception cref="CryptographicException">What is stored is no authority.</exception>
+    /// <exception cref="CryptographicException">The stored CA is invalid.</exception>
     public static NodeAuthority Of(Cluster cluster)
     {
         ArgumentNullException.ThrowIfNull(cluster);
@@ -70,11 +70,11 @@ public sealed class NodeAuthority
         var top = intermediates.Count > 0 ? intermediates[0] : signer.Certificate;
         if (!top.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(signer.Certificate.PublicKey.ExportSubjectPublicKeyInfo()))
         {
-            throw new InvalidDataException("the first intermediate certificate is not of the signer's key");
+            throw new InvalidDataException("the first intermediate certificate does not match the signing key");
         }
 
         return !roots.Contains(top) && CertificateChains.Verify(top, intermediates, roots, now) is { } failure
-            ? throw new InvalidDataException($"the signing certificate does not lead to the root: {failure}")
+            ? throw new InvalidDataException($"the signing certificate does not chain to the root: {failure}")
             : new NodeAuthority(rootPem, signer, intermediatesPem);
     }
 
@@ -83,7 +83,7 @@ public sealed class NodeAuthority
     public byte[] Issue(byte[] csrPem, string nodeId, NodeRole role, string clusterId, DateTimeOffset now) =>
         _signer is { } signer
             ? WithIntermediates(signer.Issue(csrPem, nodeId, role, clusterId, Validity, now))
-            : throw new CryptographicException("no valid signer for the root CA found: its key is with an external authority");
+            : throw new CryptographicException("no valid signer for the root CA found: its key is held by an external CA");
 
     /// <summary>Adds to a leaf what leads from it to the old root.</summary>
     public byte[] WithIntermediates(byte[] leafPem) => [.. leafPem, .. _intermediates];

@@ -4,7 +4,7 @@ namespace SwarmOrleans.Security;
 [Flags]
 public enum Callers
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No caller.</summary>
     None = 0,
 
     /// <summary>A node without certificate: it wants to join, and the method checks what it shows.</summary>

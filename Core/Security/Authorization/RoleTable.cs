@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>The one table of who may call what (CA-10). An RPC that is not in it may be called by nobody.</summary>
+/// <summary>The node roles that may call each RPC (CA-10). An unlisted RPC is denied.</summary>
 public static class RoleTable
 {
     // A service's name with the stroke after it stands for all of its methods that have no line of their own.
@@ -58,7 +58,7 @@ public static class RoleTable
 
     /// <summary>Null when the caller may, else the reason in words.</summary>
     /// <param name="method">Full name of the RPC.</param>
-    /// <param name="caller">What the verified certificate says; null without one.</param>
+    /// <param name="caller">The identity in the verified certificate; null without one.</param>
     /// <param name="isDemoted">The caller is a worker by now, whatever its certificate says.</param>
     public static string? Refuse(string method, PeerIdentity? caller, bool isDemoted = false)
     {

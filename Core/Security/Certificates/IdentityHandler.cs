@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Security;
 
-/// <summary>HTTP whose next connection shows the node's identity of that moment. Calls under way end on the connection on which they began.</summary>
+/// <summary>An HTTP handler that presents the node's current certificate on new connections. Calls in flight finish on their old connection.</summary>
 internal sealed class IdentityHandler(SecurityConfig security, Func<HttpMessageHandler> create) : HttpMessageHandler
 {
     private readonly Lock _lock = new();

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>Signs certificates for users of the Docker API and for its servers. Nodes have another authority: their certificates are no login.</summary>
+/// <summary>The CA for Docker API clients and servers. It is separate from the node CA, so a node certificate is not a valid client certificate.</summary>
 public sealed class LoginCa : IDisposable
 {
     /// <summary>How long the authority and its servers' certificates last.</summary>

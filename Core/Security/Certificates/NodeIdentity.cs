@@ -76,7 +76,7 @@ public sealed class NodeIdentity
             }
 
             chain[0] = X509Certificate2.CreateFromPem(Encoding.ASCII.GetString(certificatePem), keyPem);
-            var self = PeerIdentity.Of(chain[0]) ?? throw new InvalidDataException("the certificate names no node, role and cluster");
+            var self = PeerIdentity.Of(chain[0]) ?? throw new InvalidDataException("the certificate's subject lacks the node id, role or cluster id");
             if (self.ClusterId.StartsWith("FIPS.", StringComparison.Ordinal))
             {
                 throw new InvalidDataException("node is not FIPS-enabled but cluster requires FIPS");

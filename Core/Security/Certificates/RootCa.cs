@@ -137,7 +137,7 @@ public sealed class RootCa : IDisposable
         var serial = RandomNumberGenerator.GetBytes(SerialLength);
         serial[0] &= 0x7f;
 
-        // What is issued may begin before the root itself, which only this overload allows.
+        // Only this overload allows a certificate whose validity starts before the root's.
         using var issued = request.Create(Certificate.SubjectName, generator, begin, end, serial);
         return Encoding.ASCII.GetBytes(issued.ExportCertificatePem() + "\n");
     }

@@ -5,12 +5,10 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>
-/// The node's identity now, and TLS made from it. A renewed identity is used by the next connection; there is no TLS without it.
-/// </summary>
+/// <summary>The node's current identity and its mTLS settings. New connections use a renewed certificate.</summary>
 public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = null)
 {
-    // What a manager sends before it waits for the reader: larger than any answer but a snapshot.
+    // HTTP/2 flow control window: larger than any response except a snapshot.
     private const int StreamWindow = 1 << 20;
 
     private readonly Lock _lock = new();

@@ -7,8 +7,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Security;
 
 /// <summary>
-/// A new node's way to a manager of which it knows the address alone. Whoever answers is let through until the cluster's roots are known; then all who have
-/// answered must turn out to be managers of that cluster, and nobody else is let through.
+/// Bootstraps TLS trust for a joining node. Any server is accepted until the root CA is known; then every server, including those seen earlier, must be a
+/// manager of that cluster.
 /// </summary>
 internal sealed class FirstContact : IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class FirstContact : IDisposable
     public GrpcChannel Channel { get; }
 
     /// <summary>From now on only managers of the cluster with these roots are let through.</summary>
-    /// <returns>False when somebody else has answered before.</returns>
+    /// <returns>False if an earlier server was not a manager of the cluster.</returns>
     public bool Trust(byte[] rootPem)
     {
         var roots = new X509Certificate2Collection();

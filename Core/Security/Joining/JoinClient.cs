@@ -12,15 +12,15 @@ public sealed class JoinClient(TimeProvider time)
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private const int Attempts = 5;
 
-    /// <summary>Called with the new node's id when it has to wait until somebody accepts it.</summary>
+    /// <summary>Called with the new node's id when it has to wait for approval.</summary>
     public Action<string>? OnApprovalNeeded { get; init; }
 
     /// <summary>Gives a state directory an identity, unless it has one: a node that starts again with the same settings is who it was.</summary>
     /// <param name="state">The node's state directory.</param>
     /// <param name="addresses">host:port of managers; one that answers is enough.</param>
     /// <param name="token">The join token; may be empty where there is an identity.</param>
-    /// <param name="availability">What a new node is to be.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="availability">The initial availability of a new node.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="JoinException">It could not join, or is of another cluster than the token.</exception>
     /// <exception cref="NodeLockedException">The node is locked.</exception>
     public async Task EnsureIdentityAsync(
@@ -43,8 +43,8 @@ public sealed class JoinClient(TimeProvider time)
     /// <summary>Joins and gives what is to be stored.</summary>
     /// <param name="addresses">host:port of managers; one that answers is enough.</param>
     /// <param name="token">The join token.</param>
-    /// <param name="availability">What the new node is to be.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="availability">The node's initial availability.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="JoinException">The token is wrong, or no attempt succeeded.</exception>
     public async Task<JoinResult> JoinAsync(
         IReadOnlyList<string> addresses, string token, NodeSpec.Types.Availability availability, CancellationToken cancellationToken)
@@ -70,7 +70,7 @@ public sealed class JoinClient(TimeProvider time)
                 }
                 catch (RpcException e) when (e.StatusCode == StatusCode.InvalidArgument)
                 {
-                    throw new JoinException($"{address} refuses to let this node join: {e.Status.Detail}", isFinal: true, e);
+                    throw new JoinException($"{address} rejected the join request: {e.Status.Detail}", isFinal: true, e);
                 }
                 catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
                 {
@@ -97,7 +97,7 @@ public sealed class JoinClient(TimeProvider time)
         var root = response.Certificate.ToByteArray();
         if (!JoinToken.Matches(token, root))
         {
-            throw new JoinException("remote CA does not match fingerprint: the join token is of another cluster or was rotated with its root", isFinal: true);
+            throw new JoinException("remote CA does not match fingerprint: the join token belongs to another cluster or predates a CA rotation", isFinal: true);
         }
 
         try
@@ -118,7 +118,7 @@ public sealed class JoinClient(TimeProvider time)
         var root = await DownloadRootAsync(contact.Channel, token, cancellationToken);
         if (!contact.Trust(root))
         {
-            throw new RpcException(new Status(StatusCode.Unavailable, "who answers there is no manager of the cluster"));
+            throw new RpcException(new Status(StatusCode.Unavailable, "the server is not a manager of the cluster"));
         }
 
         var request = CertificateSigningRequest.Create();

@@ -6,9 +6,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Security;
 
 /// <summary>
-/// The keys under which Docker engines tell each other where containers are, and encrypt the packets of encrypted networks (AGT-6). An engine takes three a
-/// subsystem or refuses them all; it sends under the second oldest and reads under each, so that at a rotation the oldest can go and a new one come without
-/// a packet being lost.
+/// The gossip and IPsec keys of stock Docker engines (AGT-6). An engine requires three per subsystem. It encrypts with the second oldest and decrypts with
+/// all, so a rotation loses no packets.
 /// </summary>
 public static class NetworkKeyRing
 {
@@ -34,7 +33,7 @@ public static class NetworkKeyRing
         next.NetworkKeysRenewedAt = Timestamp.FromDateTimeOffset(now);
         next.NetworkBootstrapKeys.Clear();
 
-        // Engines know a key by its time alone. One of the clock, too, is new even where the cluster has been restored from an old copy.
+        // Engines identify a key by its Lamport time. Including the clock keeps it unique after a restore from an old backup.
         var clock = Math.Max(cluster.EncryptionKeyLamportClock, (ulong)now.ToUnixTimeSeconds());
         foreach (var subsystem in Subsystems)
         {

@@ -11,15 +11,15 @@ public sealed class CertificateClient(IAuthoritySource managers, TimeProvider ti
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>Called with the node's id when it has to wait until somebody accepts it.</summary>
+    /// <summary>Called with the node's id when it has to wait for approval.</summary>
     public Action<string>? OnApprovalNeeded { get; init; }
 
     /// <summary>The certificate for the key of <paramref name="request"/>, with the intermediates above it, PEM.</summary>
     /// <param name="request">The key and its request.</param>
     /// <param name="token">The join token; empty for a node that shows its certificate.</param>
-    /// <param name="availability">What a new node is to be.</param>
+    /// <param name="availability">The initial availability of a new node.</param>
     /// <param name="remoteOnly">True to leave out the manager in this node.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="RpcException">The manager that was asked refused, or could not be reached.</exception>
     /// <exception cref="JoinException">No manager is known, or the authority has refused the request.</exception>
     public async Task<byte[]> RequestAsync(
@@ -91,7 +91,7 @@ public sealed class CertificateClient(IAuthoritySource managers, TimeProvider ti
         }
         catch (RpcException e) when (isNew && e.StatusCode == StatusCode.NotFound)
         {
-            throw new JoinException("the cluster does not let this node join: its request was removed", isFinal: true, e);
+            throw new JoinException("the join request was rejected: an operator removed the pending node", isFinal: true, e);
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -100,7 +100,7 @@ public sealed class CertificateClient(IAuthoritySource managers, TimeProvider ti
     }
 
     private IAuthorityLink Pick(bool remoteOnly) =>
-        managers.PickAuthority(remoteOnly) ?? throw new JoinException("no manager is known that could be asked for a certificate", isFinal: false);
+        managers.PickAuthority(remoteOnly) ?? throw new JoinException("cannot request a certificate: no manager address is known", isFinal: false);
 
     private TimeSpan PauseAfter(int polls)
     {

@@ -6,8 +6,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Security;
 
 /// <summary>
-/// Keeps the node's certificate fresh (CA-6): a new one for a new key when its time has come, when the cluster asks for it, or when the node is to have
-/// another role. Whoever uses the identity sees the change by <see cref="SecurityConfig.WaitForChangeAsync"/>.
+/// Renews the node's key and certificate (CA-6) before expiry, on CA rotation and on a role change. <see cref="SecurityConfig.WaitForChangeAsync"/> signals
+/// each renewal.
 /// </summary>
 public sealed partial class CertificateRenewer(
     IdentityKeeper identity, IAuthoritySource managers, TimeProvider time, Random random, ILogger<CertificateRenewer> logger)
@@ -174,12 +174,12 @@ public sealed partial class CertificateRenewer(
     [LoggerMessage(8001, LogLevel.Information, "certificate renewed: {Role} until {End}")]
     private partial void LogRenewed(string role, DateTime end);
 
-    [LoggerMessage(8002, LogLevel.Warning, "certificate not renewed: {Reason}")]
+    [LoggerMessage(8002, LogLevel.Warning, "certificate renewal failed: {Reason}")]
     private partial void LogNotRenewed(string reason);
 
-    [LoggerMessage(8003, LogLevel.Information, "the cluster's new root CA is trusted from now on")]
+    [LoggerMessage(8003, LogLevel.Information, "now trusting the cluster's new root CA")]
     private partial void LogRootAdopted();
 
-    [LoggerMessage(8004, LogLevel.Warning, "the root CA that a manager has sent is refused: {Reason}")]
+    [LoggerMessage(8004, LogLevel.Warning, "rejected the root CA sent by a manager: {Reason}")]
     private partial void LogRootRefused(string reason);
 }

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Security;
 
-/// <summary>Changes the node's identity: checked first, then on disk, then in use.</summary>
+/// <summary>Validates, persists and then activates a new node identity.</summary>
 public sealed class IdentityKeeper(StateDirectory state, SecurityConfig security, TimeProvider time)
 {
     // Certificates come from the renewer, roots from the session.
@@ -18,7 +18,7 @@ public sealed class IdentityKeeper(StateDirectory state, SecurityConfig security
             var renewed = NodeIdentity.Create(certificatePem, keyPem, Current.RootPem, time.GetUtcNow());
             if (renewed.Self.NodeId != Current.Self.NodeId || renewed.Self.ClusterId != Current.Self.ClusterId)
             {
-                throw new InvalidDataException($"the certificate is of node {renewed.Self.NodeId}, not of {Current.Self.NodeId}");
+                throw new InvalidDataException($"the certificate belongs to node {renewed.Self.NodeId}, not to {Current.Self.NodeId}");
             }
 
             Take(renewed);

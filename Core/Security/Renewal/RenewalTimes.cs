@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Security;
 
-/// <summary>When a node renews its certificate (CA-6): at random, so that nodes which joined together do not come back together.</summary>
+/// <summary>Schedules certificate renewal (CA-6), with jitter so that nodes that joined together do not renew together.</summary>
 public static class RenewalTimes
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(5);

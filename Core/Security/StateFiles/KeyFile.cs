@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>The file of a node's keys. Whoever changes it, for a renewal, a rotation or another unlock key, changes it whole.</summary>
+/// <summary>The node's key file. Every change replaces the whole file.</summary>
 internal sealed class KeyFile(string path)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -3,13 +3,13 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>Seals what a key file holds with the unlock key. Opening with another key always fails.</summary>
+/// <summary>Encrypts a key file with the unlock key. Decryption with another key always fails.</summary>
 internal static class KeySeal
 {
     private const int NonceLength = 12;
     private const int TagLength = 16;
 
-    // What is stretched is as random as any key: more rounds would only take time.
+    // The input is a random key, so more rounds would add no security.
     private static readonly PbeParameters Parameters = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 2048);
 
     /// <summary>A private key as encrypted PKCS#8, which other tools open with the unlock key's text as passphrase.</summary>

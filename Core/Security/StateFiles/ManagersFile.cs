@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>The file in which a node keeps the managers that it knows, so that it finds back after a restart.</summary>
+/// <summary>Persists the known manager addresses, for reconnecting after a restart.</summary>
 public sealed class ManagersFile(string path)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

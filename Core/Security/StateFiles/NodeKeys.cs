@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>What a node keeps secret on its disk, and how its key file says it (MGR-8).</summary>
+/// <summary>A node's private keys and their file format (MGR-8).</summary>
 /// <param name="PrivateKey">The node's key, PKCS#8.</param>
 /// <param name="LogKeys">The cluster's keys for log and snapshots by number; empty on a worker.</param>
 /// <param name="CurrentLogKey">Number of the one that new data is written with; 0 on a worker.</param>

@@ -86,7 +86,7 @@ public sealed class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>Opens the directory of a node that does not run, for reading alone: nothing in it is changed.</summary>
+    /// <summary>Opens the directory of a stopped node read-only.</summary>
     /// <exception cref="IOException">It runs, or there is no such directory.</exception>
     /// <exception cref="InvalidDataException">A newer version has written it.</exception>
     public static StateDirectory OpenStopped(string path)
@@ -155,7 +155,7 @@ public sealed class StateDirectory : IDisposable
 
     /// <summary>The stored identity.</summary>
     /// <param name="at">When it must be valid; now unless it is given.</param>
-    /// <param name="allowExpired">True to take one that has been valid: a manager that goes on alone renews it itself.</param>
+    /// <param name="allowExpired">True to accept an expired certificate: a manager that forces a new cluster renews it itself.</param>
     /// <exception cref="InvalidDataException">It is damaged, expired or not of one piece.</exception>
     /// <exception cref="NodeLockedException">The node is locked.</exception>
     public NodeIdentity LoadIdentity(DateTimeOffset? at = null, bool allowExpired = false)
@@ -208,7 +208,7 @@ public sealed class StateDirectory : IDisposable
         : _isWorker ? old
         : old with { LogKeys = keys, CurrentLogKey = current });
 
-    /// <summary>Forgets the log and its keys: the node is no manager any more, or becomes one anew.</summary>
+    /// <summary>Deletes the Raft log and its keys, on demotion or before rejoining.</summary>
     public void EraseManager()
     {
         if (Directory.Exists(RaftDirectory))
@@ -248,7 +248,7 @@ public sealed class StateDirectory : IDisposable
         }
     }
 
-    // For people alone: on a full disk the node does without.
+    // Informational only, so a full disk is not an error.
     private static void NoteProcess(FileStream held)
     {
         try
@@ -262,7 +262,7 @@ public sealed class StateDirectory : IDisposable
         }
     }
 
-    // The last moment up to now at which none of the chain had expired.
+    // The latest time, up to now, at which the whole chain was unexpired.
     private static DateTimeOffset LastValid(byte[] certificatePem, DateTimeOffset now) =>
         RootBundle.Read(certificatePem).Select(c => new DateTimeOffset(c.NotAfter).AddSeconds(-1)).Append(now).Min();
 

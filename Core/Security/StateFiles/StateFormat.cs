@@ -4,13 +4,11 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
-/// <summary>
-/// Tells programs apart from state that they would misread: the number in a directory's file <c>format</c>. Every program reads all formats up to its own.
-/// </summary>
+/// <summary>The version in a state directory's <c>format</c> file. A release reads every format up to its own and refuses newer ones.</summary>
 internal static class StateFormat
 {
     /// <summary>
-    /// What this program writes. It is raised with each change that earlier programs would misread.
+    /// The format that this release writes. Increment it for any change that earlier releases would misread.
     /// 1: has no file. 2: long log entries lie in parts.
     /// </summary>
     public const int Current = 2;

@@ -8,14 +8,14 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Access;
 
-/// <summary>Lets in over the network who shows the certificate of a login. Certificates of nodes are signed by another authority: they are none.</summary>
+/// <summary>Authentication middleware: TCP clients need a valid client certificate (mTLS), and clients of a unix socket are administrators.</summary>
 /// <param name="swarm">The swarm, which keeps the logins.</param>
 /// <param name="self">This node.</param>
 /// <param name="names">Host names and addresses by which clients reach this server.</param>
 /// <param name="time">Clock.</param>
 internal sealed class LoginGate(SwarmClients swarm, ILocalNode self, IReadOnlyList<string> names, TimeProvider time)
 {
-    // So long may a revoked login go on.
+    // Lifetime of the certificate cache, and the interval at which open requests are rechecked.
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(1);
 
     // As which node: in another swarm it has another authority.

@@ -7,7 +7,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
-/// <summary>The things of a single engine, of which a manager has none: dashboards ask for the lists, and <c>docker inspect</c> looks on after "not found".</summary>
+/// <summary>Engine routes when no engine is configured: empty lists for dashboards, and 404 so that <c>docker inspect</c> tries the next object type.</summary>
 internal static class EmptyEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)

@@ -11,7 +11,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
-/// <summary><c>/events</c>: what happens in the swarm and, if there is one, in the local engine, as it happens.</summary>
+/// <summary><c>/events</c>: streams the events of the swarm and of the local engine.</summary>
 internal sealed class EventEndpoints(EventFeed feed, LocalEngine? engine, TimeProvider time)
 {
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(40);

@@ -12,7 +12,7 @@ using SwarmOrleans.EngineApi.Shapes;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
-/// <summary><c>/swarm/init</c>, <c>join</c>, <c>leave</c> and <c>unlock</c>: what a node does that is not, or not yet, a manager.</summary>
+/// <summary><c>/swarm/init</c>, <c>join</c>, <c>leave</c> and <c>unlock</c>, which work without a running manager.</summary>
 internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swarms, ILocalNode self, IMembership membership)
 {
     private const string AlreadyPart = "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
@@ -45,7 +45,7 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
         creation.Autolock |= creation.Spec.EncryptionConfig?.AutoLockManagers == true;
         var id = await TryAsync(() => membership.CreateAsync(creation, context.RequestAborted));
 
-        // A manager that starts anew may need its key first.
+        // A restarted manager may need its unlock key first.
         RefuseWhileLocked();
         if (!creation.ForceNewCluster)
         {
@@ -115,7 +115,7 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
         await context.Done();
     }
 
-    // What the others lose when a manager goes.
+    // Describes the effect on quorum if this manager leaves.
     private async Task RefuseLossAsync(CancellationToken cancellationToken)
     {
         if (self.State == LocalNodeState.Locked)

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
-/// <summary>What requests carry beside query and body.</summary>
+/// <summary>Reads route values and headers.</summary>
 internal static class RequestValues
 {
     /// <summary>The id or name in the path.</summary>

@@ -70,7 +70,7 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
         await context.Done();
     }
 
-    // What the API has no field for stays as it is.
+    // Settings without a field in the API are preserved.
     private static ClusterSpec Blank(ClusterSpec stored)
     {
         var spec = stored.Clone();

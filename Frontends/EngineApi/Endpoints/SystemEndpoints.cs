@@ -14,7 +14,7 @@ using SwarmOrleans.EngineApi.Shapes;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
-/// <summary>What clients ask before anything else: <c>/_ping</c>, <c>/version</c>, <c>/info</c>.</summary>
+/// <summary><c>/_ping</c>, <c>/version</c> and <c>/info</c>.</summary>
 internal sealed class SystemEndpoints(SwarmClients swarm, SwarmEndpoints swarms, ILocalNode self, LocalEngine? engine, TimeProvider time)
 {
     private static readonly string Architecture = RuntimeInformation.OSArchitecture switch

@@ -6,7 +6,7 @@ using SwarmOrleans.EngineApi.Networks;
 
 namespace SwarmOrleans.EngineApi.Engines;
 
-/// <summary>The events of the local engine, while it answers.</summary>
+/// <summary>Forwards the local engine's events, reconnecting when it restarts.</summary>
 internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -44,7 +44,7 @@ internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
             }
             catch (Exception e) when (e is ApiException or IOException or HttpRequestException)
             {
-                // It has stopped; the swarm's events go on.
+                // The engine is down; swarm events continue.
             }
             catch (OperationCanceledException)
             {

@@ -7,7 +7,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Engines;
 
-/// <summary>Passes requests on to the local engine, and its answers back as they come.</summary>
+/// <summary>Streaming reverse proxy to the local engine.</summary>
 internal sealed class EnginePassage(LocalEngine engine)
 {
     private static readonly HashSet<string> OfOneConnection = new(StringComparer.OrdinalIgnoreCase) { "Transfer-Encoding", "Connection", "Keep-Alive", "Upgrade", "Host" };
@@ -63,7 +63,7 @@ internal sealed class EnginePassage(LocalEngine engine)
         return request;
     }
 
-    // What is its own stays: the versions of the API that are served here.
+    // Our own headers, such as the API version, take precedence.
     private static void CopyHeaders(HttpContext context, HttpResponseMessage response)
     {
         context.Response.StatusCode = (int)response.StatusCode;
@@ -86,7 +86,7 @@ internal sealed class EnginePassage(LocalEngine engine)
         await CopyAsync(body, context.Response.Body, context.RequestAborted);
     }
 
-    // Each piece at once: somebody waits for it.
+    // Flushes each chunk, because the response may be a live stream.
     private static async Task CopyAsync(Stream from, Stream to, CancellationToken cancellationToken)
     {
         var buffer = new byte[32 << 10];

@@ -6,7 +6,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Engines;
 
-/// <summary>The Docker engine beside this node, for all that is no business of the swarm. It may be older than the API that is served here, and may stop.</summary>
+/// <summary>Client for the node's Docker engine, which may be down or have an older API version.</summary>
 /// <param name="socket">Path of its socket.</param>
 internal sealed class LocalEngine(string socket) : IDisposable
 {
@@ -46,7 +46,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
         }
     }
 
-    /// <summary>What the engine answers to a GET; null when it does not, or refuses.</summary>
+    /// <summary>The response to a GET; null on any error.</summary>
     public async Task<JsonDocument?> TryGetAsync(string pathAndQuery, CancellationToken cancellationToken)
     {
         try
@@ -77,7 +77,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
     /// <exception cref="ApiException">It does not answer, or is none.</exception>
     public async Task<ApiVersion> VersionAsync(ApiVersion wanted, CancellationToken cancellationToken)
     {
-        // An engine that starts makes its socket anew.
+        // A restarted engine recreates its socket.
         var started = File.GetLastWriteTimeUtc(socket);
         if (_known is not { } known || known.Started != started)
         {
@@ -93,7 +93,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private ApiException Silent(Exception cause) => ApiException.Unavailable($"the Docker engine at {socket} does not answer: {cause.Message}");
+    private ApiException Silent(Exception cause) => ApiException.Unavailable($"cannot connect to the Docker engine at {socket}: {cause.Message}");
 
     private async Task<ApiVersion> AskVersionAsync(CancellationToken cancellationToken)
     {
@@ -111,15 +111,15 @@ internal sealed class LocalEngine(string socket) : IDisposable
 
             return ApiVersion.TryParse(json.RootElement.GetProperty("ApiVersion").GetString(), out var newest)
                 ? newest
-                : throw ApiException.Unavailable($"the Docker engine at {socket} does not say which version of the API it has");
+                : throw ApiException.Unavailable($"the Docker engine at {socket} did not report its API version");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw ApiException.Unavailable($"the Docker engine at {socket} does not answer");
+            throw ApiException.Unavailable($"request to the Docker engine at {socket} timed out");
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw ApiException.Unavailable($"what answers at {socket} is no Docker engine");
+            throw ApiException.Unavailable($"the server at {socket} is not a Docker engine");
         }
     }
 }

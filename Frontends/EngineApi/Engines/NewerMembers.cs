@@ -4,7 +4,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Engines;
 
-/// <summary>What an older engine would pass over without a word, so that a container would not be what was asked for.</summary>
+/// <summary>Rejects container fields that an older engine would silently ignore.</summary>
 internal static class NewerMembers
 {
     private const int Longest = 4 << 20;
@@ -34,7 +34,7 @@ internal static class NewerMembers
                 Require(!Has(json.RootElement, path.Split('.')), path, minor);
             }
 
-            // An older engine takes the first network alone.
+            // An older engine uses only the first network.
             var networks = json.RootElement.TryGetProperty("NetworkingConfig", out var networking) && networking.ValueKind == JsonValueKind.Object
                 && networking.TryGetProperty("EndpointsConfig", out var endpoints) && endpoints.ValueKind == JsonValueKind.Object ? endpoints.EnumerateObject().Count() : 0;
             Require(networks < 2 || version >= new ApiVersion(1, 44), "NetworkingConfig.EndpointsConfig with several networks", 44);

@@ -6,8 +6,8 @@ using System.Text.RegularExpressions;
 namespace SwarmOrleans.EngineApi.Engines;
 
 /// <summary>
-/// What a client sends, as the HTTP server reads it. Before a request that turns the connection into a stream of its own, the server is told that there is no more:
-/// it would neither take such a request with a body, as <c>docker exec</c> sends it, nor let the client end what it sends and go on reading.
+/// The HTTP server's input, which reports EOF before an upgrade request. Kestrel supports neither an upgrade with a body, as <c>docker exec</c> sends it, nor
+/// half-close afterwards.
 /// </summary>
 internal sealed partial class RequestInput(PipeReader connection) : PipeReader
 {

@@ -8,7 +8,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Engines;
 
-/// <summary>Joins a client's connection with the engine when attach, exec or build turn it into a stream: both sides write as they like, and each may end by itself.</summary>
+/// <summary>Proxies the hijacked connections of attach, exec and build in both directions, with half-close.</summary>
 internal sealed class UpgradePassage(LocalEngine engine)
 {
     public ConnectionDelegate Watch(ConnectionDelegate next) => async connection =>
@@ -111,7 +111,7 @@ internal sealed class UpgradePassage(LocalEngine engine)
 
         public override void Complete(Exception? exception = null)
         {
-            // Who accepted the connection ends it.
+            // The listener owns the connection and closes it.
         }
     }
 }

@@ -7,9 +7,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Events;
 
-/// <summary>
-/// Follows the swarm once for all readers of events and keeps the latest ones. A reader that is too slow is left, with what it has: others never wait for it.
-/// </summary>
+/// <summary>Shares one watch among all event subscribers and keeps recent events. A slow subscriber is disconnected, so it never blocks the others.</summary>
 internal sealed partial class EventFeed(SwarmClients swarm, ILocalNode self, TimeProvider time, ILogger<EventFeed> logger) : BackgroundService
 {
     private const int Kept = 256;
@@ -45,7 +43,7 @@ internal sealed partial class EventFeed(SwarmClients swarm, ILocalNode self, Tim
             }
             catch (RpcException e)
             {
-                // Changes that the manager has forgotten are lost to readers too; the stream goes on with what comes.
+                // If the manager can no longer resume from that version, continue with new events.
                 _seen = e.StatusCode == StatusCode.FailedPrecondition || e.StatusCode == StatusCode.InvalidArgument ? null : _seen;
             }
             catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -107,7 +105,7 @@ internal sealed partial class EventFeed(SwarmClients swarm, ILocalNode self, Tim
         }
     }
 
-    [LoggerMessage(7100, LogLevel.Error, "events of the Docker API are interrupted; they go on after a pause")]
+    [LoggerMessage(7100, LogLevel.Error, "the Docker API event stream failed; retrying")]
     private partial void LogInterrupted(Exception exception);
 
     private void Leave(Channel<SwarmEvent> channel)

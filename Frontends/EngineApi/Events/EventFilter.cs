@@ -2,7 +2,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Events;
 
-/// <summary>Which events a reader wants.</summary>
+/// <summary>The filters of an event subscription.</summary>
 internal sealed class EventFilter(Filters filters)
 {
     /// <summary>All filters that clients of the engine may give; those for things of a single engine match nothing here.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace SwarmOrleans.EngineApi.Events;
 
-/// <summary>Something that happened to an object of the swarm.</summary>
+/// <summary>An event of a swarm object.</summary>
 /// <param name="Type">Its kind: <c>service</c>, <c>node</c>, <c>network</c>, <c>secret</c> or <c>config</c>.</param>
 /// <param name="Action"><c>create</c>, <c>update</c> or <c>remove</c>.</param>
 /// <param name="Id">Its id.</param>

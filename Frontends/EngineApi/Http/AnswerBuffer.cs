@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>What is written of an answer and not yet sent. Its memory is lent: the connection's own comes in small pieces, each with a lock.</summary>
+/// <summary>A pooled response buffer. The connection's own buffers are small, and each takes a lock.</summary>
 internal sealed class AnswerBuffer : IBufferWriter<byte>, IDisposable
 {
     private const int First = 4 << 10;

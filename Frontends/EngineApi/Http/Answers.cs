@@ -7,7 +7,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>Writes answers as the engine does: plain JSON with one line end, its type without parameters.</summary>
+/// <summary>Writes responses as Docker does: JSON with a trailing newline and no charset parameter.</summary>
 internal static class Answers
 {
     private const string Json = "application/json";
@@ -65,7 +65,7 @@ internal static class Answers
         return context.WriteListAsync(items, (json, item) => shape.Write(json, item, version));
     }
 
-    /// <summary>What follows is sent as it comes, to clients that read when they like: <c>docker service logs | less</c> may stop for an hour.</summary>
+    /// <summary>Starts a streamed response with no minimum data rate: <c>docker service logs | less</c> may pause for an hour.</summary>
     public static void BeginStream(this HttpContext context)
     {
         context.Features.Get<IHttpResponseBodyFeature>()!.DisableBuffering();

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>A request is refused: the status and the text that the client shows.</summary>
+/// <summary>An HTTP error status and its message.</summary>
 internal sealed class ApiException(int status, string message) : Exception(message)
 {
     public int Status => status;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>What every request passes: the engine's headers, the version in its path, and errors as the engine words them.</summary>
+/// <summary>Middleware for Docker's response headers, the version prefix and error responses.</summary>
 internal static partial class ApiPipeline
 {
     private static readonly object VersionKey = new();
@@ -41,10 +41,10 @@ internal static partial class ApiPipeline
     private static (int Status, string Message) Unforeseen(ILogger logger, Exception error, HttpRequest request)
     {
         LogUnforeseen(logger, error, request.Method, request.Path);
-        return (StatusCodes.Status500InternalServerError, "the request has failed; the log of swarmd says why");
+        return (StatusCodes.Status500InternalServerError, "internal error; see the swarmd log");
     }
 
-    [LoggerMessage(7101, LogLevel.Error, "{Method} {Path} of the Docker API has failed")]
+    [LoggerMessage(7101, LogLevel.Error, "Docker API request {Method} {Path} failed")]
     private static partial void LogUnforeseen(ILogger logger, Exception exception, string method, string path);
 
     private static (int Status, string Message)? Refusal(Exception error) => error switch

@@ -72,7 +72,7 @@ internal sealed class Filters
                 var list = filter.Value.ValueKind == JsonValueKind.Array
                     ? filter.Value.EnumerateArray().Select(v => v.GetString() ?? throw Invalid()).ToList()
                     : filter.Value.EnumerateObject().Select(v => v.Name).ToList();
-                values[filter.Name] = (count += list.Count) <= MaxValues ? list : throw ApiException.BadRequest($"filters: at most {MaxValues} values are taken");
+                values[filter.Name] = (count += list.Count) <= MaxValues ? list : throw ApiException.BadRequest($"filters: at most {MaxValues} values are allowed");
             }
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)

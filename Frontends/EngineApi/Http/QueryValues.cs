@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>Values in a request's query, by the engine's two rules for what is true.</summary>
+/// <summary>Parses query parameters, with Docker's two rules for booleans.</summary>
 internal static class QueryValues
 {
     /// <summary>True for anything but nothing and the words for no.</summary>
@@ -20,7 +20,7 @@ internal static class QueryValues
 
     /// <summary>The version of an object that an update is based on.</summary>
     /// <param name="query">The request's query.</param>
-    /// <param name="kind">What the message calls it: <c>service version</c>.</param>
+    /// <param name="kind">The name in the error message, such as <c>service version</c>.</param>
     /// <exception cref="ApiException">It is missing or no number.</exception>
     public static Contracts.ObjectVersion Version(this IQueryCollection query, string kind)
     {

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>Refusals of the swarm as the engine passes them on: tools look for both halves of the text.</summary>
+/// <summary>Maps gRPC errors to Docker's HTTP errors. Clients match both the code and the description.</summary>
 internal static class RpcErrors
 {
     private const string NotReady = "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";

@@ -3,12 +3,12 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace SwarmOrleans.EngineApi.Http;
 
-/// <summary>Moments in queries: seconds since 1970, with up to nine decimals.</summary>
+/// <summary>Unix timestamps in queries, with up to nine decimals.</summary>
 internal static class UnixTimes
 {
     private const int Decimals = 9;
 
-    /// <summary>Reads a moment; null when none is given.</summary>
+    /// <summary>Parses a timestamp; null if empty.</summary>
     /// <exception cref="ApiException">It is no number of seconds.</exception>
     public static Timestamp? Parse(string name, string text)
     {
@@ -23,6 +23,6 @@ internal static class UnixTimes
             && int.TryParse(fraction, NumberStyles.None, CultureInfo.InvariantCulture, out var nanos)
             && fraction.Length <= Decimals
                 ? new Timestamp { Seconds = seconds, Nanos = nanos }
-                : throw ApiException.BadRequest($"{name}: \"{text}\" is no number of seconds since 1970");
+                : throw ApiException.BadRequest($"{name}: \"{text}\" is not a Unix timestamp");
     }
 }

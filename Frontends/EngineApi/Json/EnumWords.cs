@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace SwarmOrleans.EngineApi.Json;
 
-/// <summary>The words that the API uses for the values of an enumeration.</summary>
+/// <summary>The API's names for the values of an enumeration.</summary>
 /// <typeparam name="T">The enumeration.</typeparam>
 internal sealed class EnumWords<T>
     where T : struct, Enum

@@ -3,15 +3,12 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Json;
 
-/// <summary>
-/// How a message of the swarm looks as JSON of the Engine API: one declaration that both reads and writes.
-/// Names are read without regard to case, <c>null</c> means "not given", unknown names are passed over.
-/// </summary>
+/// <summary>A two-way mapping between a protobuf message and Docker's JSON. Names are case-insensitive, <c>null</c> means unset, and unknown fields are ignored.</summary>
 /// <typeparam name="T">The message.</typeparam>
 internal sealed class JsonShape<T>
     where T : class
 {
-    private const string NoText = "must be text in UTF-8";
+    private const string NoText = "must be valid UTF-8";
 
     private readonly List<Member> _members = [];
     private readonly Dictionary<string, Member> _byName = new(StringComparer.OrdinalIgnoreCase);
@@ -103,7 +100,7 @@ internal sealed class JsonShape<T>
         }
         catch (InvalidOperationException)
         {
-            throw new JsonShapeException($"has a member whose name {NoText}");
+            throw new JsonShapeException($"has a field whose name {NoText}");
         }
     }
 

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.EngineApi.Json;
 
-/// <summary>A value in a request's JSON is of the wrong kind; the message says where it stands.</summary>
+/// <summary>A JSON value has the wrong type; the message gives its path.</summary>
 internal sealed class JsonShapeException : Exception
 {
     private readonly string _rule;

@@ -5,7 +5,7 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace SwarmOrleans.EngineApi.Json;
 
-/// <summary>The kinds of members that shapes have. Where nothing else is said, a member with its zero value is left out.</summary>
+/// <summary>The field types of a mapping. Zero values are omitted unless stated otherwise.</summary>
 internal static class ShapeMembers
 {
     extension<T>(JsonShape<T> shape)

@@ -10,7 +10,7 @@ internal static class TimeText
     private const string ToTheSecond = "s";
 
     /// <summary>Formats a time into a buffer of at least 30 characters.</summary>
-    /// <param name="time">A missing one is the first moment of the year 1.</param>
+    /// <param name="time">A missing timestamp is Go's zero time.</param>
     /// <param name="text">Receives the text.</param>
     /// <param name="allDecimals">Nine decimals always; else zeros at their end are left out.</param>
     /// <returns>How many characters were written.</returns>

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.EngineApi.Membership;
 
-/// <summary>Lets this node enter a swarm and leave it.</summary>
+/// <summary>Creates, joins and leaves a swarm.</summary>
 public interface IMembership
 {
     /// <summary>Makes a swarm with this node as its manager; returns when the manager answers.</summary>
@@ -9,7 +9,7 @@ public interface IMembership
     Task<string> CreateAsync(SwarmCreation creation, CancellationToken cancellationToken);
 
     /// <summary>Joins a swarm.</summary>
-    /// <returns>False when it takes long: the node goes on trying.</returns>
+    /// <returns>False on timeout; the node keeps trying.</returns>
     /// <exception cref="MembershipException">It is not possible; the message says why.</exception>
     Task<bool> JoinAsync(SwarmEntry entry, CancellationToken cancellationToken);
 

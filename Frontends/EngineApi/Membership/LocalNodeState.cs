@@ -1,6 +1,6 @@
 namespace SwarmOrleans.EngineApi.Membership;
 
-/// <summary>How a node stands to a swarm.</summary>
+/// <summary>A node's swarm membership state.</summary>
 public enum LocalNodeState
 {
     /// <summary>It belongs to none.</summary>
@@ -15,6 +15,6 @@ public enum LocalNodeState
     /// <summary>Its manager waits for the unlock key.</summary>
     Locked,
 
-    /// <summary>It cannot go on; it can leave.</summary>
+    /// <summary>The node has failed and can only leave.</summary>
     Error,
 }

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Membership;
 
-/// <summary>What <c>docker swarm init</c> asks for.</summary>
+/// <summary>The parameters of <c>docker swarm init</c>.</summary>
 public sealed class SwarmCreation
 {
     /// <summary>Where the manager listens, host:port; empty for the usual place.</summary>
@@ -14,13 +14,13 @@ public sealed class SwarmCreation
     /// <summary>Address or interface for overlay traffic; empty for the node's address.</summary>
     public string DataPathAddress { get; set; } = "";
 
-    /// <summary>Makes a swarm of this manager alone, with what it knows of the old one.</summary>
+    /// <summary>Creates a single-manager swarm from this manager's state.</summary>
     public bool ForceNewCluster { get; set; }
 
     /// <summary>Managers lock themselves when they stop.</summary>
     public bool Autolock { get; set; }
 
-    /// <summary>What the node takes on.</summary>
+    /// <summary>The node's initial availability.</summary>
     public NodeSpec.Types.Availability Availability { get; set; }
 
     /// <summary>Ranges that networks get their subnets from; none for the usual ones.</summary>

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Membership;
 
-/// <summary>What <c>docker swarm join</c> asks for.</summary>
+/// <summary>The parameters of <c>docker swarm join</c>.</summary>
 public sealed class SwarmEntry
 {
     /// <summary>Where this node listens, host:port; empty for the usual place.</summary>
@@ -20,6 +20,6 @@ public sealed class SwarmEntry
     /// <summary>Lets the node in and decides its role.</summary>
     public string Token { get; set; } = "";
 
-    /// <summary>What the node takes on.</summary>
+    /// <summary>The node's initial availability.</summary>
     public NodeSpec.Types.Availability Availability { get; set; }
 }

@@ -3,7 +3,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
-/// <summary>What images are now, by their registries, for callers other than clients of the Engine API.</summary>
+/// <summary>Resolves image tags to digests for callers outside the Docker API.</summary>
 public static class ImageDigests
 {
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(10) };
@@ -12,7 +12,7 @@ public static class ImageDigests
     /// <param name="image">Its name with a tag.</param>
     /// <param name="login">As a service carries it; empty for none.</param>
     /// <param name="plainRegistries">Registries, host:port, that may be asked without TLS.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="IOException">The registry does not say.</exception>
     public static async Task<(string Digest, IReadOnlyList<Platform> Platforms)> FindAsync(
         string image, string login, IReadOnlyCollection<string> plainRegistries, CancellationToken cancellationToken)

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
-/// <summary>What a registry says of an image.</summary>
+/// <summary>An image's digest, media type and platforms.</summary>
 /// <param name="MediaType">Of its manifest.</param>
 /// <param name="Digest">Of its manifest.</param>
 /// <param name="Size">Of its manifest, in bytes.</param>
@@ -36,7 +36,7 @@ internal sealed record ImageFacts(string MediaType, string Digest, long Size, IR
     }
 }
 
-/// <summary>A processor and system.</summary>
+/// <summary>An architecture and operating system.</summary>
 internal sealed record ImagePlatform(string Architecture, string System, string Variant)
 {
     /// <summary>Reads it from a manifest or an image's configuration.</summary>

@@ -3,7 +3,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
-/// <summary>What <c>docker login</c> asks for.</summary>
+/// <summary>The parameters of <c>docker login</c>.</summary>
 internal sealed class LoginRequest
 {
     public static JsonShape<LoginRequest> Shape { get; } = new JsonShape<LoginRequest>()

@@ -7,7 +7,7 @@ using SwarmOrleans.EngineApi.Http;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
-/// <summary>Asks registries for the digest and the platforms of an image, so that all nodes run the same one, and whether they know a user.</summary>
+/// <summary>Resolves an image's digest and platforms, and verifies registry credentials.</summary>
 internal sealed class RegistryClient(HttpClient http, IReadOnlyCollection<string> plainRegistries)
 {
     private const int LargestDocument = 4 << 20;
@@ -46,11 +46,11 @@ internal sealed class RegistryClient(HttpClient http, IReadOnlyCollection<string
         }
         catch (Exception e) when (e is HttpRequestException or JsonException or InvalidOperationException or KeyNotFoundException or UriFormatException)
         {
-            throw new ApiException(500, $"the registry {host} cannot be asked: {e.Message}");
+            throw new ApiException(500, $"request to registry {host} failed: {e.Message}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new ApiException(500, $"the registry {host} does not answer");
+            throw new ApiException(500, $"request to registry {host} timed out");
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class RegistryClient(HttpClient http, IReadOnlyCollection<string
                     HttpStatusCode.NotFound => ApiException.NotFound("manifest unknown: manifest unknown"),
                     HttpStatusCode.Unauthorized => new ApiException(401, "unauthorized: authentication required"),
                     HttpStatusCode.Forbidden => new ApiException(403, "denied: requested access to the resource is denied"),
-                    var status => new ApiException(500, $"the registry {host} answered {(int)status}"),
+                    var status => new ApiException(500, $"registry {host} returned status {(int)status}"),
                 };
             }
 

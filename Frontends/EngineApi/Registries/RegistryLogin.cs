@@ -4,12 +4,12 @@ using System.Text.Json;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
-/// <summary>Who asks a registry, as clients send it in <c>X-Registry-Auth</c>.</summary>
+/// <summary>Registry credentials from the <c>X-Registry-Auth</c> header.</summary>
 internal sealed record RegistryLogin(string User, string Password, string IdentityToken, string RegistryToken)
 {
     public static readonly RegistryLogin None = new("", "", "", "");
 
-    /// <summary>Reads the header: JSON in base64, of either alphabet. One that cannot be read is nobody's, as with an engine.</summary>
+    /// <summary>Parses base64 or base64url JSON. As in Docker, a malformed header means anonymous access.</summary>
     public static RegistryLogin Parse(string header)
     {
         try

@@ -3,7 +3,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>What several kinds of objects have.</summary>
+/// <summary>Mappings shared by several object types.</summary>
 internal static class CommonShapes
 {
     private static readonly JsonShape<ObjectVersion> Number = new JsonShape<ObjectVersion>()
@@ -33,7 +33,7 @@ internal static class CommonShapes
     public static JsonShape<T> Version<T>(this JsonShape<T> shape, string name, Func<T, ObjectVersion?> get)
         where T : class => shape.Object(name, Number, value => get(value) ?? new ObjectVersion());
 
-    /// <summary>What every stored object begins with.</summary>
+    /// <summary>The id, version and timestamps of a stored object.</summary>
     public static JsonShape<T> Stored<T>(this JsonShape<T> shape, Func<T, string> id, Func<T, Meta?> meta)
         where T : class => shape
         .Text("ID", id, always: true)

@@ -3,7 +3,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>What runs in a task's container.</summary>
+/// <summary>Container specs.</summary>
 internal static class ContainerShapes
 {
     private static readonly EnumWords<ContainerSpec.Types.Isolation> Isolations = new(

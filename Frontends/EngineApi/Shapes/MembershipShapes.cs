@@ -4,7 +4,7 @@ using SwarmOrleans.EngineApi.Membership;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>Requests to make a swarm, to join one and to open a locked manager.</summary>
+/// <summary>Requests to initialize, join and unlock a swarm.</summary>
 internal static class MembershipShapes
 {
     public static JsonShape<SwarmCreation> Creation { get; } = new JsonShape<SwarmCreation>()

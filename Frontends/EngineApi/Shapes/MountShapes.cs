@@ -4,7 +4,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>What is mounted into a container.</summary>
+/// <summary>Mounts.</summary>
 internal static class MountShapes
 {
     private static readonly EnumWords<Mount.Types.Type> Types = new(

@@ -5,7 +5,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>Networks: as objects of their own, and as tasks carry them.</summary>
+/// <summary>Networks and network attachments.</summary>
 internal static class NetworkShapes
 {
     private const string DefaultDriver = "overlay";
@@ -85,7 +85,7 @@ internal static class NetworkShapes
         .Map("Options", n => n.DriverState?.Options ?? n.Spec?.DriverConfig?.Options, nullWhenEmpty: true)
         .Map("Labels", n => n.Spec?.Annotations?.Labels, nullWhenEmpty: true);
 
-    /// <summary>What creates a network.</summary>
+    /// <summary>The body of a create request.</summary>
     public static JsonShape<NetworkCreation> Creation { get; } = new JsonShape<NetworkCreation>()
         .Add("Name", null, (json, c, _) => c.Spec.Annotations.Name = JsonValues.Text(json))
         .Add("Driver", null, (json, c, _) => c.Spec.DriverConfig.Name = JsonValues.Text(json))
@@ -100,7 +100,7 @@ internal static class NetworkShapes
         .Map("Options", c => c.Spec.DriverConfig.Options)
         .Map("Labels", c => c.Spec.Annotations.Labels);
 
-    // A network that was created a moment ago has no driver state yet.
+    // A new network has no driver state yet.
     private static string DriverOf(Network network) =>
         network.DriverState?.Name is { Length: > 0 } allocated ? allocated : network.Spec?.DriverConfig?.Name is { Length: > 0 } asked ? asked : DefaultDriver;
 
@@ -128,7 +128,7 @@ internal static class NetworkShapes
     }
 }
 
-/// <summary>A network that is asked for.</summary>
+/// <summary>A request to create a network.</summary>
 internal sealed class NetworkCreation
 {
     public NetworkSpec Spec { get; } = new() { Annotations = new Annotations(), DriverConfig = new Driver() };

@@ -37,7 +37,7 @@ internal static class PortShapes
             (json, name, endpoint, version) =>
             {
                 json.WritePropertyName(name);
-                // As an engine: a service that nobody reaches has none.
+                // As in Docker, it is omitted for a service without an endpoint.
                 if (endpoint is { Spec: { } spec } and ({ Ports.Count: > 0 } or { VirtualIps.Count: > 0 }))
                 {
                     Spec.Write(json, spec, version);

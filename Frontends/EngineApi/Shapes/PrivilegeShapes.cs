@@ -4,7 +4,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>What a container may do on its machine.</summary>
+/// <summary>Container privileges.</summary>
 internal static class PrivilegeShapes
 {
     private static readonly EnumWords<Privileges.Types.SeccompOpts.Types.SeccompMode> SeccompModes = new(

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>The cluster, with what its root certificate says of itself.</summary>
+/// <summary>The cluster and the issuer details of its root certificate.</summary>
 internal sealed record SwarmView(Cluster Cluster, NodeTLSInfo TlsInfo)
 {
     public static SwarmView Of(Cluster cluster)

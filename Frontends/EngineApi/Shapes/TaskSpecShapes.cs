@@ -4,7 +4,7 @@ using SwarmOrleans.EngineApi.Json;
 
 namespace SwarmOrleans.EngineApi.Shapes;
 
-/// <summary>What a service's tasks are made from.</summary>
+/// <summary>Task templates.</summary>
 internal static class TaskSpecShapes
 {
     private static readonly EnumWords<RestartPolicy.Types.RestartCondition> Conditions = new(

@@ -2,20 +2,20 @@ using System.Net.Sockets;
 
 namespace SwarmOrleans.EngineApi.Sockets;
 
-/// <summary>A unix socket that clients of the Engine API find. Who may open it has root's rights on every node.</summary>
+/// <summary>A unix socket of the Docker API. Access to it is equivalent to root on every node.</summary>
 public sealed class ApiSocket
 {
     private const string Scheme = "unix://";
     private const int NoSuchDevice = 6;
 
-    // What an engine's own socket has.
+    // 0660, like Docker's socket.
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
     private ApiSocket(string path) => Path = path;
 
     public string Path { get; }
 
-    /// <summary>Reads <c>unix:///path</c>, or a path alone.</summary>
+    /// <summary>Parses <c>unix:///path</c> or a bare path.</summary>
     /// <exception cref="FormatException">It is neither.</exception>
     public static ApiSocket Parse(string text)
     {
@@ -48,10 +48,10 @@ public sealed class ApiSocket
         }
         catch (SocketException)
         {
-            throw new IOException($"{Path} is there already and is no socket that can be replaced; it is left as it is");
+            throw new IOException($"cannot listen on {Path}: the file exists and is not a stale socket");
         }
 
-        throw new IOException($"another program answers on {Path}; it is left as it is");
+        throw new IOException($"cannot listen on {Path}: another process is listening there");
     }
 
     /// <summary>Lets the owner and a group use the socket.</summary>
@@ -66,7 +66,7 @@ public sealed class ApiSocket
         }
         else if (group is not null)
         {
-            throw new IOException($"there is no group \"{group}\" on this machine");
+            throw new IOException($"group \"{group}\" does not exist");
         }
     }
 

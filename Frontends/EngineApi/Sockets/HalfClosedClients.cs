@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace SwarmOrleans.EngineApi.Sockets;
 
 /// <summary>
-/// Lets clients of a unix socket end what they send and still read the answer, as an engine does. The HTTP server takes the end of its input for the end of the
-/// connection: here it hears of that when the client reads no more either.
+/// Supports half-close on unix sockets, as Docker does. Kestrel treats EOF as a disconnect, so the disconnect is reported only once the client stops reading
+/// too.
 /// </summary>
 internal sealed partial class HalfClosedClients(TimeProvider time)
 {

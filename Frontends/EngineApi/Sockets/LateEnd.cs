@@ -2,10 +2,10 @@ using System.IO.Pipelines;
 
 namespace SwarmOrleans.EngineApi.Sockets;
 
-/// <summary>What a client sends, whose end is told only when all before it has been read: the HTTP server drops a request with a body otherwise.</summary>
+/// <summary>Delays EOF until buffered input has been read; otherwise Kestrel drops a request with a body.</summary>
 internal sealed class LateEnd(PipeReader connection) : PipeReader
 {
-    // What there was to read when the end was last kept back.
+    // The buffered length when EOF was last withheld.
     private long _left = long.MaxValue;
 
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) => Show(await connection.ReadAsync(cancellationToken));
@@ -27,7 +27,7 @@ internal sealed class LateEnd(PipeReader connection) : PipeReader
 
     private ReadResult Show(ReadResult result)
     {
-        // Who has taken nothing since waits for more, and none will come.
+        // A reader that has consumed nothing since is waiting for input that will never come.
         if (!result.IsCompleted || result.Buffer.IsEmpty || result.Buffer.Length >= _left)
         {
             return result;

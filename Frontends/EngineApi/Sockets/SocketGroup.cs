@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace SwarmOrleans.EngineApi.Sockets;
 
-/// <summary>Groups of this machine, and the files that belong to them.</summary>
+/// <summary>Looks up unix groups and changes a file's group.</summary>
 internal static partial class SocketGroup
 {
     private const uint Unchanged = uint.MaxValue;
@@ -19,7 +19,7 @@ internal static partial class SocketGroup
     {
         if (Chown(path, Unchanged, group) != 0)
         {
-            throw new IOException($"{path} cannot be given to group {group}: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw new IOException($"cannot change the group of {path} to {group}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
 

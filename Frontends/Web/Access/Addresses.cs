@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Access;
 
-/// <summary>Where the managers' consoles are.</summary>
+/// <summary>The URLs of the managers' consoles.</summary>
 internal static class Addresses
 {
     public static IReadOnlyList<string> OfManagers(StoreView view) =>

@@ -5,12 +5,12 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Access;
 
-/// <summary>What every request passes, live connections included: the right host name, a page of the console's own, and somebody who has logged in (WEB-1, WEB-2).</summary>
+/// <summary>Checks the host name, origin, session and role of every request, including WebSockets (WEB-1, WEB-2).</summary>
 internal sealed class Gate(HostNames names, Sessions sessions, ISwarmStore store)
 {
     private static readonly object Key = new();
 
-    /// <summary>Who asks.</summary>
+    /// <summary>The authenticated user.</summary>
     public static Visitor VisitorOf(HttpContext context) => (Visitor)context.Items[Key]!;
 
     public Task RunAsync(HttpContext context, RequestDelegate next)
@@ -19,12 +19,12 @@ internal sealed class Gate(HostNames names, Sessions sessions, ISwarmStore store
         var request = context.Request;
         if (!names.Includes(request.Host.Host))
         {
-            return RefuseAsync(context, StatusCodes.Status421MisdirectedRequest, "This console is not known under the host name that you have used.");
+            return RefuseAsync(context, StatusCodes.Status421MisdirectedRequest, "Unknown host name for this console.");
         }
 
         if (IsForeign(request))
         {
-            return RefuseAsync(context, StatusCodes.Status403Forbidden, "This request comes from a page that is not the console's.");
+            return RefuseAsync(context, StatusCodes.Status403Forbidden, "Cross-origin requests are not allowed.");
         }
 
         var operation = context.GetEndpoint()?.Metadata.OfType<Operation>().LastOrDefault() ?? Operation.None;

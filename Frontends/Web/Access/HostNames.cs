@@ -3,9 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace SwarmOrleans.Web.Access;
 
-/// <summary>
-/// The names under which the console answers (WEB-2). Another site can make a name of its own lead to this machine, and its pages would then pass for the console's.
-/// </summary>
+/// <summary>The allowed Host headers (WEB-2), a defence against DNS rebinding.</summary>
 /// <param name="certificate">What the console shows browsers; null when it is served on loopback alone.</param>
 internal sealed class HostNames(X509Certificate2? certificate)
 {

@@ -9,7 +9,7 @@ using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Access;
 
-/// <summary>Logging in and out, and turning from one manager to another.</summary>
+/// <summary>Login, logout and failover to another manager.</summary>
 internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessions, PageRenderer pages, TimeProvider time, ILogger<LoginEndpoints> logger)
 {
     public const string LoginPath = "/login";
@@ -51,11 +51,11 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
                 context,
                 isRefused ? StatusCodes.Status401Unauthorized : StatusCodes.Status503ServiceUnavailable,
                 to,
-                isRefused ? "This token is not known, has expired, or was revoked or used up." : e.Status.Detail);
+                isRefused ? "This token is unknown, expired, revoked or already used." : e.Status.Detail);
         }
     }
 
-    // The page's own manager is gone; the ticket that it gave the page says who looks at it.
+    // The page's manager is down; the failover token that it issued identifies the user.
     private async Task CrossAsync(HttpContext context)
     {
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
@@ -73,7 +73,7 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
         return pages.WriteAsync(context, new PageContent("Log in", typeof(LoginPage), new() { ["To"] = to, ["Problem"] = problem }), null);
     }
 
-    // Paths of the console alone: "//other.site" and "/\other.site" lead elsewhere.
+    // Prevents open redirects such as "//other.site" and "/\other.site".
     private static Task SeeAsync(HttpContext context, string to)
     {
         var isLocal = to.StartsWith('/') && !to.StartsWith("//", StringComparison.Ordinal) && !to.Any(c => c == '\\' || char.IsControl(c));
@@ -82,9 +82,9 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
         return Task.CompletedTask;
     }
 
-    [LoggerMessage(7201, LogLevel.Information, "{Name} has logged in to the web console from {Address}")]
+    [LoggerMessage(7201, LogLevel.Information, "{Name} logged in to the web console from {Address}")]
     private partial void LogEntered(string name, string address);
 
-    [LoggerMessage(7202, LogLevel.Warning, "a token that is not valid was refused at the web console, from {Address}")]
+    [LoggerMessage(7202, LogLevel.Warning, "web console login from {Address} failed: invalid token")]
     private partial void LogRefused(string address);
 }

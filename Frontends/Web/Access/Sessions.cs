@@ -9,8 +9,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Web.Access;
 
 /// <summary>
-/// Who has logged in (WEB-1). A browser holds a ticket that names its token, signed with a key that all managers have: each of them knows the visitor without
-/// asking anybody, and no longer knows one whose token is gone.
+/// Console sessions (WEB-1). A session token names an access token and is signed with a key that all managers share, so each verifies it locally and rejects
+/// it after revocation.
 /// </summary>
 internal sealed class Sessions(ISwarmStore store, TimeProvider time)
 {
@@ -19,7 +19,7 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
     // How long a page whose manager has died may take to turn to another.
     private static readonly TimeSpan Crossing = TimeSpan.FromMinutes(15);
 
-    /// <summary>How often an open page gets a new ticket for crossing.</summary>
+    /// <summary>How often an open page gets a new failover token.</summary>
     public static readonly TimeSpan Renewal = Crossing / 3;
 
     /// <summary>Several swarms may be served on one machine, and cookies know no ports.</summary>
@@ -27,7 +27,7 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
 
     public Visitor? Find(HttpContext context) => context.Request.Cookies[CookieName] is { } ticket ? Find(ticket, Use.Session) : null;
 
-    /// <summary>The visitor as they are now; null when they have to log in again.</summary>
+    /// <summary>The user of a session token; null if it is no longer valid.</summary>
     public Visitor? Find(string ticket, Use use)
     {
         var access = store.Current.Cluster?.ConsoleAccess;
@@ -42,12 +42,12 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
         return token?.IsValid(time.GetUtcNow()) == true ? new Visitor(token, DateTimeOffset.FromUnixTimeSeconds(seconds), ticket) : null;
     }
 
-    /// <summary>Gives the browser its ticket.</summary>
+    /// <summary>Sets the session cookie.</summary>
     public void Begin(HttpContext context, string tokenId) => context.Response.Cookies.Append(CookieName, Issue(tokenId, Use.Session), Options(context));
 
     public void End(HttpContext context) => context.Response.Cookies.Delete(CookieName, Options(context));
 
-    /// <summary>A ticket for a while, signed for one use.</summary>
+    /// <summary>Issues an expiring token, signed for one purpose.</summary>
     public string Issue(string tokenId, Use use)
     {
         var until = (time.GetUtcNow() + (use == Use.Session ? Longest : Crossing)).ToUnixTimeSeconds();
@@ -57,11 +57,11 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
     private static string Sign(ConsoleAccess access, string tokenId, long until, Use use) => Base64Url.EncodeToString(HMACSHA256.HashData(
         access.SessionKey.Span, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{use}.{tokenId}.{until}"))));
 
-    // Lax: links from elsewhere find the visitor logged in, and nothing that they can do by that changes the swarm.
+    // Lax keeps the user logged in when following an external link; GET requests change nothing.
     private static CookieOptions Options(HttpContext context) =>
         new() { HttpOnly = true, SameSite = SameSiteMode.Lax, Secure = context.Request.IsHttps, Path = "/" };
 
-    /// <summary>What a ticket is for.</summary>
+    /// <summary>The purpose of a session token.</summary>
     internal enum Use
     {
         /// <summary>A browser's cookie.</summary>

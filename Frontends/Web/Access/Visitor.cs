@@ -3,7 +3,7 @@ using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Web.Access;
 
-/// <summary>Somebody who has logged in.</summary>
+/// <summary>An authenticated console user.</summary>
 /// <param name="Token">The token that they did it with.</param>
 /// <param name="Until">When they have to do it again.</param>
 /// <param name="Ticket">What their browser shows with each request.</param>

@@ -2,13 +2,13 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Web.Acts;
 
-/// <summary>Something that an operator may do: it shows what it would lead to, then does it.</summary>
+/// <summary>A change that an operator previews and then applies.</summary>
 internal sealed class Act
 {
     /// <summary>As <c>scale web to 5 tasks</c>. It stands in titles and in the log.</summary>
     public required string What { get; init; }
 
-    /// <summary>What it leads to, service by service.</summary>
+    /// <summary>Computes the plan for each affected service.</summary>
     public Func<CancellationToken, Task<IReadOnlyList<ServicePlan>>> PlanAsync { get; init; } = _ => Task.FromResult<IReadOnlyList<ServicePlan>>([]);
 
     public required Func<CancellationToken, Task> DoAsync { get; init; }

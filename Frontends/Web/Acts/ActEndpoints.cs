@@ -12,7 +12,7 @@ using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Acts;
 
-/// <summary>Shows operators what an act would lead to, and does it when they say so (WEB-3).</summary>
+/// <summary>Previews operator actions and applies them on confirmation (WEB-3).</summary>
 internal sealed partial class ActEndpoints(SwarmClients swarm, ISwarmStore store, PageRenderer pages, ILogger<ActEndpoints> logger)
 {
     private readonly ServiceActs _services = new(swarm, store);
@@ -40,7 +40,7 @@ internal sealed partial class ActEndpoints(SwarmClients swarm, ISwarmStore store
     {
         try
         {
-            await (find() is { } act ? answerAsync(context, act) : RefuseAsync(context, StatusCodes.Status404NotFound, "There is nothing here that this could be done with."));
+            await (find() is { } act ? answerAsync(context, act) : RefuseAsync(context, StatusCodes.Status404NotFound, "The object does not exist or does not support this action."));
         }
         catch (FormatException e)
         {
@@ -65,7 +65,7 @@ internal sealed partial class ActEndpoints(SwarmClients swarm, ISwarmStore store
         var name = Gate.VisitorOf(context).Token.Name;
         if (context.Request.Form["version"] != act.Version.ToString(CultureInfo.InvariantCulture))
         {
-            await RefuseAsync(context, StatusCodes.Status409Conflict, "Somebody else has changed the service since you saw the plan. Nothing was done: look at it again.");
+            await RefuseAsync(context, StatusCodes.Status409Conflict, "The service has changed since this plan was created. No changes were made; review the plan again.");
             return;
         }
 
@@ -96,7 +96,7 @@ internal sealed partial class ActEndpoints(SwarmClients swarm, ISwarmStore store
             }
             catch (RpcException)
             {
-                // The act counts, not that it is told.
+                // A failure to record the event does not fail the action.
             }
         }
     }

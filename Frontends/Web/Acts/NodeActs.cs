@@ -6,12 +6,12 @@ using Availability = SwarmOrleans.Contracts.NodeSpec.Types.Availability;
 
 namespace SwarmOrleans.Web.Acts;
 
-/// <summary>What operators do with nodes.</summary>
+/// <summary>Operator actions on nodes.</summary>
 internal sealed class NodeActs(SwarmClients swarm, ISwarmStore store)
 {
     private const int Attempts = 10;
 
-    /// <summary>The act with that word; null when there is none or no such node.</summary>
+    /// <summary>The named action; null for an unknown action or node.</summary>
     public Act? Find(string id, string word)
     {
         if (store.Current.Find<Node>(id) is not { } node)
@@ -24,7 +24,7 @@ internal sealed class NodeActs(SwarmClients swarm, ISwarmStore store)
             "drain" => new Act
             {
                 What = $"drain {node.DisplayName()}",
-                Note = "Its tasks move elsewhere as the update settings of their services say, and it gets no more.",
+                Note = "The node's tasks are rescheduled according to their services' update settings, and it receives no new tasks.",
                 Next = $"/nodes/{id}",
                 PlanAsync = async cancellationToken => (await swarm.Explainer.PlanDrainAsync(new PlanDrainRequest { NodeId = id }, cancellationToken: cancellationToken)).Plans,
                 DoAsync = cancellationToken => SetAsync(id, Availability.Drain, cancellationToken),
@@ -32,7 +32,7 @@ internal sealed class NodeActs(SwarmClients swarm, ISwarmStore store)
             "activate" => new Act
             {
                 What = $"activate {node.DisplayName()}",
-                Note = "It takes tasks again: those that wait, and those of services with one task a node. Tasks that run elsewhere stay there.",
+                Note = "The node accepts pending tasks and tasks of global services again. Tasks running on other nodes are not moved.",
                 Next = $"/nodes/{id}",
                 DoAsync = cancellationToken => SetAsync(id, Availability.Active, cancellationToken),
             },
@@ -55,7 +55,7 @@ internal sealed class NodeActs(SwarmClients swarm, ISwarmStore store)
             }
             catch (RpcException e) when (attempt < Attempts && SwarmClients.IsOvertaken(e))
             {
-                // The next attempt reads it anew.
+                // Retry with the current version.
             }
         }
     }

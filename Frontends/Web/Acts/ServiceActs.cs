@@ -6,12 +6,12 @@ using Rollback = SwarmOrleans.Contracts.UpdateServiceRequest.Types.Rollback;
 
 namespace SwarmOrleans.Web.Acts;
 
-/// <summary>What operators do with services.</summary>
+/// <summary>Operator actions on services.</summary>
 internal sealed class ServiceActs(SwarmClients swarm, ISwarmStore store)
 {
     private const int Attempts = 10;
 
-    /// <summary>The act with that word; null when there is none or no such service.</summary>
+    /// <summary>The named action; null for an unknown action or service.</summary>
     /// <exception cref="FormatException">The value breaks a rule.</exception>
     public Act? Find(string id, string word, string to)
     {

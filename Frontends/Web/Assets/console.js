@@ -7,7 +7,7 @@
   let ticket = "";
   let managers = [];
 
-  // A link that logs in once has its token behind the #, which browsers send to nobody.
+  // A login link has its token in the URL fragment, which browsers do not send.
   const login = document.getElementById("login");
   function logInByLink() {
     if (login && location.hash.length > 1) {
@@ -24,7 +24,7 @@
     morphStyle: "innerHTML",
     ignoreActiveValue: true,
     callbacks: {
-      // What the visitor has opened stays open, what they have typed stays, and what a script fills is left to it.
+      // Preserve expanded sections, typed input and script-managed content.
       beforeAttributeUpdated: (name, node) => !(name === "open" && node.tagName === "DETAILS"),
       beforeNodeMorphed: old => !old.dataset?.own && !(old.tagName === "INPUT" && old.value !== old.defaultValue),
     },
@@ -76,7 +76,7 @@
     };
     socket.onclose = () => {
       clearTimeout(quiet);
-      tell("The connection is lost. Looking for a manager…");
+      tell("Connection lost. Reconnecting to a manager…");
       setTimeout(() => findManager(heard), heard ? 0 : 3000);
     };
   }

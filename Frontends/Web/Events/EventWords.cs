@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Events;
 
-/// <summary>Says in words what a change of the store means to its users.</summary>
+/// <summary>Describes store changes for the events page.</summary>
 internal static class EventWords
 {
     /// <summary>The event; null when the change is none, as most are.</summary>
@@ -53,7 +53,7 @@ internal static class EventWords
         }
         else if (!Equals(before.Task, after.Task))
         {
-            yield return "its tasks get new settings";
+            yield return "task template changed";
         }
 
         if (before.Replicated?.Replicas != after.Replicated?.Replicas)
@@ -85,7 +85,7 @@ internal static class EventWords
             {
                 NodeSpec.Types.Availability.Drain => "is being drained",
                 NodeSpec.Types.Availability.Pause => "is paused",
-                _ => "takes tasks",
+                _ => "is active",
             };
         }
 

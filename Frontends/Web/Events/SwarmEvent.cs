@@ -2,7 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace SwarmOrleans.Web.Events;
 
-/// <summary>Something that has happened to an object of the swarm.</summary>
+/// <summary>An event of a swarm object.</summary>
 /// <param name="At">When.</param>
 /// <param name="Kind">Of the object, as <c>service</c>.</param>
 /// <param name="Name">Its name.</param>

@@ -4,7 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Files;
 
-/// <summary>A secret or config by its name: what it holds is read nowhere on the way to a page.</summary>
+/// <summary>The metadata of a secret or config. Pages never read its content.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="CreatedAt">When it was made.</param>
 /// <param name="Services">Who uses it.</param>

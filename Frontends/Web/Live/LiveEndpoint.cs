@@ -7,7 +7,7 @@ using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>Sends an open page what has changed in it, over a WebSocket, for as long as its visitor's token is valid.</summary>
+/// <summary>Pushes page updates over a WebSocket while the user's session is valid.</summary>
 internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmStore store, TimeProvider time)
 {
     public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/live/{**path}", context =>
@@ -50,15 +50,15 @@ internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmSto
 
     private sealed class Message
     {
-        /// <summary>What has changed in the page's text; null for nothing.</summary>
+        /// <summary>The change to the page's HTML; null if unchanged.</summary>
         public Splice? Page { get; set; }
 
-        /// <summary>What the page shows another manager when this one is gone.</summary>
+        /// <summary>The token for failover to another manager.</summary>
         public string? Ticket { get; set; }
 
         public IReadOnlyList<string>? Managers { get; set; }
 
-        /// <summary>The visitor has to log in again.</summary>
+        /// <summary>The session has expired.</summary>
         public bool? End { get; set; }
     }
 }

@@ -4,10 +4,10 @@ using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>One page for all who look at it: made anew after a change of the swarm, once for all of them.</summary>
+/// <summary>A page that is rendered once per change and shared by all of its viewers.</summary>
 internal sealed partial class LivePage(PageRequest request, PageRenderer renderer, SwarmChanges changes, TimeProvider time, ILogger logger)
 {
-    // A change is seen within a second (WEB-4): a page is made anew up to three times a second, or less often if it takes long to make.
+    // Changes appear within a second (WEB-4): a page renders up to three times a second, less often if rendering is slow.
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(600);
     private const int PauseForWork = 10;
@@ -19,7 +19,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
     private readonly CancellationTokenSource _stop = new();
     private volatile string _html = "";
 
-    /// <summary>What it shows now; empty before it was made for the first time.</summary>
+    /// <summary>The current HTML; empty before the first render.</summary>
     public string Html => _html;
 
     /// <summary>Adds one who is woken after each change; the first one starts it.</summary>
@@ -37,7 +37,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
         reader.TryWrite(true);
     }
 
-    /// <summary>True when nobody is left, and it has ended.</summary>
+    /// <summary>True if the last viewer has left and the page has stopped.</summary>
     public bool Remove(ChannelWriter<bool> reader)
     {
         lock (_readers)
@@ -83,7 +83,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // Nobody looks any more.
+            // No viewers remain.
         }
     }
 
@@ -109,6 +109,6 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
         }
     }
 
-    [LoggerMessage(7203, LogLevel.Error, "the page {Path} of the web console could not be brought up to date")]
+    [LoggerMessage(7203, LogLevel.Error, "cannot refresh web console page {Path}")]
     private partial void LogNotMade(Exception exception, string path);
 }

@@ -4,7 +4,7 @@ using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>The pages that somebody looks at now.</summary>
+/// <summary>The pages that currently have viewers.</summary>
 internal sealed class LivePages : IDisposable
 {
     /// <summary>How often each open page hears from its manager, changes or not: it turns to another one when it does not.</summary>
@@ -64,7 +64,7 @@ internal sealed class LivePages : IDisposable
     }
 }
 
-/// <summary>One who looks at a page.</summary>
+/// <summary>A viewer's subscription to a page.</summary>
 /// <param name="Page">What it shows.</param>
 /// <param name="Woken">Says when to look again.</param>
 /// <param name="Leave">Ends it.</param>

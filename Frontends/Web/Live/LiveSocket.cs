@@ -6,14 +6,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>A connection that an open page listens to.</summary>
+/// <summary>The WebSocket of an open page.</summary>
 internal sealed class LiveSocket
 {
     // A browser that takes nothing for so long is gone.
     private static readonly TimeSpan SocketTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(5);
 
-    // A script reads it as JSON alone: signs of HTML, of which it is full, need no escapes.
+    // Messages are parsed only as JSON, so HTML characters need no escaping.
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -12,7 +12,7 @@ using SwarmOrleans.Web.Tasks;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>Sends what tasks write, over a WebSocket, at the pace of the browser and for as long as its visitor's token is valid.</summary>
+/// <summary>Streams task logs over a WebSocket, with backpressure, while the user's session is valid.</summary>
 internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmStore store, SwarmChanges changes, TimeProvider time)
 {
     // Of each task, from the end of its log; -n-1 says it in the protocol.

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>What turns one text into another: most changes of a page are a few characters.</summary>
+/// <summary>A single-range text diff. Most page updates change only a few characters.</summary>
 /// <param name="From">Characters that both begin with.</param>
 /// <param name="Cut">Characters that go.</param>
 /// <param name="Text">What comes in their place.</param>

@@ -5,7 +5,7 @@ using SwarmOrleans.Web.Events;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>Follows the swarm once for all pages, and wakes those who wait for a change that a page could show.</summary>
+/// <summary>Shares one store watch among all pages and signals visible changes.</summary>
 internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
 {
     /// <summary>Most events that are kept.</summary>
@@ -25,7 +25,7 @@ internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
         return Count != seen ? Task.CompletedTask : next.Task;
     }
 
-    /// <summary>What has happened since the start, the newest first.</summary>
+    /// <summary>Events since startup, newest first.</summary>
     public IReadOnlyList<SwarmEvent> Events()
     {
         lock (_events)

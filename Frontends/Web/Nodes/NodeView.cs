@@ -6,19 +6,19 @@ using SwarmOrleans.Web.Tasks;
 
 namespace SwarmOrleans.Web.Nodes;
 
-/// <summary>One node: what runs there, and what that has reserved.</summary>
+/// <summary>A node's tasks and resource reservations.</summary>
 public sealed class NodeView
 {
     public required NodeGlance Glance { get; init; }
 
     public required TaskList Tasks { get; init; }
 
-    /// <summary>What its tasks have reserved.</summary>
+    /// <summary>Resources reserved by the node's tasks.</summary>
     public required Resources Reserved { get; init; }
 
     public Node Node => Glance.Node;
 
-    /// <summary>What the machine has.</summary>
+    /// <summary>The node's total resources.</summary>
     public Resources Capacity => Node.Description?.Resources ?? new Resources();
 
     /// <summary>Null when there is no such node.</summary>

@@ -6,10 +6,10 @@ using SwarmOrleans.Web.Access;
 
 namespace SwarmOrleans.Web.Pages;
 
-/// <summary>Makes HTML of pages. Razor writes whatever text it is given as text.</summary>
+/// <summary>Renders pages to HTML. Razor escapes all text.</summary>
 internal sealed class PageRenderer(PageTable table, IServiceProvider services, ILoggerFactory loggers)
 {
-    /// <summary>The part of a page that changes while somebody looks at it.</summary>
+    /// <summary>Renders the part of a page that updates live.</summary>
     public async Task<(PageContent Content, string Html)> RenderAsync(PageRequest request, CancellationToken cancellationToken)
     {
         var content = await table.FindAsync(request, cancellationToken);
@@ -29,7 +29,7 @@ internal sealed class PageRenderer(PageTable table, IServiceProvider services, I
     /// <summary>Writes a page into its frame.</summary>
     /// <param name="context">The request.</param>
     /// <param name="content">The page.</param>
-    /// <param name="visitor">Who looks; null for one who has not logged in.</param>
+    /// <param name="visitor">The user; null before login.</param>
     public async Task WriteAsync(HttpContext context, PageContent content, Visitor? visitor)
     {
         var html = await RenderAsync(typeof(Frame), new()

@@ -1,12 +1,12 @@
 namespace SwarmOrleans.Web.Pages;
 
-/// <summary>What somebody looks at. Equal ones show the same.</summary>
+/// <summary>Identifies a page. Equal requests render the same HTML.</summary>
 /// <param name="Path">As <c>/services/ID</c>.</param>
 /// <param name="Query">With its question mark, or empty.</param>
 /// <param name="IsOperator">Whether it offers to change the swarm.</param>
 internal sealed record PageRequest(string Path, string Query, bool IsOperator);
 
-/// <summary>What a page shows.</summary>
+/// <summary>A page's title, component and parameters.</summary>
 /// <param name="Title">Of the window.</param>
 /// <param name="Component">What writes it.</param>
 /// <param name="Parameters">What that is given.</param>
@@ -14,10 +14,10 @@ internal sealed record PageContent(string Title, Type Component, Dictionary<stri
 {
     public int Status { get; init; } = 200;
 
-    /// <summary>Whether it changes while somebody looks at it.</summary>
+    /// <summary>Whether the page updates live.</summary>
     public bool IsLive { get; init; } = true;
 
-    /// <summary>When to make it anew though nothing has changed; null for never.</summary>
+    /// <summary>When to render again without a change; null for never.</summary>
     public TimeSpan? RefreshAfter { get; init; }
 
     /// <summary>Only once after each change: what is told about it comes a little later.</summary>

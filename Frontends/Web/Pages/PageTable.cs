@@ -13,7 +13,7 @@ using SwarmOrleans.Web.Tasks;
 
 namespace SwarmOrleans.Web.Pages;
 
-/// <summary>Which page is at which path. Each is made of the replica as it is at that moment, and of what managers keep beside it.</summary>
+/// <summary>Maps paths to pages, which are built from the local replica and the managers' in-memory state.</summary>
 internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChanges changes, TimeProvider time)
 {
     // Decisions are told in batches.

@@ -7,7 +7,7 @@ using SwarmOrleans.Web.Tasks;
 
 namespace SwarmOrleans.Web.Services;
 
-/// <summary>One service: its tasks, what it waits for, and the specs that it has had.</summary>
+/// <summary>A service's tasks, blockers and revisions.</summary>
 public sealed class ServiceView
 {
     public required ServiceGlance Glance { get; init; }

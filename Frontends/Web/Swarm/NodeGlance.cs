@@ -3,7 +3,7 @@ using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Web.Swarm;
 
-/// <summary>One node among the others.</summary>
+/// <summary>A node's entry in the overview.</summary>
 public sealed class NodeGlance(Node node, Manager? manager, string? leader)
 {
     private readonly Dictionary<ServiceGlance, Tally> _services = [];
@@ -23,7 +23,7 @@ public sealed class NodeGlance(Node node, Manager? manager, string? leader)
     /// <summary>Its tasks by service, by name.</summary>
     public IEnumerable<(ServiceGlance Service, Tally Tasks)> Services => _services.Select(s => (s.Key, s.Value)).OrderBy(s => s.Key.Name, StringComparer.Ordinal);
 
-    /// <summary>What is to be known of it besides its tasks.</summary>
+    /// <summary>The node's status labels.</summary>
     public string Note => (IsDown, node.Spec?.Availability, manager) switch
     {
         (true, _, _) => "down",

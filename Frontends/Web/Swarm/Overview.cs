@@ -5,13 +5,13 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Swarm;
 
-/// <summary>The swarm at a glance: one look at each task.</summary>
+/// <summary>The swarm overview, computed in one pass over the tasks.</summary>
 public sealed class Overview
 {
-    // Who has more troubles than fit on a screen begins with these.
+    // Maximum number of problems shown.
     private const int MaxTroubles = 5;
 
-    // With more nodes than this, each shows its tasks as a bar alone.
+    // Above this many nodes, tasks are shown only as a bar.
     private const int MaxNamed = 60;
 
     public required IReadOnlyList<NodeGlance> Nodes { get; init; }
@@ -60,7 +60,7 @@ public sealed class Overview
     {
         if (leader is null)
         {
-            yield return new Trouble("", "The managers have no leader", "What is shown may be old, and nothing can be changed. More than half of the managers must be online.");
+            yield return new Trouble("", "The managers have no leader", "Data may be stale, and changes are not possible until a quorum of managers is online.");
         }
 
         foreach (var node in nodes)
@@ -79,12 +79,12 @@ public sealed class Overview
         foreach (var service in services.Where(s => s.IsTroubled))
         {
             yield return new Trouble(
-                $"/services/{service.Service.Id}", $"{service.Name}: {service.Running} of {service.Desired} run", ServiceExplainer.Explain(service.Service, input.Value).Summary);
+                $"/services/{service.Service.Id}", $"{service.Name}: {service.Running} of {service.Desired} running", ServiceExplainer.Explain(service.Service, input.Value).Summary);
         }
     }
 }
 
-/// <summary>Something that an operator should look at.</summary>
+/// <summary>A problem that needs an operator's attention.</summary>
 /// <param name="Link">Where there is more about it; empty for nowhere.</param>
 /// <param name="What">In a few words.</param>
 /// <param name="Why">In a sentence.</param>

@@ -3,7 +3,7 @@ using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Web.Swarm;
 
-/// <summary>One service among the others.</summary>
+/// <summary>A service's entry in the overview.</summary>
 public sealed class ServiceGlance(Service service, ListServiceStatusesResponse.Types.ServiceStatus status)
 {
     public Service Service => service;
@@ -21,13 +21,13 @@ public sealed class ServiceGlance(Service service, ListServiceStatusesResponse.T
 
     public string Mode => service.Spec.ModeCase switch
     {
-        ServiceSpec.ModeOneofCase.Global => "one a node",
+        ServiceSpec.ModeOneofCase.Global => "global",
         ServiceSpec.ModeOneofCase.ReplicatedJob => "job",
-        ServiceSpec.ModeOneofCase.GlobalJob => "job, one a node",
+        ServiceSpec.ModeOneofCase.GlobalJob => "global job",
         _ => "",
     };
 
-    /// <summary>What the swarm does with it now, or why it does not; empty when there is nothing to say.</summary>
+    /// <summary>The operation in progress, or the reason it is blocked; empty if there is none.</summary>
     public string Doing => service.PendingDelete ? "is being removed" : service.UpdateStatus?.State switch
     {
         UpdateState.Updating => "is being updated",
@@ -37,7 +37,7 @@ public sealed class ServiceGlance(Service service, ListServiceStatusesResponse.T
         _ => "",
     };
 
-    /// <summary>Tasks are missing that nothing is under way to replace, or somebody has to decide how an update goes on.</summary>
+    /// <summary>Missing tasks are not being replaced, or an update needs an operator's decision.</summary>
     public bool IsTroubled => !service.PendingDelete
         && (Tasks[TaskCondition.Waiting] > 0 || Tasks[TaskCondition.Failed] > 0 || service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused);
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace SwarmOrleans.Web.Swarm;
 
-/// <summary>How many tasks are how.</summary>
+/// <summary>Task counts by condition.</summary>
 public sealed class Tally
 {
     private static readonly TaskCondition[] Shown =

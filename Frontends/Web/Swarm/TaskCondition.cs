@@ -3,7 +3,7 @@ using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Web.Swarm;
 
-/// <summary>How a task is, in as many words as one can tell apart at a glance, from the best to the worst. The names are those of styles too.</summary>
+/// <summary>A simplified task state, from best to worst. The names are also CSS classes.</summary>
 public enum TaskCondition
 {
     /// <summary>It belongs to the past.</summary>
@@ -23,7 +23,7 @@ public enum TaskCondition
     Failed,
 }
 
-/// <summary>Tells how tasks are.</summary>
+/// <summary>Classifies tasks.</summary>
 public static class TaskConditions
 {
     public static TaskCondition Of(SwarmTask task)

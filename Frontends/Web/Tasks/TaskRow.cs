@@ -14,7 +14,7 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     public string Note => Task.Status?.Err is { Length: > 0 } error ? error : Condition switch
     {
         TaskCondition.Waiting => Task.Status?.Message ?? "",
-        TaskCondition.Stopping => "is to stop",
+        TaskCondition.Stopping => "stopping",
         _ => "",
     };
 
@@ -34,7 +34,7 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     }
 }
 
-/// <summary>Tasks that are there now, and the last of those that were, each as many as one can look through.</summary>
+/// <summary>Bounded lists of current and recently finished tasks.</summary>
 public sealed class TaskList
 {
     private const int MaxPresent = 200;

@@ -10,7 +10,7 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
         await using var visit = await console.OpenAsync("m1");
         await visit.Page.TypeAsync("#token", "SWMWEB-1-wrong");
         await visit.PressAsync("Log in");
-        await visit.ShowsAsync("This token is not known");
+        await visit.ShowsAsync("This token is unknown");
 
         await visit.Page.TypeAsync("#token", token);
         await visit.PressAsync("Log in");
@@ -27,7 +27,7 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
     {
         await using var visit = await console.LogInAsync("m1");
         Assert.Equal($"{console.AddressOf("m1")}/", visit.Page.Url);
-        await visit.ShowsAsync("trainer: 0 of 2 run");
+        await visit.ShowsAsync("trainer: 0 of 2 running");
         await visit.ShowsAsync("4/4");
         await visit.ShowsAsync("3/3");
         await visit.PictureAsync("console.png");
@@ -41,7 +41,7 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
 
         // Why a task waits, filter by filter.
         await visit.FollowAsync("trainer");
-        await visit.ShowsAsync("What it waits for");
+        await visit.ShowsAsync("Waiting for");
         await visit.ShowsAsync(ConsoleSwarm.Markup);
         await visit.FollowAsync("2 tasks");
         await visit.ShowsAsync("node.labels.gpu == yes");
@@ -50,7 +50,7 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
 
         await visit.FollowAsync("Swarm");
         await visit.FollowAsync("web");
-        await visit.ShowsAsync("What happened");
+        await visit.ShowsAsync("Service events");
         await visit.Page.ClickAsync("details.log summary");
         await visit.ShowsAsync(ConsoleSwarm.LogLine);
         await visit.PictureAsync("console-service.png");
@@ -79,9 +79,9 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
         await visit.FollowAsync("shop");
 
         // A plan counts the tasks that there are when it is asked for.
-        await visit.ShowsAsync("2 of 2 run");
+        await visit.ShowsAsync("2 of 2 running");
         await visit.Page.EvaluateExpressionAsync("document.querySelector('.acts input[type=number]').value = 3");
-        await ActAsync(visit, () => visit.PressAsync("Scale…"), "1 task would start, 0 stop, 2 stay", "3 of 3 run");
+        await ActAsync(visit, () => visit.PressAsync("Scale…"), "1 task would start, 0 stop, 2 stay", "3 of 3 running");
         await visit.Page.EvaluateExpressionAsync("document.querySelector('.acts .long input[name=to]').value = 'registry.example/shop:1.5'");
         await ActAsync(visit, () => visit.PressAsync("Update…"), "3 tasks would start, 3 stop, 0 stay", "registry.example/shop:1.5");
         await ActAsync(visit, () => visit.FollowAsync("Roll back…"), "Roll shop back", "ana at the web console: roll shop back: done");
@@ -115,14 +115,14 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
         await visit.Page.WaitForFunctionAsync("() => document.title");
         Assert.Equal("refused", await visit.Page.GetTitleAsync());
         await visit.PressAsync("Win a prize");
-        await visit.ShowsAsync("This request comes from a page that is not the console's.");
+        await visit.ShowsAsync("Cross-origin requests are not allowed.");
 
         // A name of another site that leads to this machine.
         await visit.Page.GoToAsync(address.Replace("127.0.0.1", ConsoleSwarm.ForeignName, StringComparison.Ordinal));
-        await visit.ShowsAsync("This console is not known under the host name that you have used.");
+        await visit.ShowsAsync("Unknown host name for this console.");
 
         await visit.Page.GoToAsync(address + path);
-        await visit.ShowsAsync("3 of 3 run");
+        await visit.ShowsAsync("3 of 3 running");
     }
 
     [Fact(Skip = ConsoleSwarm.BrowserIsMissing, SkipType = typeof(ConsoleSwarm), SkipUnless = nameof(ConsoleSwarm.HasBrowser))]
@@ -130,21 +130,21 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
     {
         await using var visit = await console.LogInAsync("m3");
         await visit.FollowAsync("api");
-        await visit.ShowsAsync("What happened");
+        await visit.ShowsAsync("Service events");
         var path = visit.Path;
         await console.Swarm.KillAsync("m3");
         await visit.Page.WaitForFunctionAsync(
             "own => location.origin !== own && document.querySelector('.visitor')", new PuppeteerSharp.WaitForFunctionOptions { Timeout = 60_000 }, console.AddressOf("m3"));
 
         Assert.Equal(path, visit.Path);
-        await visit.ShowsAsync("What happened");
+        await visit.ShowsAsync("Service events");
     }
 
     private static async Task ActAsync(Visit visit, Func<Task> ask, string plan, string result)
     {
         await ask();
         await visit.ShowsAsync(plan);
-        await visit.PressAsync("Do it");
+        await visit.PressAsync("Apply");
         await visit.ShowsAsync(result);
     }
 }

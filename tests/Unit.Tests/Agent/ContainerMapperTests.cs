@@ -124,7 +124,7 @@ public sealed class ContainerMapperTests
         Assert.Equal("ro,mode=1777,size=64,noexec,uid=1000", Assert.Single(host.Tmpfs!).Value);
         Assert.Empty(host.Mounts!);
         var error = Assert.Throws<TaskException>(() => Map(s => s.Mounts.Add(Tmpfs("noexec"))));
-        Assert.Equal("mount /t: tmpfs options noexec are not a JSON list of lists of words", error.Message);
+        Assert.Equal("mount /t: tmpfs options noexec must be a JSON array of string arrays", error.Message);
     }
 
     [Fact]

@@ -57,7 +57,7 @@ public sealed class LocalEngineTests : DockerApiTest
     {
         var refused = await AnswerAsync(HttpStatusCode.ServiceUnavailable, HttpMethod.Get, "/containers/json");
 
-        Assert.StartsWith($"the Docker engine at {_socket} does not answer", refused!["message"]!.GetValue<string>(), StringComparison.Ordinal);
+        Assert.StartsWith($"cannot connect to the Docker engine at {_socket}", refused!["message"]!.GetValue<string>(), StringComparison.Ordinal);
         Assert.Empty((await GetAsync("/services"))!.AsArray());
         Assert.Empty((await GetAsync("/networks"))!.AsArray());
     }

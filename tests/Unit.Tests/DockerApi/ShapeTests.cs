@@ -63,9 +63,9 @@ public sealed class ShapeTests
     });
 
     [Theory]
-    [InlineData("""{"Name":5}""", "Name: must be text")]
-    [InlineData("""{"TaskTemplate":{"ContainerSpec":{"Env":["A=1",2]}}}""", "TaskTemplate.ContainerSpec.Env[1]: must be text")]
-    [InlineData("""{"Mode":{"Replicated":{"Replicas":-1}}}""", "Mode.Replicated.Replicas: must be a whole number that is not negative")]
+    [InlineData("""{"Name":5}""", "Name: must be a string")]
+    [InlineData("""{"TaskTemplate":{"ContainerSpec":{"Env":["A=1",2]}}}""", "TaskTemplate.ContainerSpec.Env[1]: must be a string")]
+    [InlineData("""{"Mode":{"Replicated":{"Replicas":-1}}}""", "Mode.Replicated.Replicas: must be a non-negative integer")]
     [InlineData("""{"Labels":[]}""", "Labels: must be an object")]
     public void WrongType_IsRefused_WithItsPlace(string json, string message)
     {

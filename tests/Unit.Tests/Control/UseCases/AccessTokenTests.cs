@@ -32,7 +32,7 @@ public sealed class AccessTokenTests : IAsyncLifetime
 
     [Fact]
     public async Task WrongText_IsRefused() =>
-        await RefusedAsync(UseCaseError.NotFound, "not known", async () =>
+        await RefusedAsync(UseCaseError.NotFound, "unknown", async () =>
         {
             var (_, text) = await CreateAsync("ana");
             await _tokens.LogInAsync(text + "x", Stop);
@@ -47,7 +47,7 @@ public sealed class AccessTokenTests : IAsyncLifetime
         await _tokens.RevokeAsync("Ben", Stop);
 
         Assert.Empty(await _tokens.ListAsync(Stop));
-        await RefusedAsync(UseCaseError.NotFound, "not known", () => _tokens.LogInAsync(text, Stop));
+        await RefusedAsync(UseCaseError.NotFound, "unknown", () => _tokens.LogInAsync(text, Stop));
         await RefusedAsync(UseCaseError.NotFound, "ben", () => _tokens.RevokeAsync("ben", Stop));
     }
 
@@ -91,7 +91,7 @@ public sealed class AccessTokenTests : IAsyncLifetime
     public async Task BadRequests_NameFieldAndRule()
     {
         await CreateAsync("ana");
-        await RefusedAsync(UseCaseError.AlreadyExists, "name: there is an access token ANA already", () => CreateAsync("ANA"));
+        await RefusedAsync(UseCaseError.AlreadyExists, "name: access token ANA already exists", () => CreateAsync("ANA"));
         await InvalidAsync("name: must have 1 to 64", () => CreateAsync("<b>"));
         await InvalidAsync("role: must be read-only or operator", () => CreateAsync("ben", AccessRole.Unknown));
         await InvalidAsync("expires_in: must be longer than 0", () => CreateAsync("ben", change: r => r.ExpiresIn = new Duration()));

@@ -101,9 +101,9 @@ public sealed class RootCaTests
 
         Refused("key mismatch", () => Create(root, root, other.KeyPem));
         Refused("key mismatch", () => Create(root, root, "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"u8.ToArray()));
-        Refused("does not lead to the root", () => Create(root, other, other.KeyPem));
-        Refused("does not lead to the root", () => Create(root, other, other.KeyPem, old.CrossSign(other.CertificatePem)));
-        Refused("not of the signer's key", () => Create(root, other, other.KeyPem, root.CrossSign(early.CertificatePem)));
+        Refused("does not chain to the root", () => Create(root, other, other.KeyPem));
+        Refused("does not chain to the root", () => Create(root, other, other.KeyPem, old.CrossSign(other.CertificatePem)));
+        Refused("does not match the signing key", () => Create(root, other, other.KeyPem, root.CrossSign(early.CertificatePem)));
         Create(root, other, other.KeyPem, root.CrossSign(other.CertificatePem));
     }
 

@@ -95,7 +95,7 @@ public sealed class CertificateClientTests : IDisposable
         Assert.False(answer.IsCompleted);
         _authority.Failures.Enqueue(StatusCode.NotFound);
         _thread.Advance(TimeSpan.FromSeconds(30));
-        Assert.Contains("does not let this node join", Assert.IsType<JoinException>(answer.Exception!.InnerException).Message, StringComparison.Ordinal);
+        Assert.Contains("join request was rejected", Assert.IsType<JoinException>(answer.Exception!.InnerException).Message, StringComparison.Ordinal);
     }
 
     private static byte[] Given(Task<byte[]> answer)

@@ -25,7 +25,7 @@ public sealed class LoginTests : ConsoleWorld
         var page = await answer.Content.ReadAsStringAsync(Stop);
 
         Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
-        Assert.Contains("This token is not known", page, StringComparison.Ordinal);
+        Assert.Contains("This token is unknown", page, StringComparison.Ordinal);
         Assert.DoesNotContain("<script>alert", page, StringComparison.Ordinal);
         Assert.DoesNotContain("SWMWEB-1-wrong", page, StringComparison.Ordinal);
         Assert.False(answer.Headers.Contains("Set-Cookie"));

@@ -73,7 +73,7 @@ public sealed partial class ActTests : ConsoleWorld
     [InlineData("scale", "many", HttpStatusCode.BadRequest, "tasks: &quot;many&quot; is not a whole number")]
     [InlineData("image", "", HttpStatusCode.BadRequest, "image")]
     [InlineData("rollback", "", HttpStatusCode.BadRequest, "does not have a previous spec")]
-    [InlineData("paint", "red", HttpStatusCode.NotFound, "nothing here")]
+    [InlineData("paint", "red", HttpStatusCode.NotFound, "does not support this action")]
     public async Task BadInput_IsSaidAtOnce(string act, string to, HttpStatusCode status, string problem)
     {
         var service = await World.CreateServiceAsync();

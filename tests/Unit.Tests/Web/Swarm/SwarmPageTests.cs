@@ -18,7 +18,7 @@ public sealed class SwarmPageTests : ConsoleWorld
         var page = await PageAsync(browser, "/");
 
         Assert.Contains("1 node, 1 service, 1 running, 1 waiting", page, StringComparison.Ordinal);
-        Assert.Contains("web: 1 of 2 run", page, StringComparison.Ordinal);
+        Assert.Contains("web: 1 of 2 running", page, StringComparison.Ordinal);
         Assert.Contains(">alpha</a>", page, StringComparison.Ordinal);
     }
 
@@ -38,7 +38,7 @@ public sealed class SwarmPageTests : ConsoleWorld
     {
         var (_, cookies) = await LogInAsync();
         using var page = await FollowAsync(cookies, "/");
-        await page.UntilAsync("There are none yet");
+        await page.UntilAsync("No services yet");
         await World.CreateServiceAsync("web");
         await page.UntilAsync(">web</a>");
     }
