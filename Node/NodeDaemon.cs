@@ -52,7 +52,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var manager = duty.RunAsync(newCluster, stopping.Token);
 
         var renewer = new CertificateRenewer(
-            new IdentityKeeper(state, security, TimeProvider.System), managers, TimeProvider.System, new Random(random.Next()), loggers.CreateLogger<CertificateRenewer>());
+            new IdentityUpdater(state, security, TimeProvider.System), managers, TimeProvider.System, new Random(random.Next()), loggers.CreateLogger<CertificateRenewer>());
         var renewing = renewer.RunAsync(stopping.Token);
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.

@@ -43,7 +43,7 @@ public static class EngineApiServer
         builder.Services.AddRoutingCore();
         var swarm = new SwarmClients(manager.ForwardingCaller());
         var engine = options.EngineSocket is { } engineSocket ? new LocalEngine(engineSocket) : null;
-        var gate = new LoginGate(swarm, self, options.Names, options.Time);
+        var authentication = new AuthenticationMiddleware(swarm, self, options.Names, options.Time);
 
         builder.WebHost.UseSockets(o =>
         {
@@ -69,7 +69,7 @@ public static class EngineApiServer
                     o.Use(new HalfClosedClients(options.Time).Serve);
                     if (engine is not null)
                     {
-                        o.Use(new UpgradePassage(engine).Watch);
+                        o.Use(new UpgradeProxy(engine).Watch);
                     }
                 });
             }
@@ -79,7 +79,7 @@ public static class EngineApiServer
                 kestrel.Listen(address, o =>
                 {
                     o.Protocols = HttpProtocols.Http1;
-                    o.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = connection => gate.ServerAsync(connection.CancellationToken) });
+                    o.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = connection => authentication.ServerAsync(connection.CancellationToken) });
                 });
             }
         });
@@ -96,11 +96,11 @@ public static class EngineApiServer
         });
         var logger = loggers.CreateLogger(typeof(EngineApiServer));
         app.Use((context, next) => ApiPipeline.RunAsync(context, next, Product.Header, logger));
-        app.Use(gate.RunAsync);
+        app.Use(authentication.RunAsync);
         app.UseRouting();
         app.Use(RouteAuthorization.RunAsync);
-        app.Use((context, next) => self.AnswersForSwarm || !NeedsManager(context.Request.Path, engine) ? next(context) : throw NotManager.Refusal(self));
-        Map(app, options, swarm, feed, new RegistryClient(registries, options.PlainRegistries), engine is null ? null : new EnginePassage(engine), self, membership);
+        app.Use((context, next) => self.IsActiveManager || !NeedsManager(context.Request.Path, engine) ? next(context) : throw NotManager.Refusal(self));
+        Map(app, options, swarm, feed, new RegistryClient(registries, options.PlainRegistries), engine is null ? null : new EngineProxy(engine), self, membership);
         return app;
     }
 
@@ -119,22 +119,22 @@ public static class EngineApiServer
         SwarmClients swarm,
         EventFeed feed,
         RegistryClient registries,
-        EnginePassage? engine,
+        EngineProxy? engine,
         ILocalNode self,
         IMembership membership)
     {
         var lookup = new Lookup(swarm);
         var swarms = new SwarmEndpoints(swarm);
-        var departures = new Departures(swarm, options.Time);
+        var removals = new PendingRemovals(swarm, options.Time);
         new SystemEndpoints(swarm, swarms, self, engine?.Engine, options.Time).Map(app);
         swarms.Map(app);
         new MembershipEndpoints(swarm, swarms, self, membership).Map(app);
         new NodeEndpoints(swarm, lookup).Map(app);
-        new ServiceEndpoints(swarm, lookup, departures, new ServiceNames(options.Random)).Map(app);
+        new ServiceEndpoints(swarm, lookup, removals, new ServiceNames(options.Random)).Map(app);
         new TaskEndpoints(swarm, lookup, self).Map(app);
         new LogEndpoints(swarm, lookup).Map(app);
-        new SecretEndpoints(swarm, lookup, departures).Map(app);
-        new ConfigEndpoints(swarm, lookup, departures).Map(app);
+        new SecretEndpoints(swarm, lookup, removals).Map(app);
+        new ConfigEndpoints(swarm, lookup, removals).Map(app);
         new NetworkEndpoints(swarm, lookup, self, engine).Map(app);
         new NetworkListEndpoint(swarm, self, engine?.Engine).Map(app);
         new NetworkPruneEndpoint(swarm, self, engine?.Engine, options.Time).Map(app);
@@ -151,6 +151,6 @@ public static class EngineApiServer
             new ContainerNetworkEndpoints(engine).Map(app);
         }
 
-        app.For(engine is null ? Operation.Read : Operation.UseEngine).MapFallback("{**path}", context => engine?.PassAsync(context) ?? throw ApiException.NotFound("page not found"));
+        app.For(engine is null ? Operation.Read : Operation.UseEngine).MapFallback("{**path}", context => engine?.ForwardAsync(context) ?? throw ApiException.NotFound("page not found"));
     }
 }

@@ -30,8 +30,8 @@ public interface ILocalNode
     IReadOnlyList<(string NodeId, string Address)> Managers { get; }
 
     /// <summary>Whether it can answer for the swarm.</summary>
-    bool AnswersForSwarm => IsManager && State == LocalNodeState.Active;
+    bool IsActiveManager => IsManager && State == LocalNodeState.Active;
 
     /// <summary>Waits until its manager answers.</summary>
-    Task ManagesAsync(CancellationToken cancellationToken);
+    Task WaitForManagerAsync(CancellationToken cancellationToken);
 }

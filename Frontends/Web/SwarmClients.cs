@@ -19,5 +19,5 @@ internal sealed class SwarmClients(CallInvoker invoker)
     public Logs.LogsClient Logs { get; } = new(invoker);
 
     /// <summary>Whether a change was refused because another one came first.</summary>
-    public static bool IsOvertaken(RpcException e) => ErrorInfo.Of(e)?.Reason == ErrorReason.VersionConflict;
+    public static bool IsVersionConflict(RpcException e) => ErrorInfo.Of(e)?.Reason == ErrorReason.VersionConflict;
 }

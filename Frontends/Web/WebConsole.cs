@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
-using SwarmOrleans.Web.Acts;
+using SwarmOrleans.Web.Actions;
 using SwarmOrleans.Web.Live;
 using SwarmOrleans.Web.Pages;
 
@@ -57,11 +57,11 @@ public static class WebConsole
         var live = new LivePages(pages, changes, time, loggers.CreateLogger<LivePages>());
         app.Lifetime.ApplicationStopping.Register(live.Dispose);
         app.UseRouting();
-        app.Use(new Gate(new HostNames(options.Certificate), sessions, store).RunAsync);
+        app.Use(new AuthenticationMiddleware(new HostNames(options.Certificate), sessions, store).RunAsync);
         app.UseWebSockets();
         AssetEndpoints.Map(app);
         new LoginEndpoints(clients, sessions, pages, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
-        new ActEndpoints(clients, store, pages, loggers.CreateLogger<ActEndpoints>()).Map(app);
+        new ActionEndpoints(clients, store, pages, loggers.CreateLogger<ActionEndpoints>()).Map(app);
         new LiveEndpoint(live, sessions, store, time).Map(app);
         new LogEndpoint(clients, sessions, store, changes, time).Map(app);
         app.For(Operation.Read).MapGet("/{**path}", context => pages.AnswerAsync(context));

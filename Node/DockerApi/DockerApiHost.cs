@@ -40,7 +40,7 @@ internal sealed class DockerApiHost : IAsyncDisposable
             PlainRegistries = options.DockerApi.PlainRegistries,
             Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         };
-        var app = EngineApiServer.Build(settings, manager.Intercept(new ShortCalls(self)), self, membership, loggers);
+        var app = EngineApiServer.Build(settings, manager.Intercept(new InProcessCallInterceptor(self)), self, membership, loggers);
         var host = new DockerApiHost(manager, app);
         try
         {

@@ -50,7 +50,7 @@ internal sealed class LocalNode(NodeOptions options) : ILocalNode
 
     public IReadOnlyList<(string NodeId, string Address)> Managers => _part is { } part ? [.. RemoteManagers.Load(part.ManagersFile)] : [];
 
-    public Task ManagesAsync(CancellationToken cancellationToken) => _managing.Task.OrCancelledAsync(cancellationToken);
+    public Task WaitForManagerAsync(CancellationToken cancellationToken) => _managing.Task.OrCancelledAsync(cancellationToken);
 
     /// <summary>It belongs to a swarm.</summary>
     public void Enter(NodeOptions entered, SecurityConfig security, string managersFile)

@@ -63,7 +63,7 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
         }
         catch (Exception e) when (e is not RpcException && !context.CancellationToken.IsCancellationRequested)
         {
-            LogUnforeseen(e, context.Method);
+            LogUnexpected(e, context.Method);
             throw new RpcException(new Status(StatusCode.Internal, "internal error; see the manager's log"));
         }
         finally
@@ -85,5 +85,5 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
     }
 
     [LoggerMessage(5090, LogLevel.Error, "{Method} failed")]
-    private partial void LogUnforeseen(Exception exception, string method);
+    private partial void LogUnexpected(Exception exception, string method);
 }

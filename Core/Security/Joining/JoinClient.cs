@@ -114,7 +114,7 @@ public sealed class JoinClient(TimeProvider time)
     private async Task<JoinResult> TryAsync(
         string address, string token, NodeSpec.Types.Availability availability, CancellationToken cancellationToken)
     {
-        using var contact = new FirstContact(address, CallDeadline, time);
+        using var contact = new TrustBootstrap(address, CallDeadline, time);
         var root = await DownloadRootAsync(contact.Channel, token, cancellationToken);
         if (!contact.Trust(root))
         {

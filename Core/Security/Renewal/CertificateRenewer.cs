@@ -10,7 +10,7 @@ namespace SwarmOrleans.Security;
 /// each renewal.
 /// </summary>
 public sealed partial class CertificateRenewer(
-    IdentityKeeper identity, IAuthoritySource managers, TimeProvider time, Random random, ILogger<CertificateRenewer> logger)
+    IdentityUpdater identity, IAuthoritySource managers, TimeProvider time, Random random, ILogger<CertificateRenewer> logger)
 {
     // The change that asked for it may have more parts: a role is wished for before it is given.
     private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(500);

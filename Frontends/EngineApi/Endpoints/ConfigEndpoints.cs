@@ -5,18 +5,18 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
 /// <summary><c>/configs</c>.</summary>
-internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, Departures departures)
+internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, PendingRemovals removals)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.For(Operation.Read).MapGet("/configs", ListAsync);
         routes.For(Operation.Write).MapPost("/configs/create", CreateAsync);
-        routes.For(Operation.Read).MapGet("/configs/{id}", async context => await context.WriteAsync(PayloadShapes.Config, await lookup.ConfigAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.Read).MapGet("/configs/{id}", async context => await context.WriteAsync(PayloadMappings.Config, await lookup.ConfigAsync(context.Id(), context.RequestAborted)));
         routes.For(Operation.Write).MapPost("/configs/{id}/update", UpdateAsync);
         routes.For(Operation.Write).MapDelete("/configs/{id}", RemoveAsync);
     }
@@ -36,12 +36,12 @@ internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, Departu
                 },
             },
             cancellationToken: context.RequestAborted);
-        await context.WriteListAsync(PayloadShapes.Config, answer.Configs);
+        await context.WriteListAsync(PayloadMappings.Config, answer.Configs);
     }
 
     private async Task CreateAsync(HttpContext context)
     {
-        var spec = await context.ReadAsync(PayloadShapes.ConfigSpec, new ConfigSpec { Annotations = new Annotations() });
+        var spec = await context.ReadAsync(PayloadMappings.ConfigSpec, new ConfigSpec { Annotations = new Annotations() });
         var created = await swarm.Control.CreateConfigAsync(new CreateConfigRequest { Spec = spec }, cancellationToken: context.RequestAborted);
         await context.CreatedAsync("ID", created.Config.Id);
     }
@@ -50,7 +50,7 @@ internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, Departu
     {
         var version = context.Request.Query.Version("config version");
         var config = await lookup.ConfigAsync(context.Id(), context.RequestAborted);
-        var spec = await context.ReadAsync(PayloadShapes.ConfigSpec, new ConfigSpec { Annotations = new Annotations() });
+        var spec = await context.ReadAsync(PayloadMappings.ConfigSpec, new ConfigSpec { Annotations = new Annotations() });
         await swarm.Control.UpdateConfigAsync(
             new UpdateConfigRequest { ConfigId = config.Id, ConfigVersion = version, Spec = spec }, cancellationToken: context.RequestAborted);
         await context.Done();
@@ -59,7 +59,7 @@ internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, Departu
     private async Task RemoveAsync(HttpContext context)
     {
         var config = await lookup.ConfigAsync(context.Id(), context.RequestAborted);
-        await departures.RetryAsync(
+        await removals.RetryAsync(
             async () => await swarm.Control.RemoveConfigAsync(new RemoveConfigRequest { ConfigId = config.Id }, cancellationToken: context.RequestAborted), context.RequestAborted);
         await context.Done(StatusCodes.Status204NoContent);
     }

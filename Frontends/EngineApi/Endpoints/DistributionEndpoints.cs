@@ -28,7 +28,7 @@ internal sealed class DistributionEndpoints(RegistryClient registries)
     /// <summary>Checks logins here. An engine knows more registries, and does so itself.</summary>
     public void MapLogin(IEndpointRouteBuilder routes) => routes.For(Operation.Write).MapPost("/auth", async context =>
     {
-        var given = await context.ReadAsync(LoginRequest.Shape, new LoginRequest());
+        var given = await context.ReadAsync(LoginRequest.Mapping, new LoginRequest());
         await registries.CheckAsync(given.Host, given.Login, context.RequestAborted);
         await context.WriteAsync(json =>
         {

@@ -7,8 +7,8 @@ using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
+using SwarmOrleans.EngineApi.Mappings;
 using SwarmOrleans.EngineApi.Membership;
-using SwarmOrleans.EngineApi.Shapes;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
@@ -34,7 +34,7 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
 
     private async Task InitAsync(HttpContext context)
     {
-        var creation = await context.ReadAsync(MembershipShapes.Creation, new SwarmCreation());
+        var creation = await context.ReadAsync(MembershipMappings.Creation, new SwarmCreation());
         SwarmEndpoints.RequireName(creation.Spec);
         RefuseWhileLocked();
         if (self.State != LocalNodeState.Inactive && !creation.ForceNewCluster)
@@ -79,7 +79,7 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
 
     private async Task JoinAsync(HttpContext context)
     {
-        var entry = await context.ReadAsync(MembershipShapes.Entry, new SwarmEntry());
+        var entry = await context.ReadAsync(MembershipMappings.Entry, new SwarmEntry());
         RefuseWhileLocked();
         if (self.State != LocalNodeState.Inactive)
         {
@@ -148,7 +148,7 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
 
     private async Task UnlockAsync(HttpContext context)
     {
-        var key = await context.ReadAsync(MembershipShapes.Key, new UnlockRequest());
+        var key = await context.ReadAsync(MembershipMappings.Key, new UnlockRequest());
         if (self.State != LocalNodeState.Locked)
         {
             throw self.State == LocalNodeState.Inactive ? ApiException.Unavailable(NoPart) : new ApiException(StatusCodes.Status409Conflict, "swarm is not locked");

@@ -6,17 +6,17 @@ using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
 /// <summary><c>/nodes</c>.</summary>
 internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
 {
-    private static readonly EnumWords<NodeSpec.Types.Membership> Memberships = new(
+    private static readonly EnumNames<NodeSpec.Types.Membership> Memberships = new(
         refusal: null, (NodeSpec.Types.Membership.Pending, "pending"), (NodeSpec.Types.Membership.Accepted, "accepted"));
 
-    private readonly ShownSpecs<NodeSpec> _shown = new();
+    private readonly SpecVersionCache<NodeSpec> _shown = new();
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -25,7 +25,7 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
         {
             var node = await lookup.NodeAsync(context.Id(), context.RequestAborted);
             _shown.Add(node.Id, node.Meta.Version, node.Spec);
-            await context.WriteAsync(NodeShapes.Node, node);
+            await context.WriteAsync(NodeMappings.Node, node);
         });
         routes.For(Operation.Write).MapPost("/nodes/{id}/update", UpdateAsync);
         routes.For(Operation.Write).MapDelete("/nodes/{id}", RemoveAsync);
@@ -43,12 +43,12 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
                     NamePrefixes = { filters["name"] },
                     Labels = { filters.Labels("label").ToDictionary() },
                     NodeLabels = { filters.Labels("node.label").ToDictionary() },
-                    Roles = { filters.Words("role", NodeShapes.Roles) },
+                    Roles = { filters.Words("role", NodeMappings.Roles) },
                     Memberships = { filters.Words("membership", Memberships) },
                 },
             },
             cancellationToken: context.RequestAborted);
-        await context.WriteListAsync(NodeShapes.Node, answer.Nodes);
+        await context.WriteListAsync(NodeMappings.Node, answer.Nodes);
     }
 
     private async Task UpdateAsync(HttpContext context)
@@ -58,7 +58,7 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
 
         // The API knows neither the membership nor how a node is drained: both stay as they are.
         var spec = await context.ReadAsync(
-            NodeShapes.Spec,
+            NodeMappings.Spec,
             new NodeSpec { Annotations = new Annotations(), Membership = node.Spec.Membership, ForceDrain = node.Spec.ForceDrain });
         await swarm.Control.UpdateNodeAsync(
             new UpdateNodeRequest { NodeId = node.Id, NodeVersion = _shown.Present(node.Id, version, node.Meta.Version, node.Spec), Spec = spec },

@@ -5,18 +5,18 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
 /// <summary><c>/secrets</c>.</summary>
-internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Departures departures)
+internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, PendingRemovals removals)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.For(Operation.Read).MapGet("/secrets", ListAsync);
         routes.For(Operation.Write).MapPost("/secrets/create", CreateAsync);
-        routes.For(Operation.Read).MapGet("/secrets/{id}", async context => await context.WriteAsync(PayloadShapes.Secret, await lookup.SecretAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.Read).MapGet("/secrets/{id}", async context => await context.WriteAsync(PayloadMappings.Secret, await lookup.SecretAsync(context.Id(), context.RequestAborted)));
         routes.For(Operation.Write).MapPost("/secrets/{id}/update", UpdateAsync);
         routes.For(Operation.Write).MapDelete("/secrets/{id}", RemoveAsync);
     }
@@ -36,12 +36,12 @@ internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Departu
                 },
             },
             cancellationToken: context.RequestAborted);
-        await context.WriteListAsync(PayloadShapes.Secret, answer.Secrets);
+        await context.WriteListAsync(PayloadMappings.Secret, answer.Secrets);
     }
 
     private async Task CreateAsync(HttpContext context)
     {
-        var spec = await context.ReadAsync(PayloadShapes.SecretSpec, new SecretSpec { Annotations = new Annotations() });
+        var spec = await context.ReadAsync(PayloadMappings.SecretSpec, new SecretSpec { Annotations = new Annotations() });
         var created = await swarm.Control.CreateSecretAsync(new CreateSecretRequest { Spec = spec }, cancellationToken: context.RequestAborted);
         await context.CreatedAsync("ID", created.Secret.Id);
     }
@@ -50,7 +50,7 @@ internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Departu
     {
         var version = context.Request.Query.Version("secret version");
         var secret = await lookup.SecretAsync(context.Id(), context.RequestAborted);
-        var spec = await context.ReadAsync(PayloadShapes.SecretSpec, new SecretSpec { Annotations = new Annotations() });
+        var spec = await context.ReadAsync(PayloadMappings.SecretSpec, new SecretSpec { Annotations = new Annotations() });
         await swarm.Control.UpdateSecretAsync(
             new UpdateSecretRequest { SecretId = secret.Id, SecretVersion = version, Spec = spec }, cancellationToken: context.RequestAborted);
         await context.Done();
@@ -59,7 +59,7 @@ internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Departu
     private async Task RemoveAsync(HttpContext context)
     {
         var secret = await lookup.SecretAsync(context.Id(), context.RequestAborted);
-        await departures.RetryAsync(
+        await removals.RetryAsync(
             async () => await swarm.Control.RemoveSecretAsync(new RemoveSecretRequest { SecretId = secret.Id }, cancellationToken: context.RequestAborted), context.RequestAborted);
         await context.Done(StatusCodes.Status204NoContent);
     }

@@ -7,21 +7,21 @@ using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
 /// <summary><c>/services</c>.</summary>
-internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Departures departures, ServiceNames names)
+internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, PendingRemovals removals, ServiceNames names)
 {
-    private static readonly EnumWords<ServiceSpec.ModeOneofCase> Modes = new(
+    private static readonly EnumNames<ServiceSpec.ModeOneofCase> Modes = new(
         refusal: null,
         (ServiceSpec.ModeOneofCase.Replicated, "replicated"),
         (ServiceSpec.ModeOneofCase.Global, "global"),
         (ServiceSpec.ModeOneofCase.ReplicatedJob, "replicated-job"),
         (ServiceSpec.ModeOneofCase.GlobalJob, "global-job"));
 
-    private readonly ShownSpecs<ServiceSpec> _shown = new();
+    private readonly SpecVersionCache<ServiceSpec> _shown = new();
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -51,7 +51,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
         var services = answer.Services.Where(s => !s.PendingDelete && (modes.Count == 0 || modes.Contains(s.Spec.ModeCase)));
         if (!context.Request.Query.IsTrue("status"))
         {
-            await context.WriteListAsync(ServiceShapes.Service, services);
+            await context.WriteListAsync(ServiceMappings.Service, services);
             return;
         }
 
@@ -63,7 +63,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
         await context.WriteListAsync(listed, (json, service) =>
         {
             json.WriteStartObject();
-            ServiceShapes.Service.WriteMembers(json, service, version);
+            ServiceMappings.Service.WriteFields(json, service, version);
             if (byId.TryGetValue(service.Id, out var status))
             {
                 json.WriteStartObject("ServiceStatus");
@@ -88,7 +88,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
                 new GetServiceRequest { ServiceId = service.Id, InsertDefaults = true }, cancellationToken: context.RequestAborted)).Service;
         }
 
-        await context.WriteAsync(ServiceShapes.Service, service);
+        await context.WriteAsync(ServiceMappings.Service, service);
     }
 
     private async Task CreateAsync(HttpContext context)
@@ -104,7 +104,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
             spec.Task.Container.PullOptions = new ContainerSpec.Types.PullOptions { RegistryAuth = auth };
         }
 
-        var created = await departures.RetryAsync(
+        var created = await removals.RetryAsync(
             async () => await swarm.Control.CreateServiceAsync(new CreateServiceRequest { Spec = spec }, cancellationToken: context.RequestAborted), context.RequestAborted);
         await context.WriteAsync(
             json =>
@@ -167,7 +167,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Depart
 
     private async Task<ServiceSpec> ReadSpecAsync(HttpContext context)
     {
-        var spec = await context.ReadAsync(ServiceShapes.Spec, new ServiceSpec { Annotations = new Annotations(), Task = new TaskSpec() });
+        var spec = await context.ReadAsync(ServiceMappings.Spec, new ServiceSpec { Annotations = new Annotations(), Task = new TaskSpec() });
         if (spec.Task.RuntimeCase != TaskSpec.RuntimeOneofCase.Container)
         {
             throw ApiException.BadRequest("mismatched Runtime and *Spec fields");

@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
@@ -14,7 +14,7 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
 {
     private const string Name = "default";
 
-    private readonly ShownSpecs<ClusterSpec> _shown = new();
+    private readonly SpecVersionCache<ClusterSpec> _shown = new();
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -22,7 +22,7 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
         {
             var cluster = await ClusterAsync(context.RequestAborted);
             _shown.Add(cluster.Id, cluster.Meta.Version, cluster.Spec);
-            await context.WriteAsync(context.May(Operation.ReadKeys) ? SwarmShapes.Swarm : SwarmShapes.WithoutTokens, SwarmView.Of(cluster));
+            await context.WriteAsync(context.May(Operation.ReadKeys) ? SwarmMappings.Swarm : SwarmMappings.WithoutTokens, SwarmView.Of(cluster));
         });
         routes.For(Operation.Write).MapPost("/swarm/update", UpdateAsync);
         routes.For(Operation.ReadKeys).MapGet("/swarm/unlockkey", GetUnlockKeyAsync);
@@ -62,7 +62,7 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
         };
         var cluster = await ClusterAsync(context.RequestAborted);
         version = _shown.Present(cluster.Id, version, cluster.Meta.Version, cluster.Spec);
-        var spec = await context.ReadAsync(SwarmShapes.Spec, Blank(cluster.Spec));
+        var spec = await context.ReadAsync(SwarmMappings.Spec, Blank(cluster.Spec));
         RequireName(spec);
         await swarm.Control.UpdateClusterAsync(
             new UpdateClusterRequest { ClusterId = cluster.Id, ClusterVersion = version, Spec = spec, Rotation = rotation },

@@ -9,8 +9,8 @@ using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
+using SwarmOrleans.EngineApi.Mappings;
 using SwarmOrleans.EngineApi.Membership;
-using SwarmOrleans.EngineApi.Shapes;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
@@ -97,8 +97,8 @@ internal sealed class SystemEndpoints(SwarmClients swarm, SwarmEndpoints swarms,
 
     private async Task GetInfoAsync(HttpContext context)
     {
-        var view = self.AnswersForSwarm ? SwarmView.Of(await swarms.ClusterAsync(context.RequestAborted)) : null;
-        var nodes = self.AnswersForSwarm
+        var view = self.IsActiveManager ? SwarmView.Of(await swarms.ClusterAsync(context.RequestAborted)) : null;
+        var nodes = self.IsActiveManager
             ? (await swarm.Control.ListNodesAsync(new ListNodesRequest(), cancellationToken: context.RequestAborted)).Nodes
             : [];
         using var local = engine is null ? null : await engine.TryGetAsync("/info", context.RequestAborted);
@@ -218,7 +218,7 @@ internal sealed class SystemEndpoints(SwarmClients swarm, SwarmEndpoints swarms,
         json.WriteString("NodeID", self.NodeId);
         json.WriteString("NodeAddr", self.Address);
         json.WriteString("LocalNodeState", StateWord());
-        json.WriteBoolean("ControlAvailable", self.AnswersForSwarm);
+        json.WriteBoolean("ControlAvailable", self.IsActiveManager);
         json.WriteString("Error", self.State == LocalNodeState.Locked ? NotManager.Locked : self.Error);
         WriteManagers(json);
         if (view is not null)
@@ -226,7 +226,7 @@ internal sealed class SystemEndpoints(SwarmClients swarm, SwarmEndpoints swarms,
             json.WriteNumber("Nodes", nodes.Count);
             json.WriteNumber("Managers", nodes.Count(n => n.ManagerStatus is not null));
             json.WritePropertyName("Cluster");
-            SwarmShapes.WithoutTokens.Write(json, view, version);
+            SwarmMappings.WithoutTokens.Write(json, view, version);
         }
     }
 

@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Http;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Endpoints;
 
@@ -15,7 +15,7 @@ internal sealed class TaskEndpoints(SwarmClients swarm, Lookup lookup, ILocalNod
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.For(Operation.Read).MapGet("/tasks", ListAsync);
-        routes.For(Operation.Read).MapGet("/tasks/{id}", async context => await context.WriteAsync(TaskShapes.Task, await lookup.TaskAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.Read).MapGet("/tasks/{id}", async context => await context.WriteAsync(TaskMappings.Task, await lookup.TaskAsync(context.Id(), context.RequestAborted)));
     }
 
     private async Task ListAsync(HttpContext context)
@@ -26,7 +26,7 @@ internal sealed class TaskEndpoints(SwarmClients swarm, Lookup lookup, ILocalNod
             IdPrefixes = { filters["id"] },
             NamePrefixes = { filters["name"] },
             Labels = { filters.Labels("label").ToDictionary() },
-            DesiredStates = { filters.Words("desired-state", TaskShapes.States) },
+            DesiredStates = { filters.Words("desired-state", TaskMappings.States) },
             UpToDate = filters["_up-to-date"].Count > 0,
             Runtimes = { filters["runtime"] is { Count: > 0 } runtimes ? runtimes : ["container"] },
         };
@@ -41,6 +41,6 @@ internal sealed class TaskEndpoints(SwarmClients swarm, Lookup lookup, ILocalNod
         }
 
         var answer = await swarm.Control.ListTasksAsync(new ListTasksRequest { Filters = request }, cancellationToken: context.RequestAborted);
-        await context.WriteListAsync(TaskShapes.Task, answer.Tasks);
+        await context.WriteListAsync(TaskMappings.Task, answer.Tasks);
     }
 }

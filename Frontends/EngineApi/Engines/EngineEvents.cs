@@ -9,7 +9,7 @@ namespace SwarmOrleans.EngineApi.Engines;
 /// <summary>Forwards the local engine's events, reconnecting when it restarts.</summary>
 internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Passes events on until cancelled; with an end in the query, until the engine has sent what happened before it.</summary>
     /// <param name="query">As the client gave it.</param>
@@ -57,7 +57,7 @@ internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
             }
 
             range = QueryString.Empty;
-            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -25,7 +25,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
         }
         catch (HttpRequestException e)
         {
-            throw Silent(e.InnerException ?? e);
+            throw ConnectionError(e.InnerException ?? e);
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
         catch (SocketException e)
         {
             connection.Dispose();
-            throw Silent(e);
+            throw ConnectionError(e);
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private ApiException Silent(Exception cause) => ApiException.Unavailable($"cannot connect to the Docker engine at {socket}: {cause.Message}");
+    private ApiException ConnectionError(Exception cause) => ApiException.Unavailable($"cannot connect to the Docker engine at {socket}: {cause.Message}");
 
     private async Task<ApiVersion> AskVersionAsync(CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ internal sealed partial class EventFeed(SwarmClients swarm, ILocalNode self, Tim
     private const int Kept = 256;
     private const int MaxWaiting = 4096;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly Queue<SwarmEvent> _latest = new(Kept);
@@ -38,7 +38,7 @@ internal sealed partial class EventFeed(SwarmClients swarm, ILocalNode self, Tim
             try
             {
                 // A call that begins earlier goes over the control socket, for as long as it lasts: that costs more than all that the API does for a new service.
-                await self.ManagesAsync(stoppingToken);
+                await self.WaitForManagerAsync(stoppingToken);
                 await FollowAsync(stoppingToken);
             }
             catch (RpcException e)
@@ -55,7 +55,7 @@ internal sealed partial class EventFeed(SwarmClients swarm, ILocalNode self, Tim
                 LogInterrupted(e);
             }
 
-            await Task.Delay(Pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Json;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Events;
 
@@ -59,15 +59,15 @@ internal static class EventMapper
         {
             Add(attributes, "image", ImageOf(old.Service), ImageOf(next.Service));
             Add(attributes, "replicas", ReplicasOf(old.Service), ReplicasOf(next.Service));
-            Add(attributes, "updatestate", ServiceShapes.StateWord(old.Service.UpdateStatus), ServiceShapes.StateWord(next.Service.UpdateStatus));
+            Add(attributes, "updatestate", ServiceMappings.StateWord(old.Service.UpdateStatus), ServiceMappings.StateWord(next.Service.UpdateStatus));
         }
         else if (next.ObjectCase == StoreObject.ObjectOneofCase.Node)
         {
-            Add(attributes, "availability", NodeShapes.AvailabilityWord(old.Node.Spec), NodeShapes.AvailabilityWord(next.Node.Spec));
-            Add(attributes, "role", NodeShapes.Roles.Word(old.Node.Role).ToString(), NodeShapes.Roles.Word(next.Node.Role).ToString());
-            Add(attributes, "state", NodeShapes.StateWord(old.Node.Status), NodeShapes.StateWord(next.Node.Status));
+            Add(attributes, "availability", NodeMappings.AvailabilityWord(old.Node.Spec), NodeMappings.AvailabilityWord(next.Node.Spec));
+            Add(attributes, "role", NodeMappings.Roles.Word(old.Node.Role).ToString(), NodeMappings.Roles.Word(next.Node.Role).ToString());
+            Add(attributes, "state", NodeMappings.StateWord(old.Node.Status), NodeMappings.StateWord(next.Node.Status));
             Add(attributes, "leader", LeaderWord(old.Node), LeaderWord(next.Node));
-            Add(attributes, "reachability", NodeShapes.ReachabilityWord(old.Node.ManagerStatus), NodeShapes.ReachabilityWord(next.Node.ManagerStatus));
+            Add(attributes, "reachability", NodeMappings.ReachabilityWord(old.Node.ManagerStatus), NodeMappings.ReachabilityWord(next.Node.ManagerStatus));
         }
     }
 

@@ -33,19 +33,19 @@ internal static partial class ApiPipeline
         catch (Exception e) when (!context.Response.HasStarted)
         {
             context.Response.Headers.ContentLength = null;
-            var (status, message) = Refusal(e) ?? Unforeseen(logger, e, context.Request);
+            var (status, message) = Refusal(e) ?? Unexpected(logger, e, context.Request);
             await context.WriteErrorAsync(status, message);
         }
     }
 
-    private static (int Status, string Message) Unforeseen(ILogger logger, Exception error, HttpRequest request)
+    private static (int Status, string Message) Unexpected(ILogger logger, Exception error, HttpRequest request)
     {
-        LogUnforeseen(logger, error, request.Method, request.Path);
+        LogUnexpected(logger, error, request.Method, request.Path);
         return (StatusCodes.Status500InternalServerError, "internal error; see the swarmd log");
     }
 
     [LoggerMessage(7101, LogLevel.Error, "Docker API request {Method} {Path} failed")]
-    private static partial void LogUnforeseen(ILogger logger, Exception exception, string method, string path);
+    private static partial void LogUnexpected(ILogger logger, Exception exception, string method, string path);
 
     private static (int Status, string Message)? Refusal(Exception error) => error switch
     {

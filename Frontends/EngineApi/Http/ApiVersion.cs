@@ -5,7 +5,7 @@ namespace SwarmOrleans.EngineApi.Http;
 /// <summary>A version of the Docker Engine API, as it stands in a path: <c>/v1.41/services</c>.</summary>
 internal readonly record struct ApiVersion(int Major, int Minor) : IComparable<ApiVersion>
 {
-    /// <summary>The highest version whose shapes are all served; paths without a version mean it.</summary>
+    /// <summary>The highest version whose mappings are all served; paths without a version mean it.</summary>
     public static readonly ApiVersion Newest = new(1, 51);
 
     /// <summary>Clients that ask for less are told to upgrade.</summary>

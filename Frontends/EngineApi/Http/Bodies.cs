@@ -14,7 +14,7 @@ internal static class Bodies
 
     /// <summary>Reads the body into a message; an empty one changes nothing.</summary>
     /// <exception cref="ApiException">It is no JSON, or a member has the wrong type.</exception>
-    public static async Task<T> ReadAsync<T>(this HttpContext context, JsonShape<T> shape, T into)
+    public static async Task<T> ReadAsync<T>(this HttpContext context, JsonMapping<T> mapping, T into)
         where T : class
     {
         var request = context.Request;
@@ -32,14 +32,14 @@ internal static class Bodies
             if (body.Length > 0)
             {
                 using var json = JsonDocument.Parse(body.GetBuffer().AsMemory(0, (int)body.Length), new JsonDocumentOptions { MaxDepth = MaxDepth });
-                shape.Read(json.RootElement, into, context.Version());
+                mapping.Read(json.RootElement, into, context.Version());
             }
         }
         catch (JsonException e)
         {
             throw ApiException.BadRequest($"invalid JSON: {(IsCutShort(body.GetBuffer().AsSpan(0, (int)body.Length)) ? "unexpected EOF" : e.Message)}");
         }
-        catch (JsonShapeException e)
+        catch (JsonMappingException e)
         {
             throw ApiException.BadRequest($"invalid JSON: {e.Message}");
         }

@@ -43,7 +43,7 @@ internal sealed class Filters
 
     /// <summary>The values of a filter as those of an enumeration.</summary>
     /// <exception cref="ApiException">A word is not known; the status is the one that clients of the engine expect.</exception>
-    public IEnumerable<T> Words<T>(string name, EnumWords<T> words)
+    public IEnumerable<T> Words<T>(string name, EnumNames<T> words)
         where T : struct, Enum => this[name].Select(word => words.TryParse(word, out var value)
             ? value
             : throw new ApiException(StatusCodes.Status500InternalServerError, $"Invalid {name} filter: '{word}'"));

@@ -8,7 +8,7 @@ internal static class RpcErrors
 {
     private const string NotReady = "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
 
-    public static (int Status, string Message) ToHttp(RpcException error) => EngineWording.Of(error) switch
+    public static (int Status, string Message) ToHttp(RpcException error) => DockerErrorMessages.Of(error) switch
     {
         { StatusCode: StatusCode.Unavailable, DebugException: not null } => (StatusCodes.Status503ServiceUnavailable, NotReady),
         var other => (HttpStatus(other.StatusCode), Text(other.StatusCode.ToString(), other.Detail)),

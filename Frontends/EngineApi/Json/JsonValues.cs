@@ -9,43 +9,43 @@ internal static class JsonValues
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     public static string Text(JsonElement json) =>
-        json.ValueKind == JsonValueKind.String ? json.GetString()! : throw new JsonShapeException("must be a string");
+        json.ValueKind == JsonValueKind.String ? json.GetString()! : throw new JsonMappingException("must be a string");
 
     public static bool Flag(JsonElement json) => json.ValueKind switch
     {
         JsonValueKind.True => true,
         JsonValueKind.False => false,
-        _ => throw new JsonShapeException("must be true or false"),
+        _ => throw new JsonMappingException("must be true or false"),
     };
 
     public static long Number(JsonElement json) =>
-        json.ValueKind == JsonValueKind.Number && json.TryGetInt64(out var number) ? number : throw new JsonShapeException("must be an integer");
+        json.ValueKind == JsonValueKind.Number && json.TryGetInt64(out var number) ? number : throw new JsonMappingException("must be an integer");
 
     public static ulong Unsigned(JsonElement json) =>
         json.ValueKind == JsonValueKind.Number && json.TryGetUInt64(out var number)
             ? number
-            : throw new JsonShapeException("must be a non-negative integer");
+            : throw new JsonMappingException("must be a non-negative integer");
 
     public static int Int(JsonElement json) => Number(json) is >= int.MinValue and <= int.MaxValue and var number
         ? (int)number
-        : throw new JsonShapeException("must be a 32-bit integer");
+        : throw new JsonMappingException("must be a 32-bit integer");
 
     public static uint UInt(JsonElement json) => Unsigned(json) is <= uint.MaxValue and var number
         ? (uint)number
-        : throw new JsonShapeException("must be an unsigned 32-bit integer");
+        : throw new JsonMappingException("must be an unsigned 32-bit integer");
 
     public static float Ratio(JsonElement json) =>
-        json.ValueKind == JsonValueKind.Number && json.TryGetSingle(out var number) ? number : throw new JsonShapeException("must be a number");
+        json.ValueKind == JsonValueKind.Number && json.TryGetSingle(out var number) ? number : throw new JsonMappingException("must be a number");
 
     public static byte[] Bytes(JsonElement json) =>
-        json.ValueKind == JsonValueKind.String && json.TryGetBytesFromBase64(out var bytes) ? bytes : throw new JsonShapeException("must be a base64 string");
+        json.ValueKind == JsonValueKind.String && json.TryGetBytesFromBase64(out var bytes) ? bytes : throw new JsonMappingException("must be a base64 string");
 
     /// <summary>The elements of an array, each with its place for messages.</summary>
     public static IEnumerable<TItem> Items<TItem>(JsonElement json, Func<JsonElement, TItem> read)
     {
         if (json.ValueKind != JsonValueKind.Array)
         {
-            throw new JsonShapeException("must be an array");
+            throw new JsonMappingException("must be an array");
         }
 
         var index = 0;
@@ -56,7 +56,7 @@ internal static class JsonValues
             {
                 value = read(item);
             }
-            catch (JsonShapeException e)
+            catch (JsonMappingException e)
             {
                 throw e.Inside($"[{index}]");
             }

@@ -13,7 +13,7 @@ using SwarmOrleans.EngineApi.Http;
 namespace SwarmOrleans.EngineApi.Networks;
 
 /// <summary>The engine's container routes that mention networks, proxied with network ids translated.</summary>
-internal sealed class ContainerNetworkEndpoints(EnginePassage proxy)
+internal sealed class ContainerNetworkEndpoints(EngineProxy proxy)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -34,7 +34,7 @@ internal sealed class ContainerNetworkEndpoints(EnginePassage proxy)
                 .Add("filters", filters.With("network", filters["network"].Select(ids.ToEngine)).ToJson());
         }
 
-        await proxy.PassAsync(context, ids.ToSwarm);
+        await proxy.ForwardAsync(context, ids.ToSwarm);
     }
 
     private async Task WriteAsync(HttpContext context, Func<NetworkIdMap, string> pathOf)
@@ -48,7 +48,7 @@ internal sealed class ContainerNetworkEndpoints(EnginePassage proxy)
             (context.Request.Path, context.Request.Body, context.Request.ContentLength) = (pathOf(ids), new MemoryStream(body), body.Length);
         }
 
-        await proxy.PassAsync(context);
+        await proxy.ForwardAsync(context);
     }
 
     private static byte[] Translate(byte[] body, NetworkIdMap ids)

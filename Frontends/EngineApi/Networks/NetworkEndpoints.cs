@@ -9,13 +9,13 @@ using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Endpoints;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
+using SwarmOrleans.EngineApi.Mappings;
 using SwarmOrleans.EngineApi.Membership;
-using SwarmOrleans.EngineApi.Shapes;
 
 namespace SwarmOrleans.EngineApi.Networks;
 
 /// <summary>Creates, inspects and removes networks of the swarm or of the local engine.</summary>
-internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocalNode self, EnginePassage? engine)
+internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocalNode self, EngineProxy? engine)
 {
     private const string Swarm = "swarm";
     private const string Overlay = "overlay";
@@ -40,7 +40,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
         await context.WriteAsync(json =>
         {
             json.WriteStartObject();
-            NetworkShapes.Network.WriteMembers(json, network, context.Version());
+            NetworkMappings.Network.WriteFields(json, network, context.Version());
             json.WritePropertyName("Containers");
             containers.WriteTo(json);
             json.WriteEndObject();
@@ -70,7 +70,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
         }
 
         context.Request.Path = $"/networks/{name}";
-        await engine.PassAsync(context, translate);
+        await engine.ForwardAsync(context, translate);
     }
 
     // Null if the request is for the engine.
@@ -80,7 +80,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
         try
         {
             return scope is not ("" or Swarm) ? throw ApiException.NotFound($"network {context.Id()} not found in scope {scope}")
-                : self.AnswersForSwarm ? await lookup.NetworkAsync(context.Id(), context.RequestAborted)
+                : self.IsActiveManager ? await lookup.NetworkAsync(context.Id(), context.RequestAborted)
                 : throw NotManager.Refusal(self);
         }
         catch (ApiException e) when (engine?.Engine.For(context) is not null && scope != Swarm && e.Status != StatusCodes.Status400BadRequest)
@@ -92,7 +92,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
     private async Task CreateAsync(HttpContext context)
     {
         context.Request.EnableBuffering();
-        var creation = await context.ReadAsync(NetworkShapes.Creation, new NetworkCreation());
+        var creation = await context.ReadAsync(NetworkMappings.Creation, new NetworkCreation());
         var driver = creation.Spec.DriverConfig;
         if (driver.Name.Length == 0)
         {
@@ -103,7 +103,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
         if (driver.Name != Overlay && creation.Scope != Swarm && engine is not null)
         {
             context.Request.Body.Position = 0;
-            await engine.PassAsync(context);
+            await engine.ForwardAsync(context);
             return;
         }
         else if (driver.Name != Overlay && creation.Scope != Swarm)
@@ -111,7 +111,7 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
             throw ApiException.BadRequest($"Driver: a network of driver {driver.Name} belongs to one engine; the swarm makes those of driver {Overlay} or scope {Swarm}");
         }
 
-        if (!self.AnswersForSwarm)
+        if (!self.IsActiveManager)
         {
             throw NotManager.Refusal(self);
         }

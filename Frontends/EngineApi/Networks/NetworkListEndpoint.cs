@@ -9,7 +9,7 @@ using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Http;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 
 namespace SwarmOrleans.EngineApi.Networks;
 
@@ -25,9 +25,9 @@ internal sealed class NetworkListEndpoint(SwarmClients swarm, ILocalNode self, L
         var filters = Filters.Of(context.Request.Query, "id", "name", "driver", "label", "scope", "type", "dangling");
         var version = context.Version();
         var local = localEngine.For(context) is { } engine ? await OfEngineAsync(engine, filters, context.RequestAborted) : [];
-        var networks = self.AnswersForSwarm ? await OfSwarmAsync(filters, context.RequestAborted) : [];
+        var networks = self.IsActiveManager ? await OfSwarmAsync(filters, context.RequestAborted) : [];
         await context.WriteListAsync(
-            networks.Select(n => (Action<Utf8JsonWriter>)(json => NetworkShapes.Network.Write(json, n, version)))
+            networks.Select(n => (Action<Utf8JsonWriter>)(json => NetworkMappings.Network.Write(json, n, version)))
                 .Concat(local.Select(n => (Action<Utf8JsonWriter>)(json => n.WriteTo(json)))),
             (json, write) => write(json));
     }
@@ -40,7 +40,7 @@ internal sealed class NetworkListEndpoint(SwarmClients swarm, ILocalNode self, L
 
         // An engine that is in swarm mode itself also lists that other swarm's networks.
         return (listed is null ? [] : JsonArray.Create(listed.RootElement.Clone()) ?? []).OfType<JsonNode>()
-            .Where(n => $"{n["Scope"]}" != "swarm" && !(self.AnswersForSwarm && NetworkIdMap.SwarmIdOf(n) is not null))
+            .Where(n => $"{n["Scope"]}" != "swarm" && !(self.IsActiveManager && NetworkIdMap.SwarmIdOf(n) is not null))
             .Select(NetworkIdMap.AsSwarmNetwork)
             .Where(n => Matches(filters["id"], id => IsMatch($"{n["Id"]}", id)) && Matches(filters["driver"], $"{n["Driver"]}".Equals) && Matches(filters["scope"], $"{n["Scope"]}".Equals));
     }

@@ -22,7 +22,7 @@ internal sealed class NetworkPruneEndpoint(SwarmClients swarm, ILocalNode self, 
         var filter = new PruneFilter(filters, time.GetUtcNow());
         var engine = localEngine.For(context);
         var deleted = engine is null ? [] : await PruneEngineAsync(engine, filters, context.RequestAborted);
-        if (self.AnswersForSwarm)
+        if (self.IsActiveManager)
         {
             deleted.AddRange(await PruneSwarmAsync(engine, filter, context.RequestAborted));
         }

@@ -6,7 +6,7 @@ namespace SwarmOrleans.EngineApi.Registries;
 /// <summary>The parameters of <c>docker login</c>.</summary>
 internal sealed class LoginRequest
 {
-    public static JsonShape<LoginRequest> Shape { get; } = new JsonShape<LoginRequest>()
+    public static JsonMapping<LoginRequest> Mapping { get; } = new JsonMapping<LoginRequest>()
         .Text("username", r => r.User, (r, v) => r.User = v)
         .Text("password", r => r.Password, (r, v) => r.Password = v)
         .Text("identitytoken", r => r.IdentityToken, (r, v) => r.IdentityToken = v)

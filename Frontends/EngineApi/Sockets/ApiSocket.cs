@@ -62,7 +62,7 @@ public sealed class ApiSocket
         File.SetUnixFileMode(Path, Mode);
         if (SocketGroup.Find(group ?? "docker") is { } id)
         {
-            SocketGroup.Give(Path, id);
+            SocketGroup.ChangeGroup(Path, id);
         }
         else if (group is not null)
         {
@@ -80,7 +80,7 @@ public sealed class ApiSocket
         var group = FileStatus.Of(other)?.Group ?? throw new IOException($"cannot read the permissions of {other}");
         try
         {
-            SocketGroup.Give(Path, group);
+            SocketGroup.ChangeGroup(Path, group);
             File.SetUnixFileMode(Path, File.GetUnixFileMode(other));
         }
         catch (IOException) when (!Environment.IsPrivilegedProcess)

@@ -22,7 +22,7 @@ internal sealed partial class HalfClosedClients(TimeProvider time)
         using var over = new CancellationTokenSource();
         var watching = WatchAsync(connection.Features.Get<IConnectionSocketFeature>()!.Socket, gone, connection.ConnectionClosed, over.Token);
         connection.ConnectionClosed = gone.Token;
-        connection.Transport = new Duplex(new LateEnd(connection.Transport.Input), connection.Transport.Output);
+        connection.Transport = new Duplex(new DelayedEofReader(connection.Transport.Input), connection.Transport.Output);
         try
         {
             await next(connection);

@@ -15,7 +15,7 @@ internal static partial class SocketGroup
     }
 
     /// <exception cref="IOException">This process may not give the file away.</exception>
-    public static void Give(string path, uint group)
+    public static void ChangeGroup(string path, uint group)
     {
         if (Chown(path, Unchanged, group) != 0)
         {

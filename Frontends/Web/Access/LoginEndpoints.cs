@@ -13,13 +13,13 @@ namespace SwarmOrleans.Web.Access;
 internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessions, PageRenderer pages, TimeProvider time, ILogger<LoginEndpoints> logger)
 {
     public const string LoginPath = "/login";
-    public const string CrossPath = "/cross";
+    public const string FailoverPath = "/cross";
 
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.For(Operation.Public).MapGet(LoginPath, context => AskAsync(context, StatusCodes.Status200OK, context.Request.Query["to"].ToString(), ""));
         routes.For(Operation.Public).MapPost(LoginPath, LogInAsync);
-        routes.For(Operation.Public).MapPost(CrossPath, CrossAsync);
+        routes.For(Operation.Public).MapPost(FailoverPath, FailOverAsync);
         routes.For(Operation.Read).MapPost("/logout", context =>
         {
             sessions.End(context);
@@ -56,12 +56,12 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
     }
 
     // The page's manager is down; the failover token that it issued identifies the user.
-    private async Task CrossAsync(HttpContext context)
+    private async Task FailOverAsync(HttpContext context)
     {
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
-        if (sessions.Find(form["ticket"].ToString(), Sessions.Use.Crossing) is { } visitor)
+        if (sessions.Find(form["ticket"].ToString(), Sessions.Use.Failover) is { } user)
         {
-            sessions.Begin(context, visitor.Token.Id);
+            sessions.Begin(context, user.Token.Id);
         }
 
         await SeeAsync(context, form["to"].ToString());

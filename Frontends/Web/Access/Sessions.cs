@@ -17,21 +17,21 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
     private static readonly TimeSpan Longest = TimeSpan.FromHours(12);
 
     // How long a page whose manager has died may take to turn to another.
-    private static readonly TimeSpan Crossing = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan Failover = TimeSpan.FromMinutes(15);
 
     /// <summary>How often an open page gets a new failover token.</summary>
-    public static readonly TimeSpan Renewal = Crossing / 3;
+    public static readonly TimeSpan Renewal = Failover / 3;
 
     /// <summary>Several swarms may be served on one machine, and cookies know no ports.</summary>
     private string CookieName => $"swarm-{store.Current.Cluster?.Id}";
 
-    public Visitor? Find(HttpContext context) => context.Request.Cookies[CookieName] is { } ticket ? Find(ticket, Use.Session) : null;
+    public ConsoleUser? Find(HttpContext context) => context.Request.Cookies[CookieName] is { } sessionToken ? Find(sessionToken, Use.Session) : null;
 
     /// <summary>The user of a session token; null if it is no longer valid.</summary>
-    public Visitor? Find(string ticket, Use use)
+    public ConsoleUser? Find(string sessionToken, Use use)
     {
         var access = store.Current.Cluster?.ConsoleAccess;
-        if (access is null || ticket.Split('.') is not [var id, var until, var mac]
+        if (access is null || sessionToken.Split('.') is not [var id, var until, var mac]
             || !long.TryParse(until, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds <= time.GetUtcNow().ToUnixTimeSeconds()
             || !CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Sign(access, id, seconds, use)), Encoding.UTF8.GetBytes(mac)))
         {
@@ -39,7 +39,7 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
         }
 
         var token = access.Tokens.FirstOrDefault(t => t.Id == id);
-        return token?.IsValid(time.GetUtcNow()) == true ? new Visitor(token, DateTimeOffset.FromUnixTimeSeconds(seconds), ticket) : null;
+        return token?.IsValid(time.GetUtcNow()) == true ? new ConsoleUser(token, DateTimeOffset.FromUnixTimeSeconds(seconds), sessionToken) : null;
     }
 
     /// <summary>Sets the session cookie.</summary>
@@ -50,12 +50,15 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
     /// <summary>Issues an expiring token, signed for one purpose.</summary>
     public string Issue(string tokenId, Use use)
     {
-        var until = (time.GetUtcNow() + (use == Use.Session ? Longest : Crossing)).ToUnixTimeSeconds();
+        var until = (time.GetUtcNow() + (use == Use.Session ? Longest : Failover)).ToUnixTimeSeconds();
         return string.Create(CultureInfo.InvariantCulture, $"{tokenId}.{until}.{Sign(store.Current.Cluster!.ConsoleAccess, tokenId, until, use)}");
     }
 
     private static string Sign(ConsoleAccess access, string tokenId, long until, Use use) => Base64Url.EncodeToString(HMACSHA256.HashData(
-        access.SessionKey.Span, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{use}.{tokenId}.{until}"))));
+        access.SessionKey.Span, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{SignedName(use)}.{tokenId}.{until}"))));
+
+    // Part of the signature, which managers of every release must agree on.
+    private static string SignedName(Use use) => use == Use.Session ? "Session" : "Crossing";
 
     // Lax keeps the user logged in when following an external link; GET requests change nothing.
     private static CookieOptions Options(HttpContext context) =>
@@ -68,6 +71,6 @@ internal sealed class Sessions(ISwarmStore store, TimeProvider time)
         Session,
 
         /// <summary>In the memory of an open page, which shows it to another manager when its own is gone.</summary>
-        Crossing,
+        Failover,
     }
 }

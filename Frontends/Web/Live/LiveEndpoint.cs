@@ -12,19 +12,19 @@ internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmSto
 {
     public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/live/{**path}", context =>
     {
-        var visitor = Gate.VisitorOf(context);
-        var request = new PageRequest("/" + context.Request.RouteValues["path"], context.Request.QueryString.ToString(), visitor.IsOperator);
-        return LiveSocket.ServeAsync(context, (socket, cancellationToken) => SendAsync(socket, request, visitor, cancellationToken));
+        var user = AuthenticationMiddleware.UserOf(context);
+        var request = new PageRequest("/" + context.Request.RouteValues["path"], context.Request.QueryString.ToString(), user.IsOperator);
+        return LiveSocket.ServeAsync(context, (socket, cancellationToken) => SendAsync(socket, request, user, cancellationToken));
     });
 
-    private async Task SendAsync(LiveSocket socket, PageRequest request, Visitor visitor, CancellationToken cancellationToken)
+    private async Task SendAsync(LiveSocket socket, PageRequest request, ConsoleUser user, CancellationToken cancellationToken)
     {
         using var reader = pages.Open(request);
         var (sent, renewAt) = ("", DateTimeOffset.MinValue);
         while (await reader.Woken.WaitToReadAsync(cancellationToken))
         {
             reader.Woken.TryRead(out _);
-            if (sessions.Find(visitor.Ticket, Sessions.Use.Session) is not { } now || now.IsOperator != visitor.IsOperator)
+            if (sessions.Find(user.SessionToken, Sessions.Use.Session) is not { } now || now.IsOperator != user.IsOperator)
             {
                 await socket.WriteAsync(new Message { End = true }, cancellationToken);
                 return;
@@ -34,7 +34,7 @@ internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmSto
             if (time.GetUtcNow() >= renewAt)
             {
                 renewAt = time.GetUtcNow() + Sessions.Renewal;
-                (message.Ticket, message.Managers) = (sessions.Issue(visitor.Token.Id, Sessions.Use.Crossing), Addresses.OfManagers(store.Current));
+                (message.Ticket, message.Managers) = (sessions.Issue(user.Token.Id, Sessions.Use.Failover), Addresses.OfManagers(store.Current));
             }
 
             var html = reader.Page.Html;

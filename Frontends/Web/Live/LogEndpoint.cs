@@ -29,7 +29,7 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
     private Task ServeAsync(HttpContext context, Func<string, LogSelector> select) => LiveSocket.ServeAsync(context, async (socket, cancellationToken) =>
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var refused = WaitForRefusalAsync(Gate.VisitorOf(context), ending);
+        var refused = WaitForRefusalAsync(AuthenticationMiddleware.UserOf(context), ending);
         try
         {
             await SendAsync(socket, select((string)context.Request.RouteValues["id"]!), ending.Token);
@@ -62,9 +62,9 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
         message.Data.ToStringUtf8().TrimEnd('\n', '\r'),
         message.Stream == LogStream.Stderr);
 
-    private async Task WaitForRefusalAsync(Visitor visitor, CancellationTokenSource ending)
+    private async Task WaitForRefusalAsync(ConsoleUser user, CancellationTokenSource ending)
     {
-        for (var seen = changes.Count; !ending.IsCancellationRequested && sessions.Find(visitor.Ticket, Sessions.Use.Session) is not null; seen = changes.Count)
+        for (var seen = changes.Count; !ending.IsCancellationRequested && sessions.Find(user.SessionToken, Sessions.Use.Session) is not null; seen = changes.Count)
         {
             await Task.Delay(Pause, time, ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ((Task)changes.AfterAsync(seen).WithinAsync(LivePages.Beat, time, ending.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

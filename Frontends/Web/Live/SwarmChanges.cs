@@ -46,7 +46,7 @@ internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
                 {
                     foreach (var change in batch.Changes)
                     {
-                        Keep(EventWords.Of(change));
+                        Keep(EventDescriptions.Of(change));
                     }
 
                     if (batch.Changes.Any(c => IsShown(c.Kind)))

@@ -9,14 +9,14 @@ namespace SwarmOrleans.Web.Nodes;
 /// <summary>A node's tasks and resource reservations.</summary>
 public sealed class NodeView
 {
-    public required NodeGlance Glance { get; init; }
+    public required NodeSummary Summary { get; init; }
 
     public required TaskList Tasks { get; init; }
 
     /// <summary>Resources reserved by the node's tasks.</summary>
     public required Resources Reserved { get; init; }
 
-    public Node Node => Glance.Node;
+    public Node Node => Summary.Node;
 
     /// <summary>The node's total resources.</summary>
     public Resources Capacity => Node.Description?.Resources ?? new Resources();
@@ -37,6 +37,6 @@ public sealed class NodeView
             reserved.MemoryBytes += reservation.MemoryBytes;
         }
 
-        return new NodeView { Glance = new NodeGlance(node, view.Find<Manager>(id), leader), Tasks = TaskList.Of([.. tasks.Where(t => !t.IsGuestRange())], view), Reserved = reserved };
+        return new NodeView { Summary = new NodeSummary(node, view.Find<Manager>(id), leader), Tasks = TaskList.Of([.. tasks.Where(t => !t.IsGuestRange())], view), Reserved = reserved };
     }
 }

@@ -19,24 +19,24 @@ internal sealed class PageRenderer(PageTable table, IServiceProvider services, I
     /// <summary>Answers with a whole page.</summary>
     public async Task AnswerAsync(HttpContext context)
     {
-        var visitor = Gate.VisitorOf(context);
-        var request = new PageRequest(context.Request.Path, context.Request.QueryString.ToString(), visitor.IsOperator);
+        var user = AuthenticationMiddleware.UserOf(context);
+        var request = new PageRequest(context.Request.Path, context.Request.QueryString.ToString(), user.IsOperator);
         var content = await table.FindAsync(request, context.RequestAborted);
         context.Response.StatusCode = content.Status;
-        await WriteAsync(context, content, visitor);
+        await WriteAsync(context, content, user);
     }
 
     /// <summary>Writes a page into its frame.</summary>
     /// <param name="context">The request.</param>
     /// <param name="content">The page.</param>
-    /// <param name="visitor">The user; null before login.</param>
-    public async Task WriteAsync(HttpContext context, PageContent content, Visitor? visitor)
+    /// <param name="user">The user; null before login.</param>
+    public async Task WriteAsync(HttpContext context, PageContent content, ConsoleUser? user)
     {
         var html = await RenderAsync(typeof(Frame), new()
         {
             [nameof(Frame.Title)] = content.Title,
-            [nameof(Frame.Visitor)] = visitor,
-            [nameof(Frame.IsLive)] = visitor is not null && content.IsLive,
+            [nameof(Frame.ConsoleUser)] = user,
+            [nameof(Frame.IsLive)] = user is not null && content.IsLive,
             [nameof(Frame.Path)] = context.Request.Path.Value,
             [nameof(Frame.Body)] = (MarkupString)await RenderAsync(content.Component, content.Parameters),
         });

@@ -43,7 +43,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
     {
         var request = new ListServiceEventsRequest { ServiceId = service.Service.Id, FromCopy = true };
         var history = await swarm.Histories.ListServiceEventsAsync(request, cancellationToken: cancellationToken);
-        return new PageContent(service.Glance.Name, typeof(ServicePage), new() { ["View"] = service, ["History"] = history.Events, ["IsOperator"] = isOperator })
+        return new PageContent(service.Summary.Name, typeof(ServicePage), new() { ["View"] = service, ["History"] = history.Events, ["IsOperator"] = isOperator })
         {
             RefreshAfter = HistoryDelay,
             RefreshesOnce = true,
@@ -62,7 +62,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             // The manager that knows it does not answer now.
         }
 
-        return new PageContent(node.Glance.Name, typeof(NodePage), new() { ["View"] = node, ["Usage"] = usage, ["IsOperator"] = request.IsOperator }) { RefreshAfter = UsagePeriod };
+        return new PageContent(node.Summary.Name, typeof(NodePage), new() { ["View"] = node, ["Usage"] = usage, ["IsOperator"] = request.IsOperator }) { RefreshAfter = UsagePeriod };
     }
 
     private static PageContent OfTask(StoreView view, SwarmTask task, DateTimeOffset now)

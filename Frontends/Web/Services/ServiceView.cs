@@ -10,7 +10,7 @@ namespace SwarmOrleans.Web.Services;
 /// <summary>A service's tasks, blockers and revisions.</summary>
 public sealed class ServiceView
 {
-    public required ServiceGlance Glance { get; init; }
+    public required ServiceSummary Summary { get; init; }
 
     public required ServiceExplanation Explanation { get; init; }
 
@@ -22,7 +22,7 @@ public sealed class ServiceView
     /// <summary>Slots of the update under way, and how many of them are done; zero when there is none.</summary>
     public required (int Done, int Total) Update { get; init; }
 
-    public Service Service => Glance.Service;
+    public Service Service => Summary.Service;
 
     /// <summary>Null when there is no such service.</summary>
     public static ServiceView? Of(StoreView view, string id, DateTimeOffset now)
@@ -37,7 +37,7 @@ public sealed class ServiceView
         var progress = view.Find<ServiceProgress>(id);
         return new ServiceView
         {
-            Glance = new ServiceGlance(service, ServiceStatuses.Of(id, service, tasks)) { Tasks = list.Tally },
+            Summary = new ServiceSummary(service, ServiceStatuses.Of(id, service, tasks)) { Tasks = list.Tally },
             Explanation = ServiceExplainer.Explain(service, Explanations.InputOf(view, now)),
             Tasks = list,
             Revisions = [.. (progress?.Revisions ?? []).Reverse()],

@@ -9,16 +9,16 @@ namespace SwarmOrleans.Web.Swarm;
 public sealed class Overview
 {
     // Maximum number of problems shown.
-    private const int MaxTroubles = 5;
+    private const int MaxAlerts = 5;
 
     // Above this many nodes, tasks are shown only as a bar.
     private const int MaxNamed = 60;
 
-    public required IReadOnlyList<NodeGlance> Nodes { get; init; }
+    public required IReadOnlyList<NodeSummary> Nodes { get; init; }
 
-    public required IReadOnlyList<ServiceGlance> Services { get; init; }
+    public required IReadOnlyList<ServiceSummary> Services { get; init; }
 
-    public required IReadOnlyList<Trouble> Troubles { get; init; }
+    public required IReadOnlyList<Alert> Alerts { get; init; }
 
     public required Tally Tasks { get; init; }
 
@@ -31,13 +31,13 @@ public sealed class Overview
     /// <param name="now">The time.</param>
     public static Overview Of(StoreView view, string? leader, DateTimeOffset now)
     {
-        var nodes = view.All<Node>().Select(n => new NodeGlance(n, view.Find<Manager>(n.Id), leader)).ToDictionary(n => n.Node.Id);
-        var services = new List<ServiceGlance>();
+        var nodes = view.All<Node>().Select(n => new NodeSummary(n, view.Find<Manager>(n.Id), leader)).ToDictionary(n => n.Node.Id);
+        var services = new List<ServiceSummary>();
         var all = new Tally();
         foreach (var service in view.All<Service>())
         {
             var tasks = view.Tasks.OfService(service.Id);
-            var glance = new ServiceGlance(service, ServiceStatuses.Of(service.Id, service, tasks));
+            var glance = new ServiceSummary(service, ServiceStatuses.Of(service.Id, service, tasks));
             services.Add(glance);
             foreach (var task in tasks)
             {
@@ -53,32 +53,32 @@ public sealed class Overview
 
         services.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
         var sorted = nodes.Values.OrderByDescending(n => n.IsManager).ThenBy(n => n.Name, StringComparer.Ordinal).ToList();
-        return new Overview { Nodes = sorted, Services = services, Tasks = all, Troubles = [.. TroublesOf(view, leader, sorted, services, now).Take(MaxTroubles)] };
+        return new Overview { Nodes = sorted, Services = services, Tasks = all, Alerts = [.. AlertsOf(view, leader, sorted, services, now).Take(MaxAlerts)] };
     }
 
-    private static IEnumerable<Trouble> TroublesOf(StoreView view, string? leader, List<NodeGlance> nodes, List<ServiceGlance> services, DateTimeOffset now)
+    private static IEnumerable<Alert> AlertsOf(StoreView view, string? leader, List<NodeSummary> nodes, List<ServiceSummary> services, DateTimeOffset now)
     {
         if (leader is null)
         {
-            yield return new Trouble("", "The managers have no leader", "Data may be stale, and changes are not possible until a quorum of managers is online.");
+            yield return new Alert("", "The managers have no leader", "Data may be stale, and changes are not possible until a quorum of managers is online.");
         }
 
         foreach (var node in nodes)
         {
             if (node.IsDown)
             {
-                yield return new Trouble($"/nodes/{node.Node.Id}", $"Node {node.Name} is down", node.Node.Status.Message);
+                yield return new Alert($"/nodes/{node.Node.Id}", $"Node {node.Name} is down", node.Node.Status.Message);
             }
             else if (node.Manager is { Problem.Length: > 0 } manager)
             {
-                yield return new Trouble($"/nodes/{node.Node.Id}", $"Manager {node.Name} is impaired", manager.Problem);
+                yield return new Alert($"/nodes/{node.Node.Id}", $"Manager {node.Name} is impaired", manager.Problem);
             }
         }
 
         var input = new Lazy<ExplainInput>(() => Explanations.InputOf(view, now));
-        foreach (var service in services.Where(s => s.IsTroubled))
+        foreach (var service in services.Where(s => s.NeedsAttention))
         {
-            yield return new Trouble(
+            yield return new Alert(
                 $"/services/{service.Service.Id}", $"{service.Name}: {service.Running} of {service.Desired} running", ServiceExplainer.Explain(service.Service, input.Value).Summary);
         }
     }
@@ -88,4 +88,4 @@ public sealed class Overview
 /// <param name="Link">Where there is more about it; empty for nowhere.</param>
 /// <param name="What">In a few words.</param>
 /// <param name="Why">In a sentence.</param>
-public sealed record Trouble(string Link, string What, string Why);
+public sealed record Alert(string Link, string What, string Why);

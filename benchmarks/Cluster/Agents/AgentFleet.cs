@@ -110,7 +110,7 @@ internal sealed class AgentFleet : IAsyncDisposable
         var state = StateDirectory.Open(directory);
         state.SaveIdentity(joined.CertificatePem, joined.KeyPem, joined.RootPem);
         var renewer = new CertificateRenewer(
-            new IdentityKeeper(state, security, TimeProvider.System),
+            new IdentityUpdater(state, security, TimeProvider.System),
             managers,
             TimeProvider.System,
             new Random(seed),

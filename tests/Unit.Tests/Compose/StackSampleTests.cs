@@ -119,14 +119,14 @@ public sealed class StackSampleTests : IAsyncDisposable
         {
             var own = (string)service!["Name"]!;
             var stored = await world.Services.GetAsync(view.FindByName<Service>(own)!.Id, fillDefaults: true, ControlWorld.Stop);
-            Compare(own, service, Write(ServiceShapes.Spec, ByName(view, stored.Spec)), differences);
+            Compare(own, service, Write(ServiceMappings.Spec, ByName(view, stored.Spec)), differences);
         }
 
-        expected["configs"]!.AsArray().ToList().ForEach(c => Compare((string)c!["Name"]!, c, Write(PayloadShapes.ConfigSpec, view.FindByName<Config>((string)c["Name"]!)!.Spec), differences));
-        expected["secrets"]!.AsArray().ToList().ForEach(s => Compare((string)s!["Name"]!, s, Write(PayloadShapes.SecretSpec, view.FindByName<Secret>((string)s["Name"]!)!.Spec), differences));
+        expected["configs"]!.AsArray().ToList().ForEach(c => Compare((string)c!["Name"]!, c, Write(PayloadMappings.ConfigSpec, view.FindByName<Config>((string)c["Name"]!)!.Spec), differences));
+        expected["secrets"]!.AsArray().ToList().ForEach(s => Compare((string)s!["Name"]!, s, Write(PayloadMappings.SecretSpec, view.FindByName<Secret>((string)s["Name"]!)!.Spec), differences));
         foreach (var network in expected["networks"]!.AsArray())
         {
-            var written = Write(NetworkShapes.Network, view.FindByName<Network>((string)network!["Name"]!)!)!.AsObject();
+            var written = Write(NetworkMappings.Network, view.FindByName<Network>((string)network!["Name"]!)!)!.AsObject();
 
             // The engine gives it after the deployment.
             (network["Options"] as JsonObject)?.Remove("com.docker.network.driver.overlay.vxlanid_list");
@@ -145,7 +145,7 @@ public sealed class StackSampleTests : IAsyncDisposable
         return spec;
     }
 
-    private static JsonNode? Write<T>(JsonShape<T> shape, T value)
+    private static JsonNode? Write<T>(JsonMapping<T> shape, T value)
         where T : class
     {
         using var text = new MemoryStream();

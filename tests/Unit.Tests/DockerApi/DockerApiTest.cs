@@ -52,7 +52,7 @@ public abstract class DockerApiTest : IAsyncLifetime, ILocalNode, IMembership
 
     IReadOnlyList<(string NodeId, string Address)> ILocalNode.Managers => [("manager1id", "10.1.2.3:4242")];
 
-    Task ILocalNode.ManagesAsync(CancellationToken cancellationToken) => IsManager ? Task.CompletedTask : Task.Delay(Timeout.Infinite, cancellationToken);
+    Task ILocalNode.WaitForManagerAsync(CancellationToken cancellationToken) => IsManager ? Task.CompletedTask : Task.Delay(Timeout.Infinite, cancellationToken);
 
     protected bool IsManager { get; set; } = true;
 

@@ -101,12 +101,12 @@ public sealed class SpecCoverageTests : CommandLineTest
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
         {
-            ServiceShapes.Spec.Write(writer, spec, ApiVersion.Newest);
+            ServiceMappings.Spec.Write(writer, spec, ApiVersion.Newest);
         }
 
         using var json = JsonDocument.Parse(buffer.WrittenMemory);
         var read = new ServiceSpec { Annotations = new Annotations() };
-        ServiceShapes.Spec.Read(json.RootElement, read, ApiVersion.Newest);
+        ServiceMappings.Spec.Read(json.RootElement, read, ApiVersion.Newest);
         return read;
     }
 }

@@ -104,7 +104,7 @@ public sealed class IdentityTests : IDisposable
     {
         var security = Save(NodeRole.Worker);
         using var next = RootCa.Create(Now);
-        var keeper = new IdentityKeeper(_state, security, _time);
+        var keeper = new IdentityUpdater(_state, security, _time);
         var authority = NodeAuthority.Create(_root.CertificatePem, next.CertificatePem, next.KeyPem, _root.CrossSign(next.CertificatePem), Now);
         var csr = CertificateSigningRequest.Create();
         keeper.Renew(authority.Issue(csr.CsrPem, "n", NodeRole.Worker, "c", Now), csr.KeyPem);
@@ -131,7 +131,7 @@ public sealed class IdentityTests : IDisposable
         var security = Save(NodeRole.Worker);
         var before = File.ReadAllText(Path.Combine(Certificates, "swarm-node.crt"));
         using var other = RootCa.Create(Now);
-        var keeper = new IdentityKeeper(_state, security, _time);
+        var keeper = new IdentityUpdater(_state, security, _time);
         var csr = CertificateSigningRequest.Create();
         Refused(() => keeper.Renew(other.Issue(csr.CsrPem, "n", NodeRole.Worker, "c", RootCa.DefaultNodeValidity, Now), csr.KeyPem));
         Assert.Equal(before, File.ReadAllText(Path.Combine(Certificates, "swarm-node.crt")));
@@ -154,7 +154,7 @@ public sealed class IdentityTests : IDisposable
         Assert.False(changed.IsCompleted);
 
         byte[] both = [.. _root.CertificatePem, .. other.CertificatePem];
-        Assert.True(new IdentityKeeper(_state, security, _time).AdoptRoot(both));
+        Assert.True(new IdentityUpdater(_state, security, _time).AdoptRoot(both));
         Assert.Equal(both, (await changed).TlsInfo.TrustRoot.ToByteArray());
         Assert.True(security.IsTrusted(peer.Certificate, null, null));
         Assert.Equal(both, _state.LoadIdentity(Now).RootPem);
@@ -165,7 +165,7 @@ public sealed class IdentityTests : IDisposable
     public void RootThatDoesNotVouchForTheNode_IsRefused()
     {
         var security = Save(NodeRole.Worker);
-        var keeper = new IdentityKeeper(_state, security, _time);
+        var keeper = new IdentityUpdater(_state, security, _time);
         var before = security.Current;
         using var other = RootCa.Create(Now);
         Refused(() => keeper.AdoptRoot(other.CertificatePem));
@@ -181,7 +181,7 @@ public sealed class IdentityTests : IDisposable
     {
         var security = Save(NodeRole.Worker);
         using var next = RootCa.Create(Now);
-        var keeper = new IdentityKeeper(_state, security, _time);
+        var keeper = new IdentityUpdater(_state, security, _time);
         byte[] both = [.. _root.CertificatePem, .. next.CertificatePem];
         var requests = Enumerable.Range(0, 20).Select(_ => CertificateSigningRequest.Create()).ToList();
         Parallel.Invoke(

@@ -30,7 +30,7 @@ public sealed class CertificateRenewerTests : IDisposable
             _root.Issue(csr.CsrPem, "node1", NodeRole.Worker, "cluster1", TimeSpan.FromHours(1), _start), csr.KeyPem, _root.CertificatePem);
         _security = new SecurityConfig(_state.LoadIdentity(_start), _thread.Time);
         _renewer = new CertificateRenewer(
-            new IdentityKeeper(_state, _security, _thread.Time), _authority, _thread.Time, new Random(1), NullLogger<CertificateRenewer>.Instance);
+            new IdentityUpdater(_state, _security, _thread.Time), _authority, _thread.Time, new Random(1), NullLogger<CertificateRenewer>.Instance);
     }
 
     public void Dispose()

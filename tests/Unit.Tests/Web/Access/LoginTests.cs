@@ -111,7 +111,7 @@ public sealed class LoginTests : ConsoleWorld
         using var page = await FollowAsync(cookies, "/");
         await page.UntilAsync("Nodes");
 
-        async Task<HttpResponseMessage> CrossAsync(string origin, string ticket)
+        async Task<HttpResponseMessage> FailOverAsync(string origin, string ticket)
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, "/cross")
             {
@@ -121,17 +121,17 @@ public sealed class LoginTests : ConsoleWorld
             return await Open().SendAsync(request, Stop);
         }
 
-        using var crossed = await CrossAsync("https://m2.example:4280", page.Ticket);
+        using var crossed = await FailOverAsync("https://m2.example:4280", page.Ticket);
         Assert.Equal((true, "/nodes/n1"), (crossed.Headers.Contains("Set-Cookie"), crossed.Headers.Location!.ToString()));
         Assert.Equal("strict-origin", crossed.Headers.GetValues("Referrer-Policy").Single());
-        using var forged = await CrossAsync("https://m2.example:4280", page.Ticket[..^2] + "xx");
+        using var forged = await FailOverAsync("https://m2.example:4280", page.Ticket[..^2] + "xx");
         Assert.False(forged.Headers.Contains("Set-Cookie"));
-        using var foreign = await CrossAsync("https://elsewhere.example:4280", page.Ticket);
+        using var foreign = await FailOverAsync("https://elsewhere.example:4280", page.Ticket);
         Assert.Equal(HttpStatusCode.Forbidden, foreign.StatusCode);
 
         // A cookie's ticket is none for crossing, and the other way round.
         var cookie = cookies.GetCookies(Address).Single().Value;
-        using var stolen = await CrossAsync("https://m2.example:4280", cookie);
+        using var stolen = await FailOverAsync("https://m2.example:4280", cookie);
         Assert.False(stolen.Headers.Contains("Set-Cookie"));
     }
 }

@@ -1,0 +1,52 @@
+namespace SwarmOrleans.Security;
+
+/// <summary>Validates, persists and then activates a new node identity.</summary>
+public sealed class IdentityUpdater(StateDirectory state, SecurityConfig security, TimeProvider time)
+{
+    // Certificates come from the renewer, roots from the session.
+    private readonly Lock _lock = new();
+
+    /// <summary>The identity in use.</summary>
+    public NodeIdentity Current => security.Current;
+
+    /// <summary>Takes a renewed certificate and its key.</summary>
+    /// <exception cref="InvalidDataException">They do not fit, are of another node or do not lead to a root that this node trusts; nothing has changed.</exception>
+    public void Renew(byte[] certificatePem, string keyPem)
+    {
+        lock (_lock)
+        {
+            var renewed = NodeIdentity.Create(certificatePem, keyPem, Current.RootPem, time.GetUtcNow());
+            if (renewed.Self.NodeId != Current.Self.NodeId || renewed.Self.ClusterId != Current.Self.ClusterId)
+            {
+                throw new InvalidDataException($"the certificate belongs to node {renewed.Self.NodeId}, not to {Current.Self.NodeId}");
+            }
+
+            Take(renewed);
+        }
+    }
+
+    /// <summary>Trusts other roots, as a manager has said in a session: only if they vouch for this node's own certificate.</summary>
+    /// <returns>False when nothing has changed.</returns>
+    /// <exception cref="InvalidDataException">They do not, or are no roots; nothing has changed.</exception>
+    public bool AdoptRoot(byte[] rootPem)
+    {
+        lock (_lock)
+        {
+            var current = Current;
+            if (current.RootPem.AsSpan().SequenceEqual(rootPem))
+            {
+                return false;
+            }
+
+            RootBundle.Parse(rootPem, time.GetUtcNow());
+            Take(NodeIdentity.Create(current.CertificatePem, current.KeyPem, rootPem, time.GetUtcNow()));
+            return true;
+        }
+    }
+
+    private void Take(NodeIdentity identity)
+    {
+        state.SaveIdentity(identity.CertificatePem, identity.KeyPem, identity.RootPem);
+        security.Replace(identity);
+    }
+}

@@ -1,0 +1,118 @@
+using System.Globalization;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Store;
+using SwarmOrleans.Web.Access;
+using SwarmOrleans.Web.Pages;
+
+namespace SwarmOrleans.Web.Actions;
+
+/// <summary>Previews operator actions and applies them on confirmation (WEB-3).</summary>
+internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore store, PageRenderer pages, ILogger<ActionEndpoints> logger)
+{
+    private readonly ServiceActions _services = new(swarm, store);
+    private readonly NodeActions _nodes = new(swarm, store);
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        MapKind("/services/{id}/change", (id, word, to) => _services.Find(id, word, to));
+        MapKind("/nodes/{id}/change", (id, word, _) => _nodes.Find(id, word));
+
+        void MapKind(string path, Func<string, string, string, OperatorAction?> find)
+        {
+            routes.For(Operation.Write).MapGet(path, context => AnswerAsync(context, () => find(Id(context), context.Request.Query["act"].ToString(), context.Request.Query["to"].ToString().Trim()), ShowAsync));
+            routes.For(Operation.Write).MapPost(path, async context =>
+            {
+                var form = await context.Request.ReadFormAsync(context.RequestAborted);
+                await AnswerAsync(context, () => find(Id(context), form["act"].ToString(), form["to"].ToString()), DoAsync);
+            });
+        }
+    }
+
+    private static string Id(HttpContext context) => (string)context.Request.RouteValues["id"]!;
+
+    private async Task AnswerAsync(HttpContext context, Func<OperatorAction?> find, Func<HttpContext, OperatorAction, Task> answerAsync)
+    {
+        try
+        {
+            await (find() is { } act ? answerAsync(context, act) : RefuseAsync(context, StatusCodes.Status404NotFound, "The object does not exist or does not support this action."));
+        }
+        catch (FormatException e)
+        {
+            await RefuseAsync(context, StatusCodes.Status400BadRequest, e.Message);
+        }
+        catch (RpcException e) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            await RefuseAsync(context, e.StatusCode == StatusCode.Unavailable ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest, e.Status.Detail);
+        }
+    }
+
+    private async Task ShowAsync(HttpContext context, OperatorAction act)
+    {
+        var plans = await act.PlanAsync(context.RequestAborted);
+        await WriteAsync(context, new() { ["OperatorAction"] = act.What, ["Note"] = act.Note, ["Plans"] = plans, ["Version"] = act.Version, ["Fields"] = Fields(context.Request.Query) });
+    }
+
+    private static Dictionary<string, string> Fields(IQueryCollection query) => new() { ["act"] = query["act"].ToString(), ["to"] = query["to"].ToString().Trim() };
+
+    private async Task DoAsync(HttpContext context, OperatorAction act)
+    {
+        var name = AuthenticationMiddleware.UserOf(context).Token.Name;
+        if (context.Request.Form["version"] != act.Version.ToString(CultureInfo.InvariantCulture))
+        {
+            await RefuseAsync(context, StatusCodes.Status409Conflict, "The service has changed since this plan was created. No changes were made; review the plan again.");
+            return;
+        }
+
+        try
+        {
+            await act.DoAsync(context.RequestAborted);
+        }
+        catch (RpcException e)
+        {
+            await RecordAsync(name, act, e.Status.Detail);
+            throw;
+        }
+
+        await RecordAsync(name, act, "done");
+        context.Response.StatusCode = StatusCodes.Status303SeeOther;
+        context.Response.Headers.Location = act.Next;
+    }
+
+    // Into the manager's log, and the service's history.
+    private async Task RecordAsync(string name, OperatorAction act, string result)
+    {
+        LogAction(name, act.What, result);
+        if (act.ServiceId.Length > 0)
+        {
+            try
+            {
+                await swarm.Histories.NoteServiceEventAsync(new NoteServiceEventRequest { ServiceId = act.ServiceId, Text = $"{name} at the web console: {act.What}: {result}" });
+            }
+            catch (RpcException)
+            {
+                // A failure to record the event does not fail the action.
+            }
+        }
+    }
+
+    private Task RefuseAsync(HttpContext context, int status, string problem)
+    {
+        context.Response.StatusCode = status;
+        return WriteAsync(context, new() { ["Problem"] = problem });
+    }
+
+    private Task WriteAsync(HttpContext context, Dictionary<string, object?> parameters)
+    {
+        parameters["Back"] = context.Request.Path.Value![..context.Request.Path.Value!.LastIndexOf('/')];
+        return pages.WriteAsync(context, new PageContent("Plan", typeof(ActionPage), parameters) { IsLive = false }, AuthenticationMiddleware.UserOf(context));
+    }
+
+    [LoggerMessage(7204, LogLevel.Information, "{Name} at the web console: {Act}: {Result}")]
+    private partial void LogAction(string name, string act, string result);
+}

@@ -1,0 +1,27 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Web.Actions;
+
+/// <summary>A change that an operator previews and then applies.</summary>
+internal sealed class OperatorAction
+{
+    /// <summary>As <c>scale web to 5 tasks</c>. It stands in titles and in the log.</summary>
+    public required string What { get; init; }
+
+    /// <summary>Computes the plan for each affected service.</summary>
+    public Func<CancellationToken, Task<IReadOnlyList<ServicePlan>>> PlanAsync { get; init; } = _ => Task.FromResult<IReadOnlyList<ServicePlan>>([]);
+
+    public required Func<CancellationToken, Task> DoAsync { get; init; }
+
+    /// <summary>The service whose history tells of it; empty for none.</summary>
+    public string ServiceId { get; init; } = "";
+
+    /// <summary>Where to look afterwards.</summary>
+    public required string Next { get; init; }
+
+    /// <summary>More that one should know before.</summary>
+    public string Note { get; init; } = "";
+
+    /// <summary>The spec version that the plan is based on; 0 when that does not matter.</summary>
+    public ulong Version { get; init; }
+}
