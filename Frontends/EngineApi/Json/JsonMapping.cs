@@ -58,7 +58,7 @@ internal sealed class JsonMapping<T>
     }
 
     /// <summary>Reads an object into a message.</summary>
-    /// <exception cref="JsonShapeException">A member has the wrong type; the message names it.</exception>
+    /// <exception cref="JsonMappingException">A member has the wrong type; the message names it.</exception>
     public void Read(JsonElement json, T into, ApiVersion version)
     {
         if (json.ValueKind != JsonValueKind.Object)

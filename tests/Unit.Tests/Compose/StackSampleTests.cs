@@ -5,7 +5,7 @@ using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Http;
 using SwarmOrleans.EngineApi.Json;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Control;
 using SwarmOrleans.Tests.Unit.House;

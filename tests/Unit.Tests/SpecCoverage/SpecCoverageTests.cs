@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Http;
-using SwarmOrleans.EngineApi.Shapes;
+using SwarmOrleans.EngineApi.Mappings;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Control;
 using SwarmOrleans.Tests.Unit.House;
