@@ -13,7 +13,7 @@ internal static class AppHostCommand
     {
         var managers = Number("--managers", "number of managers", 3, 1, SwarmResource.MaxManagers);
         var workers = Number("--workers", "number of workers", 2, 0, SwarmResource.MaxWorkers);
-        var port = Number("--port", "remote API of the first node; the others follow", 4242, 1, HighestPort);
+        var port = Number("--port", "remote API port of the first node; the other nodes use the following ports", 4242, 1, HighestPort);
         var executor = new Option<SwarmExecutor>("--executor")
         {
             Description = "auto, docker or process",
@@ -22,7 +22,7 @@ internal static class AppHostCommand
                 ? parsed
                 : Refused<SwarmExecutor>(given, $"--executor: \"{given.Tokens[0].Value}\" is not auto, docker or process"),
         };
-        var stateDirectory = new Option<string?>("--state-dir") { Description = "keeps the swarm's state; by default it is temporary" };
+        var stateDirectory = new Option<string?>("--state-dir") { Description = "directory for persistent state; a temporary one by default" };
         stateDirectory.Validators.Add(given =>
         {
             if (given.Tokens.Count > 0 && (given.Tokens[0].Value.Length == 0 || File.Exists(given.Tokens[0].Value)))
@@ -30,8 +30,8 @@ internal static class AppHostCommand
                 given.AddError($"--state-dir: \"{given.Tokens[0].Value}\" is not a directory");
             }
         });
-        var restart = new Option<bool>("--restart") { Description = "start a node again when its process dies" };
-        var root = new RootCommand("A whole swarm on this machine, with a dashboard.") { managers, workers, executor, stateDirectory, port, restart };
+        var restart = new Option<bool>("--restart") { Description = "restart a node when its process exits" };
+        var root = new RootCommand("Run a local swarm with a dashboard") { managers, workers, executor, stateDirectory, port, restart };
         root.SetAction((result, cancellationToken) => run(
             new AppHostOptions(
                 result.GetValue(managers), result.GetValue(workers), result.GetValue(executor), result.GetValue(stateDirectory), result.GetValue(port), result.GetValue(restart)),

@@ -29,7 +29,7 @@ internal sealed class StartReport(
         var ports = Enumerable.Range(options.Port, options.Managers + options.Workers);
         if (IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(l => l.Port).Intersect(ports).Order().ToArray() is [var used, ..])
         {
-            await Console.Error.WriteLineAsync($"Port {used} is in use. If nodes of a swarm that was killed still stop, this one waits for them. Beside another swarm, choose ports with --port.");
+            await Console.Error.WriteLineAsync($"Port {used} is in use. Waiting in case a previous swarm is still shutting down; to run a second swarm, pass --port.");
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class StartReport(
 
     private async Task ReportFailureAsync(SwarmNodeResource node, CancellationToken cancellationToken)
     {
-        await Console.Error.WriteLineAsync($"{node.Name} ended before the swarm was ready:\n  {string.Join("\n  ", await LastLinesAsync(node, cancellationToken))}");
+        await Console.Error.WriteLineAsync($"{node.Name} exited before the swarm was ready:\n  {string.Join("\n  ", await LastLinesAsync(node, cancellationToken))}");
         HasFailed = true;
         lifetime.StopApplication();
     }

@@ -18,7 +18,7 @@ internal static class Addresses
         var full = Path.GetFullPath(path);
         return Encoding.UTF8.GetByteCount(full) <= MaxSocketPath
             ? full
-            : throw new FormatException($"{flag}: \"{full}\" is longer than the {MaxSocketPath} bytes that the path of a socket may have; give another one");
+            : throw new FormatException($"{flag}: \"{full}\" is longer than the {MaxSocketPath} bytes allowed in a Unix socket path; use a shorter path");
     }
 
     /// <summary>Parses <c>host:port</c>; a name is resolved.</summary>

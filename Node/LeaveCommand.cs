@@ -12,15 +12,15 @@ internal static class LeaveCommand
 {
     public static Command Create(TextWriter output, Option<string> stateDirectory, Option<ExecutorKind> executor, Option<Uri> engine)
     {
-        var force = new Option<bool>("--force", "-f") { Description = "leave even as a manager: the others lose its vote, and a cluster with one manager is lost" };
-        var command = new Command("leave", "Take a stopped node out of its cluster: end its tasks, delete its state") { stateDirectory, executor, engine, force };
+        var force = new Option<bool>("--force", "-f") { Description = "leave even if this node is a manager; this can break quorum, and destroys a single-manager cluster" };
+        var command = new Command("leave", "Leave the cluster: stop this node's tasks and delete its state (stop swarmd first)") { stateDirectory, executor, engine, force };
         command.SetAction(async (result, cancellationToken) =>
         {
             try
             {
                 var (directory, kind) = (result.GetValue(stateDirectory)!, result.GetValue(executor));
                 var ended = await LeaveAsync(directory, result.GetValue(force), kind, result.GetValue(engine)!, cancellationToken);
-                await output.WriteLineAsync($"Node left the cluster; {ended} of its tasks were ended. Managers show it as DOWN until it is removed there.");
+                await output.WriteLineAsync($"Node left the cluster; {ended} of its tasks were stopped. It is listed as DOWN until you run swarmctl node remove on a manager.");
                 return 0;
             }
             catch (Exception e) when (OperatorErrors.Includes(e))
@@ -38,7 +38,7 @@ internal static class LeaveCommand
     {
         if (!Directory.Exists(directory))
         {
-            throw new IOException($"{directory}: this directory has no state of a node");
+            throw new IOException($"{directory}: not a node's state directory");
         }
 
         using var state = StateDirectory.Open(directory);
@@ -51,7 +51,7 @@ internal static class LeaveCommand
             && await RoleInquiry.IsManagerAsync(state, identity, TimeProvider.System, cancellationToken))
         {
             throw new JoinException(
-                $"this node is a manager: start it and demote it first (swarmctl node demote {identity.Self.NodeId}), so that the others do not need its vote; or use --force",
+                $"this node is a manager: start it and demote it first (swarmctl node demote {identity.Self.NodeId}), to preserve quorum; or use --force",
                 isFinal: true);
         }
 

@@ -164,6 +164,6 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     [LoggerMessage(7002, LogLevel.Information, "node is ready")]
     private partial void LogReady();
 
-    [LoggerMessage(7003, LogLevel.Warning, "this node waits until the cluster lets it in: swarmctl node accept {NodeId}")]
+    [LoggerMessage(7003, LogLevel.Warning, "waiting for join approval; on a manager, run swarmctl node accept {NodeId}")]
     private partial void LogWaitsForApproval(string nodeId);
 }

@@ -16,7 +16,7 @@ internal static partial class FileOwner
 
         if (Chown(path, user, group) != 0)
         {
-            throw new TaskException($"{System.IO.Path.GetFileName(path)} cannot be given to user {user}, group {group}: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw new TaskException($"cannot change the owner of {System.IO.Path.GetFileName(path)} to {user}:{group}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
 

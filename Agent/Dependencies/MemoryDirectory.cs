@@ -30,7 +30,7 @@ public static class MemoryDirectory
         Directory.CreateDirectory(directory, Mode);
         if (new DirectoryInfo(directory).LinkTarget is not null)
         {
-            throw new UnauthorizedAccessException($"{directory} is a link, not a directory");
+            throw new UnauthorizedAccessException($"{directory} is a symbolic link, not a directory");
         }
 
         // Only its owner can do this.

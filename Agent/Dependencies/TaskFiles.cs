@@ -90,7 +90,7 @@ public sealed class TaskFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new TaskException($"secrets and configs cannot be written: {e.Message}", inner: e);
+            throw new TaskException($"cannot write secrets and configs: {e.Message}", inner: e);
         }
     }
 

@@ -103,19 +103,19 @@ public static partial class ExecutorSelection
 
     private static string NoteOf(string directory) => Path.Combine(Path.GetDirectoryName(Path.GetFullPath(directory))!, EngineNote);
 
-    [LoggerMessage(6201, LogLevel.Information, "tasks run as containers of the Docker engine at {Engine}")]
+    [LoggerMessage(6201, LogLevel.Information, "using the Docker executor with the engine at {Engine}")]
     private static partial void LogContainers(ILogger logger, Uri engine);
 
-    [LoggerMessage(6202, LogLevel.Information, "tasks run as processes of this machine, as user {User} unless their service names another; images are not used")]
+    [LoggerMessage(6202, LogLevel.Information, "using the process executor: tasks run on the host, as user {User} by default, and images are ignored")]
     private static partial void LogProcesses(ILogger logger, string user);
 
     [LoggerMessage(
-        6203, LogLevel.Warning, "tasks run as processes of this machine, as user {User} unless their service names another; images are not used: {Reason}")]
+        6203, LogLevel.Warning, "using the process executor: tasks run on the host, as user {User} by default, and images are ignored: {Reason}")]
     private static partial void LogProcessesForWantOfAnEngine(ILogger logger, string user, string reason);
 
-    [LoggerMessage(6204, LogLevel.Warning, "the node's tasks are containers, but {Reason}. It is waited for; with --executor process, tasks run as processes")]
+    [LoggerMessage(6204, LogLevel.Warning, "waiting for Docker, because this node has container tasks: {Reason}; pass --executor process to run tasks as processes instead")]
     private static partial void LogWait(ILogger logger, string reason);
 
-    [LoggerMessage(6205, LogLevel.Warning, "this container cannot give tasks all that they need; start it with: {Options}")]
+    [LoggerMessage(6205, LogLevel.Warning, "the swarmd container lacks privileges or mounts that tasks need; start it with: {Options}")]
     private static partial void LogLack(ILogger logger, string options);
 }

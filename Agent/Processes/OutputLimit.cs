@@ -68,7 +68,7 @@ internal sealed partial class OutputLimit(long size, int pieces)
 
     private static int ParseCount(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var count) && count > 0
         ? count
-        : throw new TaskException($"log option max-file: must be a number from 1, not '{text}'");
+        : throw new TaskException($"log option max-file: must be a number of at least 1, not '{text}'");
 
     [GeneratedRegex("^([0-9]{1,18}(?:[.][0-9]{1,9})?) ?([kmgt]?)b?$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Size();

@@ -107,7 +107,7 @@ internal sealed class ProcessController(
             Signal(UnixSignals.Kill);
             if (!await EndsWithinAsync(KillTimeout, cancellationToken))
             {
-                throw new TaskException("the task's process does not end although it was killed", isTemporary: true);
+                throw new TaskException("the task's process is still running after SIGKILL", isTemporary: true);
             }
         }
     }
@@ -125,7 +125,7 @@ internal sealed class ProcessController(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new TaskException($"the files of the task's process cannot be removed: {e.Message}", isTemporary: true, inner: e);
+            throw new TaskException($"cannot remove the task's files: {e.Message}", isTemporary: true, inner: e);
         }
     }
 

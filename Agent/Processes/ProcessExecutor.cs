@@ -34,13 +34,13 @@ public sealed class ProcessExecutor(string directory, string hostname, TimeProvi
         var spec = task.Spec?.Container ?? throw new TaskException("the process executor runs container specs only");
         if (spec.Command.Count == 0 && spec.Args.Count == 0)
         {
-            throw new TaskException("the process executor needs a command: the service's spec has neither command nor args (an image alone runs under Docker only)");
+            throw new TaskException("the process executor needs a command: the service's spec has neither command nor args (running an image needs Docker)");
         }
 
         foreach (var port in HostPorts.Of(task).Where(p => p.PublishedPort != p.TargetPort))
         {
             throw new TaskException(
-                $"the process executor cannot publish port {port.TargetPort} as {port.PublishedPort}: a process opens its ports itself, so both numbers must be the same");
+                $"the process executor cannot publish port {port.TargetPort} as {port.PublishedPort}: a process binds host ports directly, so both numbers must be the same");
         }
 
         return new ProcessController(task, files, Path.Combine(directory, task.Id), OutputLimit.Of(task), _starting, time);

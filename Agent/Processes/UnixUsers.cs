@@ -39,7 +39,7 @@ internal static partial class UnixUsers
             var entry = isNumber ? FindUser(number) : FindUser(name);
             if (entry == 0 && !isNumber)
             {
-                throw new TaskException($"this machine has no user {name}");
+                throw new TaskException($"user {name} not found on this node");
             }
 
             var user = entry == 0
@@ -62,7 +62,7 @@ internal static partial class UnixUsers
         {
             return FindGroup(text) is var entry and not 0
                 ? (uint)Marshal.ReadInt32(entry, NumberAt)
-                : throw new TaskException($"this machine has no group {text}");
+                : throw new TaskException($"group {text} not found on this node");
         }
     }
 

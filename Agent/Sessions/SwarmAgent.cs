@@ -39,7 +39,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         ArgumentNullException.ThrowIfNull(stopTasks);
         if (Interlocked.Exchange(ref _hasRun, true))
         {
-            throw new InvalidOperationException("the agent runs already, or has run");
+            throw new InvalidOperationException("the agent was already started");
         }
 
         var inputs = new TaskInputs(new DependencySet(), options.FilesDirectory, DescribeAsync);
@@ -124,7 +124,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         {
             if (!await first.WaitAsync(AnswerTimeout, options.TimeProvider, cancellationToken))
             {
-                throw new IOException("the manager ended the session before it began");
+                throw new IOException("the manager closed the session during registration");
             }
         }
         catch
@@ -200,7 +200,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             await HandleAsync(messages.Current, cancellationToken);
         }
 
-        throw new IOException("the manager ended the session");
+        throw new IOException("the manager closed the session");
     }
 
     private async Task HandleAsync(SessionMessage message, CancellationToken cancellationToken)
@@ -235,7 +235,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             }
             catch (TimeoutException)
             {
-                throw new TimeoutException("it does not answer heartbeats");
+                throw new TimeoutException("heartbeat timed out");
             }
 
             // A manager that is frozen or cut off closes no connection. The node counts as down after three periods: the third is for finding another.
@@ -265,7 +265,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             cancellationToken.ThrowIfCancellationRequested();
             if (expected.Length == 0)
             {
-                throw new IOException("the manager ended the assignments");
+                throw new IOException("the manager closed the assignment stream");
             }
         }
     }
@@ -303,19 +303,19 @@ public sealed partial class SwarmAgent(AgentOptions options)
             await Task.Delay(RootSpread * options.Random.NextDouble(), options.TimeProvider, cancellationToken);
         }
 
-        throw new SessionOutdatedException("the node has another certificate, or trusts other roots");
+        throw new SessionOutdatedException("the node's certificate or trusted root CAs changed");
     }
 
-    [LoggerMessage(6001, LogLevel.Information, "session {SessionId} with manager {Manager} begun")]
+    [LoggerMessage(6001, LogLevel.Information, "session {SessionId} with manager {Manager} established")]
     private partial void LogSessionBegun(string manager, string sessionId);
 
     [LoggerMessage(6002, LogLevel.Warning, "session with manager {Manager} ended: {Reason}")]
     private partial void LogSessionEnded(string manager, string reason);
 
-    [LoggerMessage(6003, LogLevel.Information, "session with manager {Manager} begins anew: {Reason}")]
+    [LoggerMessage(6003, LogLevel.Information, "restarting the session with manager {Manager}: {Reason}")]
     private partial void LogSessionOutdated(string manager, string reason);
 
-    [LoggerMessage(6004, LogLevel.Error, "tasks that should have been removed may still run: {Reason}")]
+    [LoggerMessage(6004, LogLevel.Error, "cannot remove tasks, which may still be running: {Reason}")]
     private partial void LogTasksLeft(string reason);
 
     private sealed class SessionOutdatedException(string reason) : Exception(reason);

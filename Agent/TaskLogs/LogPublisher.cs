@@ -28,7 +28,7 @@ internal sealed class LogPublisher(Worker worker, TimeProvider time)
             }
         }
 
-        throw new IOException("the manager ended the log subscriptions");
+        throw new IOException("the manager closed the log subscription stream");
     }
 
     private async Task<bool> ListenAsync(

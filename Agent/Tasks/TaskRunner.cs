@@ -171,7 +171,7 @@ internal sealed class TaskRunner
                 var isNeeded = _status.State <= TaskState.Running && Volatile.Read(ref _task).DesiredState <= TaskState.Running;
                 if (isNeeded && _status.State < TaskState.Ready && _task.Spec?.Container?.PullOptions?.RegistryAuth == TaskDatabase.Withheld)
                 {
-                    throw new TaskException("a manager has to send the credentials for its image again", isTemporary: true);
+                    throw new TaskException("waiting for a manager to resend the registry credentials", isTemporary: true);
                 }
 
                 var task = isNeeded ? await _inputs.ExpandAsync(_task, _stop.Token) : _task;

@@ -145,7 +145,7 @@ public sealed class RaftLog : IConsensusLog
         // The engine checks neither the term it is given nor that it still leads when it appends: the token of exactly this leadership does.
         if (!_leadership.TryGetToken(term, out var leading))
         {
-            throw new NotLeaderException($"this member does not lead term {term}");
+            throw new NotLeaderException($"this member is not the leader of term {term}");
         }
 
         if (entry.Length > EntryParts.MaxLength)
@@ -162,7 +162,7 @@ public sealed class RaftLog : IConsensusLog
             or DotNext.Net.Cluster.Consensus.Raft.NotLeaderException or ObjectDisposedException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new OutcomeUnknownException("the leadership ended while the entry was under way", e);
+            throw new OutcomeUnknownException("leadership was lost while the entry was being replicated", e);
         }
 
         // Followers learn of the commit with the next request; do not let them wait for a heartbeat.
@@ -246,10 +246,10 @@ public sealed class RaftLog : IConsensusLog
         await _cluster.StartAsync(cancellationToken);
         _running = new LogLoops(_logger, TimeProvider.System).RunAsync(
             _stop.Token,
-            ("watch on who leads", _leadership.RunAsync),
-            ("word to the followers", _nudge.RunAsync),
-            ("note of term and commit index", _guard.RunAsync),
-            ("watch on the disk", new DiskWatch(_wal, HandOverAsync, _logger).RunAsync));
+            ("leadership monitor", _leadership.RunAsync),
+            ("commit notification", _nudge.RunAsync),
+            ("term checkpoint", _guard.RunAsync),
+            ("disk monitor", new DiskWatch(_wal, HandOverAsync, _logger).RunAsync));
     }
 
     // Written when it has changed alone: a full disk must not keep the member from starting.

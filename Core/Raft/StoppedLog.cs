@@ -29,7 +29,7 @@ public sealed class StoppedLog
     {
         if (!RaftLog.Exists(directory))
         {
-            throw new DirectoryNotFoundException($"{directory} holds no log: the node never was a manager");
+            throw new DirectoryNotFoundException($"{directory} has no Raft log: the node was never a manager");
         }
 
         var paths = new LogPaths(directory);

@@ -152,12 +152,12 @@ internal sealed partial class ManagerDuty(
         }
     }
 
-    [LoggerMessage(7010, LogLevel.Information, "this node is a worker now: its manager stops, its tasks keep running")]
+    [LoggerMessage(7010, LogLevel.Information, "demoted to worker: stopping the manager; tasks keep running")]
     private partial void LogDemoted();
 
-    [LoggerMessage(7011, LogLevel.Warning, "{Reason}; it starts anew, with what the group knows")]
+    [LoggerMessage(7011, LogLevel.Warning, "{Reason}; discarding the local Raft log and rejoining")]
     private partial void LogOutside(string reason);
 
-    [LoggerMessage(7012, LogLevel.Error, "this node is to be a manager, which cannot be started yet")]
+    [LoggerMessage(7012, LogLevel.Error, "cannot start the manager after promotion; retrying")]
     private partial void LogNotStarted(Exception exception);
 }

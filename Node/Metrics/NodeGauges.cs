@@ -21,15 +21,15 @@ internal sealed class NodeGauges : IDisposable
         Info("swarm_node_info", "The node and its swarm", new("swarm_id", self.ClusterId), new("node_id", self.NodeId));
         Info(
             "engine_daemon_engine_info",
-            "The machine and what runs its tasks",
+            "Host and executor information",
             new("version", engine),
             new("architecture", node.Platform?.Architecture),
             new("os_type", node.Platform?.Os),
             new("os", RuntimeInformation.OSDescription));
         _meter.CreateObservableGauge(
-            "engine_daemon_engine_cpus_cpus", () => (node.Resources?.NanoCpus ?? 0) / 1e9, description: "The number of processors of the machine");
+            "engine_daemon_engine_cpus_cpus", () => (node.Resources?.NanoCpus ?? 0) / 1e9, description: "Number of host CPUs");
         _meter.CreateObservableGauge(
-            "engine_daemon_engine_memory_bytes", () => node.Resources?.MemoryBytes ?? 0, description: "The memory of the machine");
+            "engine_daemon_engine_memory_bytes", () => node.Resources?.MemoryBytes ?? 0, description: "Host memory");
         _meter.CreateObservableGauge("engine_daemon_container_states_containers", () => Containers(tasks), description: "Tasks of this node, by state");
         ProcessGauges();
     }
@@ -53,11 +53,11 @@ internal sealed class NodeGauges : IDisposable
     // As Go programs tell them, dockerd among others.
     private void ProcessGauges()
     {
-        _meter.CreateObservableCounter("process_cpu_seconds_total", () => Environment.CpuUsage.TotalTime.TotalSeconds, description: "Processor time of swarmd");
-        _meter.CreateObservableGauge("process_resident_memory_bytes", () => Environment.WorkingSet, description: "Memory of swarmd");
-        _meter.CreateObservableGauge("process_open_fds", () => Directory.GetFiles("/proc/self/fd").Length, description: "Files and connections that swarmd has open");
+        _meter.CreateObservableCounter("process_cpu_seconds_total", () => Environment.CpuUsage.TotalTime.TotalSeconds, description: "CPU time of swarmd");
+        _meter.CreateObservableGauge("process_resident_memory_bytes", () => Environment.WorkingSet, description: "Resident memory of swarmd");
+        _meter.CreateObservableGauge("process_open_fds", () => Directory.GetFiles("/proc/self/fd").Length, description: "Open file descriptors of swarmd");
         using var process = Process.GetCurrentProcess();
         var start = new DateTimeOffset(process.StartTime).ToUnixTimeMilliseconds() / 1000.0;
-        _meter.CreateObservableGauge("process_start_time_seconds", () => start, description: "When swarmd was started");
+        _meter.CreateObservableGauge("process_start_time_seconds", () => start, description: "Start time of swarmd");
     }
 }

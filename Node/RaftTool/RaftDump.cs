@@ -34,7 +34,7 @@ internal sealed class RaftDump
             state.Unlock(unlockKey);
         }
 
-        var (keys, current) = state.LoadKeyring() ?? throw new InvalidDataException($"{stateDirectory} holds no keys for a log: the node is a worker");
+        var (keys, current) = state.LoadKeyring() ?? throw new InvalidDataException($"{stateDirectory} has no Raft encryption keys: the node is a worker");
         return new RaftDump(StoppedLog.Open(state.RaftDirectory), new Keyring(keys, current), isRedacted, output);
     }
 

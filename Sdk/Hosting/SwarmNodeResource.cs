@@ -55,6 +55,6 @@ public sealed class SwarmNodeResource : ExecutableResource
             }
         }
 
-        throw new InvalidOperationException($"{Hostname} does not run");
+        throw new InvalidOperationException($"{Hostname} is not running");
     }
 }

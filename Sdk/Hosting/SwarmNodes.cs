@@ -25,7 +25,7 @@ internal static class SwarmNodes
         {
             { IsReady: true } view => HealthCheckResult.Healthy(view.ToString()),
             { } view => HealthCheckResult.Unhealthy(view.ToString()),
-            null => HealthCheckResult.Unhealthy("no manager knows it"),
+            null => HealthCheckResult.Unhealthy("not registered with a manager"),
         });
         return swarm.ApplicationBuilder.AddResource(node)
             .ExcludeFromManifest()

@@ -21,7 +21,7 @@ internal static class WholeSwarm
             // Aspire asks ever more rarely while a resource is unhealthy: a new swarm is waited for, else its users wait seconds too long.
             await Task.WhenAny(observer.Whole, Task.Delay(StartTimeout, cancellationToken));
             var ready = observer.Nodes.Values.Count(n => n.IsReady);
-            var told = $"{ready} of {swarm.Nodes.Count} nodes are ready, {(observer.Nodes.Values.Any(n => n.IsLeader) ? "a manager leads" : "no manager leads")}";
+            var told = $"{ready} of {swarm.Nodes.Count} nodes are ready, {(observer.Nodes.Values.Any(n => n.IsLeader) ? "leader elected" : "no leader")}";
             return observer.IsWhole ? HealthCheckResult.Healthy(told) : HealthCheckResult.Unhealthy(told);
         });
         var added = builder.AddResource(swarm)

@@ -151,7 +151,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
             case CommitOutcome.Conflict:
                 throw new DispatcherException(DispatcherError.InvalidArgument, "session invalid");
             case CommitOutcome.Unknown or CommitOutcome.Unavailable:
-                throw new DispatcherException(DispatcherError.Unavailable, "the states could not be stored now");
+                throw new DispatcherException(DispatcherError.Unavailable, "cannot store the task statuses; retry");
         }
     }
 
@@ -197,7 +197,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
             if (result.Outcome != CommitOutcome.Conflict || attempt == Attempts)
             {
-                throw new DispatcherException(DispatcherError.Unavailable, "the session could not be stored now");
+                throw new DispatcherException(DispatcherError.Unavailable, "cannot store the session; retry");
             }
         }
     }
@@ -216,7 +216,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
             var left = options.ElectionWaitTimeout - options.TimeProvider.GetElapsedTime(begin);
             if (left <= TimeSpan.Zero)
             {
-                throw new DispatcherException(DispatcherError.Unavailable, "this manager knows no leader; try another");
+                throw new DispatcherException(DispatcherError.Unavailable, "this manager has no leader; try another manager");
             }
 
             await store.WaitForLeadershipChangeAsync(known, cancellationToken).WithinAsync(left, options.TimeProvider, cancellationToken);
@@ -262,7 +262,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
         if (reader.IsReplaced)
         {
-            throw new DispatcherException(DispatcherError.Aborted, "another stream of the session has taken this one's place");
+            throw new DispatcherException(DispatcherError.Aborted, "superseded by a newer stream of the same session");
         }
     }
 }

@@ -142,14 +142,14 @@ internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels pe
     {
         if (options.Managers.Count == 0)
         {
-            throw new IOException("can't initialize raft node: no other manager is known; give --join-addr");
+            throw new IOException("can't initialize raft node: no other manager is known; pass --join-addr");
         }
 
         if (IPAddress.IsLoopback(options.AdvertiseRemoteApi.Address)
             && options.Managers.All(m => IPEndPoint.TryParse(m, out var endPoint) && !IPAddress.IsLoopback(endPoint.Address)))
         {
             throw new IOException(
-                "can't initialize raft node: attempted to join raft cluster without knowing own address; give --advertise-remote-api");
+                "can't initialize raft node: attempted to join raft cluster without knowing own address; pass --advertise-remote-api");
         }
     }
 
@@ -157,10 +157,10 @@ internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels pe
         await new ManagerGroup.ManagerGroupClient(peers.To(address)).GetLeaderAsync(
             new GetLeaderRequest { NodeId = options.Security.Current.Self.NodeId }, deadline: options.TimeProvider.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken);
 
-    [LoggerMessage(5020, LogLevel.Warning, "not yet a member of the group (asked {Manager}): {Reason}")]
+    [LoggerMessage(5020, LogLevel.Warning, "cannot join the Raft group through {Manager} yet: {Reason}")]
     private partial void LogNotAdded(string manager, string reason);
 
     [LoggerMessage(5021, LogLevel.Warning,
-        "this manager is at {Address} now, where no member of its group was ({Members}): the others take it in anew as soon as they have a leader; if they cannot have one without it, start it with its old address")]
+        "this manager's address {Address} is not in its Raft group ({Members}); it rejoins once the others have a leader. If they have no quorum without it, restart it at its old address")]
     private partial void LogMoved(string address, string members);
 }

@@ -124,7 +124,7 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
 
     private bool IsMember(string address) => log.Members.Any(m => m.Address == address);
 
-    private long Term() => store.Leadership is { IsLeader: true } leadership ? leadership.Term : throw new NotLeaderException("this manager does not lead");
+    private long Term() => store.Leadership is { IsLeader: true } leadership ? leadership.Term : throw new NotLeaderException("this manager is not the Raft leader");
 
     private async Task<bool> RemoveAsync(Manager manager, StoreTransaction also, long term, CancellationToken cancellationToken)
     {
@@ -143,7 +143,7 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
     {
         if (!(await store.CommitAsync(new StoreTransaction().Create(row).UnderTerm(term), cancellationToken)).IsCommitted)
         {
-            throw new MembershipChangeException($"the row of manager {row.Id} could not be stored now");
+            throw new MembershipChangeException($"cannot store the record of manager {row.Id}; retry");
         }
 
         try

@@ -78,6 +78,6 @@ public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJ
         return batch;
     }
 
-    [LoggerMessage(5100, LogLevel.Debug, "what was decided about service {ServiceId} is missing in its history: {Reason}")]
+    [LoggerMessage(5100, LogLevel.Debug, "cannot record a decision in the history of service {ServiceId}: {Reason}")]
     private partial void LogLost(string serviceId, string reason);
 }

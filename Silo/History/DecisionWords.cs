@@ -10,7 +10,7 @@ internal static class DecisionWords
     // A batch with more placements of one service is told as one.
     private const int MaxPlacements = 10;
 
-    private const string TooMany = "the service has more than it is to have";
+    private const string TooMany = "the service has more tasks than desired";
     private const string Removed = "the service is removed";
 
     /// <summary>What the service's reconciler decided on that view, each with how often.</summary>
@@ -21,7 +21,7 @@ internal static class DecisionWords
         var stopped = decision.Update.Where(t => !t.IsWanted()).Select(t => view.Find<SwarmTask>(t.Id)).OfType<SwarmTask>().Where(t => t.IsWanted()).ToList();
         var replaced = Tell(told, stopped, decision.Create, view, service);
         Add(told, $"a task is stopped: {(service is null or { PendingDelete: true } ? Removed : TooMany)}", decision.Remove.Count(t => t.IsWanted() && !t.HasEnded()));
-        Add(told, "a task is made: the service has fewer than it is to have", decision.Create.Count - replaced);
+        Add(told, "a task is created: the service has fewer tasks than desired", decision.Create.Count - replaced);
         if (decision.Service is { UpdateStatus.Message.Length: > 0 } updated && updated.UpdateStatus.State != view.Find<Service>(serviceId)?.UpdateStatus?.State)
         {
             Add(told, updated.UpdateStatus.Message, 1);
@@ -52,7 +52,7 @@ internal static class DecisionWords
 
             foreach (var waiting in service.Where(d => d.Outcome == PlacementOutcome.Waits))
             {
-                Add(told, $"a task waits: {waiting.Explanation}", 1);
+                Add(told, $"a task is pending: {waiting.Explanation}", 1);
             }
 
             yield return (service.Key, told);
@@ -126,7 +126,7 @@ internal static class DecisionWords
     {
         TaskState.Complete => "ended",
         TaskState.Rejected => "been rejected",
-        TaskState.Orphaned => "been given up",
+        TaskState.Orphaned => "been orphaned",
         TaskState.Shutdown => "stopped",
         _ => "failed",
     };

@@ -56,7 +56,7 @@ internal static class ConnectionTrust
                 seen = current;
             }
 
-            connection.Abort(new ConnectionAbortedException("the certificate that the connection began with is no longer good"));
+            connection.Abort(new ConnectionAbortedException("the connection's certificate is no longer valid"));
         }
         catch (OperationCanceledException)
         {

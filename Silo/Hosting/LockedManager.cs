@@ -59,7 +59,7 @@ public sealed partial class LockedManager : Locking.LockingBase
         {
             if (!TryOpen(UnlockKey.Parse(request.UnlockKey)))
             {
-                throw new RpcException(new Status(StatusCode.InvalidArgument, "invalid unlock key: it is not this cluster's, or it was replaced while this manager was down"));
+                throw new RpcException(new Status(StatusCode.InvalidArgument, "invalid unlock key: it belongs to another cluster, or was rotated while this manager was down"));
             }
         }
         catch (FormatException e)

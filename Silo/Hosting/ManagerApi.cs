@@ -106,7 +106,7 @@ internal static class ManagerApi
         var usages = new UsageTable(options.TimeProvider);
         builder.Services.AddSingleton(usages);
         builder.Services.AddSingleton(new UsageService(store, usages, peers, options.TimeProvider));
-        builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("this API has no histories"));
+        builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
         builder.Services.AddSingleton<LockingService>();
         builder.Services.AddSingleton(new LoginService(new UserLogins(store, options.TimeProvider)));

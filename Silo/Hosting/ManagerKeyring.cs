@@ -27,7 +27,7 @@ internal static class ManagerKeyring
     {
         if (options.Managers.Count == 0)
         {
-            throw new InvalidDataException("the state directory has no keys for the log, and no other manager is known");
+            throw new InvalidDataException("the state directory has no Raft encryption keys, and no other manager is known");
         }
 
         while (true)

@@ -35,7 +35,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     // The first one of a process takes three seconds on a slow machine, and others may have to be declared dead first.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
-    private const string Silent = "its silo, which makes the tasks of services,";
+    private const string Silent = "its silo, which reconciles services,";
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<SiloHost>();
     private readonly SiloLink _link = link ?? new SiloLink(store);
@@ -89,7 +89,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         if (await _earlier.FindAsync(cancellationToken) is { } manager)
         {
             var name = store.Current.Find<Node>(manager)?.Description?.Hostname ?? manager;
-            await NoteAsync(null, $"{Silent} starts when {name} has been upgraded too; until then the managers of the earlier version make them", cancellationToken);
+            await NoteAsync(null, $"{Silent} starts when {name} has been upgraded too; until then the managers of the earlier version reconcile them", cancellationToken);
             return;
         }
 
@@ -267,13 +267,13 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     [LoggerMessage(5040, LogLevel.Information, "silo active at {EndPoint}")]
     private partial void LogSiloActive(IPEndPoint endPoint);
 
-    [LoggerMessage(5041, LogLevel.Warning, "the silo was declared dead and is built anew: {Reason}")]
+    [LoggerMessage(5041, LogLevel.Warning, "the silo was declared dead; restarting it: {Reason}")]
     private partial void LogSiloDead(string reason);
 
-    [LoggerMessage(5042, LogLevel.Warning, "the silo failed and is built anew")]
+    [LoggerMessage(5042, LogLevel.Warning, "the silo failed; restarting it")]
     private partial void LogSiloFailed(Exception exception);
 
-    [LoggerMessage(5043, LogLevel.Debug, "the silo did not stop in good order")]
+    [LoggerMessage(5043, LogLevel.Debug, "the silo did not shut down cleanly")]
     private partial void LogSiloNotStopped(Exception exception);
 
     // Cut ends all its connections.

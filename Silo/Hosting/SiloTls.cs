@@ -22,7 +22,7 @@ internal static class SiloTls
         this IConnectionBuilder builder, SecurityConfig security, PeerConnections? peers, CancellationToken cut) => builder.Use(next => async connection =>
     {
         await using var cutting = cut.UnsafeRegister(
-            static c => ((ConnectionContext)c!).Abort(new ConnectionAbortedException("this silo has ended")), connection);
+            static c => ((ConnectionContext)c!).Abort(new ConnectionAbortedException("this silo has stopped")), connection);
         if (cut.IsCancellationRequested)
         {
             return;

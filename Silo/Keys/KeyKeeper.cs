@@ -47,7 +47,7 @@ internal sealed partial class KeyKeeper(
 
         if (keys.Follow(cluster))
         {
-            LogSealed(cluster.UnlockKeys.Count > 0 ? "sealed with the unlock key" : "not sealed any more");
+            LogSealed(cluster.UnlockKeys.Count > 0 ? "sealed with the unlock key" : "no longer sealed");
         }
 
         if (cluster.DataKeys is { Next: not 0 and var next })
@@ -81,9 +81,9 @@ internal sealed partial class KeyKeeper(
     [LoggerMessage(5070, LogLevel.Information, "this manager's keys are {State}")]
     private partial void LogSealed(string state);
 
-    [LoggerMessage(5071, LogLevel.Information, "log and snapshots are encrypted anew; the old data key is deleted")]
+    [LoggerMessage(5071, LogLevel.Information, "data key rotated: the Raft log and snapshots are re-encrypted and the old key is deleted")]
     private partial void LogDropped();
 
-    [LoggerMessage(5072, LogLevel.Warning, "this manager's keys are not yet as the cluster wants them: {Reason}")]
+    [LoggerMessage(5072, LogLevel.Warning, "cannot apply the cluster's key settings yet: {Reason}")]
     private partial void LogNotYet(string reason);
 }

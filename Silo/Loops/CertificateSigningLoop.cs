@@ -99,6 +99,6 @@ public sealed partial class CertificateSigningLoop(ISwarmStore store, IExternalS
     private static bool IsWaiting(Node node) => !node.WaitsForApproval()
         && node.Certificate?.Status?.State is IssuanceStatus.Types.State.Pending or IssuanceStatus.Types.State.Renew;
 
-    [LoggerMessage(5050, LogLevel.Warning, "node {NodeId} waits for its certificate: {Reason}")]
+    [LoggerMessage(5050, LogLevel.Warning, "cannot issue a certificate for node {NodeId} yet: {Reason}")]
     private partial void LogNotSigned(string nodeId, string reason);
 }

@@ -60,9 +60,9 @@ public sealed partial class LeaderLoops(ISwarmStore store, IReadOnlyList<ILeader
         }
     }
 
-    [LoggerMessage(5001, LogLevel.Information, "this manager leads term {Term}")]
+    [LoggerMessage(5001, LogLevel.Information, "starting the leader loops for term {Term}")]
     private partial void LogLeading(long term);
 
-    [LoggerMessage(5002, LogLevel.Error, "leader loop {Loop} failed and is started again")]
+    [LoggerMessage(5002, LogLevel.Error, "leader loop {Loop} failed; restarting it")]
     private partial void LogLoopFailed(string loop, Exception exception);
 }

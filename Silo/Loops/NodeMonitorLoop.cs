@@ -54,7 +54,7 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
                 suspected[session.Id] = (session.SessionId, time.GetTimestamp());
             }
             else if (time.GetElapsedTime(known.Since) > Grace
-                && NodeStates.Down(view, session, "heartbeat failure: its manager is gone and it turned to no other") is { } transaction)
+                && NodeStates.Down(view, session, "heartbeat failure: the node did not reconnect after its manager failed") is { } transaction)
             {
                 await store.CommitAsync(transaction.UnderTerm(term), cancellationToken);
             }

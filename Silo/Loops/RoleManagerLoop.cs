@@ -151,7 +151,7 @@ public sealed partial class RoleManagerLoop(
     [LoggerMessage(5060, LogLevel.Information, "node {NodeId} is now a {Role}")]
     private partial void LogRole(string nodeId, NodeRole role);
 
-    [LoggerMessage(5061, LogLevel.Information, "manager {NodeId} is to become a worker: another one leads from now on")]
+    [LoggerMessage(5061, LogLevel.Information, "transferring Raft leadership before demoting manager {NodeId}")]
     private partial void LogHandOver(string nodeId);
 
     [LoggerMessage(5062, LogLevel.Warning, "the role of node {NodeId} cannot be changed yet: {Reason}")]

@@ -30,7 +30,7 @@ internal static partial class ProcessRestart
         var environment = Environment.GetEnvironmentVariables();
         var variables = environment.Keys.Cast<string>().Select(name => $"{name}={environment[name]}");
         _ = Execute(Environment.ProcessPath!, [.. arguments, null], [.. variables, null]);
-        Console.Error.WriteLine($"swarmd could not be started anew ({Marshal.GetLastPInvokeErrorMessage()}): start it by hand");
+        Console.Error.WriteLine($"cannot restart swarmd: {Marshal.GetLastPInvokeErrorMessage()}; start it manually");
         Environment.Exit(1);
     }
 

@@ -60,7 +60,7 @@ public static class RestoredCluster
     {
         if (restored.Current.Cluster is not { RootCa.CaKey.IsEmpty: false } cluster)
         {
-            throw new InvalidDataException("the backup holds no key of a root CA: no node of the old cluster would trust this manager");
+            throw new InvalidDataException("the backup has no root CA key, so the cluster's nodes would not trust this manager");
         }
 
         var part = StagedIn(options.State.Path) + ".part";

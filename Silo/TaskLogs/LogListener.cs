@@ -51,7 +51,7 @@ internal sealed class LogListener(string nodeId)
 
             if (_logs.Count >= MaxLogs)
             {
-                throw new DispatcherException(DispatcherError.Unavailable, $"the logs of node {nodeId} are read {MaxLogs} times already");
+                throw new DispatcherException(DispatcherError.Unavailable, $"node {nodeId} already has the maximum of {MaxLogs} log readers");
             }
 
             if (request.Replaces.Length > 0)

@@ -53,7 +53,7 @@ public sealed class LogRelay
             }
         }
 
-        throw new DispatcherException(DispatcherError.Aborted, "the node's session is over, or it listens anew");
+        throw new DispatcherException(DispatcherError.Aborted, "the node's session was closed, or its log stream was replaced");
     }
 
     /// <summary>Takes one stream of logs from a node, at the pace of who reads them.</summary>
@@ -100,7 +100,7 @@ public sealed class LogRelay
     {
         ArgumentNullException.ThrowIfNull(request);
         var listener = Find(request.NodeId)
-            ?? throw new DispatcherException(DispatcherError.NotFound, $"node {request.NodeId} does not listen at this manager");
+            ?? throw new DispatcherException(DispatcherError.NotFound, $"node {request.NodeId} has no log stream to this manager");
         var log = listener.Open(request);
         try
         {

@@ -15,12 +15,12 @@ public sealed partial class ManagerGauges : IDisposable
     {
         ArgumentNullException.ThrowIfNull(store);
         _meter.CreateObservableGauge("swarm.store.objects", () => Objects(store.Current), "{object}", "Objects in this manager's replica, by kind");
-        _meter.CreateObservableGauge("swarm.store.size", () => store.Current.Size, "By", "Size of the swarm's data, as its limit counts it");
-        _meter.CreateObservableGauge("swarm.store.limit", () => Limit(store.Current), "By", "Size past which new objects are refused; only where there is such a limit");
-        _meter.CreateObservableGauge("swarm.scheduler.queue", () => Queue(store), "{task}", "Tasks that wait for their node; only the leader tells");
-        _meter.CreateObservableGauge("swarm.tasks.waiting", () => Waiting(store), "{task}", "Tasks that no node can take, by reason; only the leader tells");
+        _meter.CreateObservableGauge("swarm.store.size", () => store.Current.Size, "By", "Size of the swarm's data, as counted against the data limit");
+        _meter.CreateObservableGauge("swarm.store.limit", () => Limit(store.Current), "By", "The data limit, if one is set");
+        _meter.CreateObservableGauge("swarm.scheduler.queue", () => Queue(store), "{task}", "Tasks waiting to be scheduled; leader only");
+        _meter.CreateObservableGauge("swarm.tasks.waiting", () => Waiting(store), "{task}", "Unschedulable tasks, by reason; leader only");
         _meter.CreateObservableGauge(
-            "swarm.sessions", () => store.Current.Sessions.OfManager(store.ManagerId).Count, "{session}", "Nodes whose agents this manager serves");
+            "swarm.sessions", () => store.Current.Sessions.OfManager(store.ManagerId).Count, "{session}", "Agent sessions on this manager");
     }
 
     /// <inheritdoc />

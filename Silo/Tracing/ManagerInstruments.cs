@@ -17,15 +17,15 @@ internal static class ManagerInstruments
     private static readonly Histogram<double> PlanDuration = Meter.CreateHistogram(
         "swarm.scheduler.plan.duration",
         "s",
-        "Time in which the scheduler decided on what waited, 500 tasks at most",
+        "Time to schedule one batch of up to 500 tasks",
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1] });
 
     private static readonly Counter<long> Decisions = Meter.CreateCounter<long>(
-        "swarm.scheduler.decisions", "{decision}", "Decisions of the scheduler, by what became of the task");
+        "swarm.scheduler.decisions", "{decision}", "Scheduler decisions, by outcome");
 
     private static readonly Counter<long> Placements = Meter.CreateCounter<long>(
-        "swarm.scheduler.placements", "{task}", "Tasks that were given their node");
+        "swarm.scheduler.placements", "{task}", "Tasks assigned to a node");
 
     private static readonly Histogram<double> StartDuration = Meter.CreateHistogram(
         "swarm.task.start.duration",
@@ -35,11 +35,11 @@ internal static class ManagerInstruments
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800] });
 
     private static readonly Counter<long> Restarts = Meter.CreateCounter<long>(
-        "swarm.service.restarts", "{task}", "Tasks that were made in the place of others that had ended or lost their node, by service");
+        "swarm.service.restarts", "{task}", "Replacements for tasks that exited or lost their node, by service");
 
     /// <summary>Sessions that agents have begun with this manager.</summary>
     public static readonly Counter<long> SessionJoins = Meter.CreateCounter<long>(
-        "swarm.session.joins", "{session}", "Sessions that agents have begun with this manager");
+        "swarm.session.joins", "{session}", "Agent sessions opened on this manager");
 
     /// <summary>Tasks have reached states; those that are stored are not changed yet.</summary>
     public static void Reported(StoreView before, TimeProvider time, IReadOnlyList<TaskStatusReport> reports)

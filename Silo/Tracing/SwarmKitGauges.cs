@@ -24,7 +24,7 @@ public sealed class SwarmKitGauges : IDisposable
         _meter.CreateObservableGauge("swarm_manager_networks_total", () => store.Current.Count<Network>(), description: "The number of networks");
         _meter.CreateObservableGauge("swarm_manager_secrets_total", () => store.Current.Count<Secret>(), description: "The number of secrets");
         _meter.CreateObservableGauge("swarm_manager_configs_total", () => store.Current.Count<Config>(), description: "The number of configs");
-        _meter.CreateObservableGauge("swarm_manager_leader", () => store.Leadership.IsLeader ? 1 : 0, description: "1 on the manager that leads");
+        _meter.CreateObservableGauge("swarm_manager_leader", () => store.Leadership.IsLeader ? 1 : 0, description: "1 on the Raft leader");
     }
 
     /// <inheritdoc />

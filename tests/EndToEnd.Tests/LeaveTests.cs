@@ -19,12 +19,12 @@ public sealed class LeaveTests
         await swarm.UntilAsync("two tasks", async () => (await swarm.RunningAsync("web")).Count == 2);
         var before = (await swarm.RunningAsync("web")).ConvertAll(t => t.Id);
         Assert.Contains("in use by another process", (await LeaveAsync(swarm, "w1")).StandardError, StringComparison.Ordinal);
-        Assert.Contains("this directory has no state of a node", (await LeaveAsync(swarm, "none")).StandardError, StringComparison.Ordinal);
+        Assert.Contains("not a node's state directory", (await LeaveAsync(swarm, "none")).StandardError, StringComparison.Ordinal);
         await StopAsync(swarm, "w1");
         Assert.Equal(2, Processes());
 
         var left = await LeaveAsync(swarm, "w1");
-        Assert.Contains("2 of its tasks were ended", left.StandardOutput, StringComparison.Ordinal);
+        Assert.Contains("2 of its tasks were stopped", left.StandardOutput, StringComparison.Ordinal);
         Assert.Equal(0, Processes());
         Assert.Equal(["lock"], Directory.EnumerateFileSystemEntries(swarm.DirectoryOf("w1")).Select(Path.GetFileName));
         Assert.Contains("not part of a cluster", (await LeaveAsync(swarm, "w1")).StandardError, StringComparison.Ordinal);

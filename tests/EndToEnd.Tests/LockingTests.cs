@@ -32,7 +32,7 @@ public sealed class LockingTests
         var key = (await swarm.DoAsync("cluster", "update", "default", "--autolock")).Split(' ')[^1].Trim();
         Assert.Matches("^SWMKEY-1-.{43}$", key);
         await swarm.UntilAsync("encrypted anew", () => Task.FromResult(
-            new[] { "m1", "m2" }.All(m => swarm[m].Log.Contains("the old data key is deleted", StringComparison.Ordinal))));
+            new[] { "m1", "m2" }.All(m => swarm[m].Log.Contains("data key rotated", StringComparison.Ordinal))));
         await AssertHiddenAsync(swarm, [Hidden, worker, manager, key, key[9..], "BEGIN PRIVATE KEY", .. open], "m1", "m2");
         await AssertHiddenAsync(swarm, [Hidden, worker, manager, key, key[9..]], "w1");
 

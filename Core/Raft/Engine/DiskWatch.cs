@@ -28,6 +28,6 @@ internal sealed partial class DiskWatch(JournaledLog log, Func<CancellationToken
         }
     }
 
-    [LoggerMessage(2012, LogLevel.Warning, "this manager's disk had taken nothing for {Seconds:F1} s: another leads")]
+    [LoggerMessage(2012, LogLevel.Warning, "disk writes stalled for {Seconds:F1} s; gave up Raft leadership")]
     private partial void LogHandedOver(double seconds);
 }

@@ -33,6 +33,6 @@ internal sealed partial class FollowerNudge(RaftCluster cluster, ILogger logger)
         }
     }
 
-    [LoggerMessage(2010, LogLevel.Debug, "followers were not sent the next request at once: {Reason}")]
+    [LoggerMessage(2010, LogLevel.Debug, "cannot trigger immediate replication to followers: {Reason}")]
     private partial void LogFailed(string reason);
 }

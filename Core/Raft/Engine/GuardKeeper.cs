@@ -29,7 +29,7 @@ internal sealed partial class GuardKeeper(LogGuard guard, JournaledLog log, Raft
             catch (UnreachableException e)
             {
                 // The engine could not store a term or a vote and takes part in nothing any more.
-                log.Fail(new IOException($"the state of the log in {directory} could not be written: {e.Message}", e));
+                log.Fail(new IOException($"cannot write the Raft state in {directory}: {e.Message}", e));
             }
         }
     }
@@ -48,6 +48,6 @@ internal sealed partial class GuardKeeper(LogGuard guard, JournaledLog log, Raft
         }
     }
 
-    [LoggerMessage(2011, LogLevel.Warning, "term and commit index could not be noted: {Reason}")]
+    [LoggerMessage(2011, LogLevel.Warning, "cannot save the Raft term and commit index: {Reason}")]
     private partial void LogNotSaved(string reason);
 }

@@ -121,9 +121,9 @@ internal sealed partial class LeadershipTracker : IDisposable
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    [LoggerMessage(2030, LogLevel.Information, "this manager leads in term {Term}")]
+    [LoggerMessage(2030, LogLevel.Information, "became the Raft leader in term {Term}")]
     private partial void LogLeading(long term);
 
-    [LoggerMessage(2031, LogLevel.Information, "this manager leads no more; its term was {Term}")]
+    [LoggerMessage(2031, LogLevel.Information, "lost Raft leadership of term {Term}")]
     private partial void LogLeadingNoMore(long term);
 }

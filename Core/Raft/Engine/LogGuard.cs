@@ -58,7 +58,7 @@ internal sealed class LogGuard(string file)
         if (note.Length != Length || BinaryPrimitives.ReadUInt32LittleEndian(note) != Magic
             || BinaryPrimitives.ReadUInt32LittleEndian(note.AsSpan(20)) != Checksum(note.AsSpan(0, 20)))
         {
-            throw new LogCorruptException(file, 0, "the note of term and commit index fails its checksum");
+            throw new LogCorruptException(file, 0, "the saved term and commit index record fails its checksum");
         }
 
         return (BinaryPrimitives.ReadInt64LittleEndian(note.AsSpan(4)), BinaryPrimitives.ReadInt64LittleEndian(note.AsSpan(12)));

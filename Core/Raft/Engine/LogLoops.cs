@@ -33,6 +33,6 @@ internal sealed partial class LogLoops(ILogger logger, TimeProvider time)
         }
     }
 
-    [LoggerMessage(2013, LogLevel.Error, "the log's {Loop} failed and is started again")]
+    [LoggerMessage(2013, LogLevel.Error, "Raft loop {Loop} failed; restarting it")]
     private partial void LogFailed(string loop, Exception exception);
 }

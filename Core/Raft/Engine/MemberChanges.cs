@@ -36,13 +36,13 @@ internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leade
         var endPoint = IPEndPoint.Parse(address);
         if (!IsMember(endPoint))
         {
-            throw new MembershipChangeException($"{address} is not a member of the group");
+            throw new MembershipChangeException($"{address} is not a member of the Raft group");
         }
 
         if (!GroupQuorum.CanLose(Members, address))
         {
             throw new MembershipChangeException(
-                $"raft: member {address} cannot be removed, because removing it may result in loss of quorum: a majority of the others does not answer");
+                $"raft: member {address} cannot be removed, because removing it may result in loss of quorum: too few of the remaining managers are reachable");
         }
 
         return ChangeAsync(
@@ -91,7 +91,7 @@ internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leade
     {
         if (!leadership.State.IsLeader)
         {
-            throw new NotLeaderException("this member does not lead");
+            throw new NotLeaderException("this member is not the Raft leader");
         }
 
         await _one.WaitAsync(cancellationToken);
@@ -112,7 +112,7 @@ internal sealed class MemberChanges(RaftCluster cluster, LeadershipTracker leade
         }
         catch (DotNext.Net.Cluster.Consensus.Raft.NotLeaderException e)
         {
-            throw new NotLeaderException("this member does not lead any more", e);
+            throw new NotLeaderException("this member lost Raft leadership", e);
         }
         finally
         {

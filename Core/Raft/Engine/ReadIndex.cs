@@ -35,7 +35,7 @@ internal sealed class ReadIndex(RaftCluster cluster, JournaledLog log)
             throw new NotLeaderException("this member has no quorum", e);
         }
 
-        return !leading.IsCancellationRequested && cluster.LeadershipToken == leading ? index : throw new NotLeaderException("this member does not lead");
+        return !leading.IsCancellationRequested && cluster.LeadershipToken == leading ? index : throw new NotLeaderException("this member is not the Raft leader");
     }
 
     /// <summary>Returns after a round of answers by a majority that began after the call.</summary>

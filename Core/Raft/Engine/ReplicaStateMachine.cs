@@ -180,7 +180,7 @@ internal sealed partial class ReplicaStateMachine(
         }
 
         // The leader counts this round as lost and sends the descriptor again.
-        throw new IOException($"the snapshot of entry {descriptor.Index} is still on its way");
+        throw new IOException($"the snapshot of entry {descriptor.Index} is still downloading");
     }
 
     private async Task FetchAsync(SnapshotDescriptor descriptor)
@@ -247,10 +247,10 @@ internal sealed partial class ReplicaStateMachine(
     [LoggerMessage(2004, LogLevel.Warning, "the snapshot of entry {Index} could not be fetched")]
     private partial void LogDownloadFailed(long index, Exception exception);
 
-    [LoggerMessage(2005, LogLevel.Error, "the group's members could not be saved; nothing is applied until they are: {Reason}")]
+    [LoggerMessage(2005, LogLevel.Error, "cannot save the Raft membership; applying entries is paused until it is saved: {Reason}")]
     private partial void LogMembersNotSaved(string reason);
 
-    [LoggerMessage(2006, LogLevel.Warning, "files of the log that are not needed any more could not be deleted: {Reason}")]
+    [LoggerMessage(2006, LogLevel.Warning, "cannot delete obsolete Raft log files: {Reason}")]
     private partial void LogNotDeleted(string reason);
 
     /// <summary>A snapshot of another member, on this one's disk and in its memory.</summary>

@@ -23,7 +23,7 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
         var response = await CallAsync(address, c => c.ForwardAsync(request, Options(cancellationToken, request.CalculateSize())));
         if (!response.Queued)
         {
-            throw new NotLeaderException($"{address} does not lead, or its queue is full");
+            throw new NotLeaderException($"{address} is not the leader, or its queue is full");
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
             // A call that its caller gave up says so in words of its own.
             throw e.StatusCode == StatusCode.Cancelled
                 ? new OperationCanceledException(e.Status.Detail, e)
-                : new NotLeaderException($"{address} cannot be asked: {e.Status.Detail}", e);
+                : new NotLeaderException($"request to {address} failed: {e.Status.Detail}", e);
         }
     }
 }

@@ -47,7 +47,7 @@ public sealed class ManagerGroupService(RaftLog log, ILogConsumer consumer, Keyr
         }
         catch (FileNotFoundException)
         {
-            throw new RpcException(new Status(StatusCode.NotFound, $"there is no snapshot of entry {request.Index} here any more"));
+            throw new RpcException(new Status(StatusCode.NotFound, $"the snapshot of entry {request.Index} is no longer available"));
         }
 
         await using (file)

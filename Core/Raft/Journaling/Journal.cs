@@ -252,6 +252,6 @@ internal sealed partial class Journal : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(2020, LogLevel.Error, "{Directory}: no file could be made for the next entries; when the present one is full, writing waits: {Reason}")]
+    [LoggerMessage(2020, LogLevel.Error, "cannot preallocate a journal segment in {Directory}; writes will block when the current one is full: {Reason}")]
     private partial void LogNoRoom(string directory, string reason);
 }

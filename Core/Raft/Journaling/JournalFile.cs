@@ -89,7 +89,7 @@ internal sealed partial class JournalFile : IDisposable
         }
         else if (SyncData(_handle) != 0)
         {
-            throw new IOException($"{Path}: flushing to the disk failed with error {Marshal.GetLastPInvokeError()}");
+            throw new IOException($"{Path}: fdatasync failed with error {Marshal.GetLastPInvokeError()}");
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class JournalReader
         {
             if (i > 0 && JournalFile.NumberOf(paths[i]) != JournalFile.NumberOf(paths[i - 1]) + 1)
             {
-                throw new LogCorruptException(paths[i], -1, "the file before it is missing");
+                throw new LogCorruptException(paths[i], -1, "the previous journal segment is missing");
             }
 
             Read(paths[i], isLast: i == paths.Count - 1);

@@ -48,7 +48,7 @@ internal sealed class SnapshotFiles
         }
 
         var file = PathOf(descriptor.Index, descriptor.Term);
-        return Has(descriptor) ? descriptor : throw new LogCorruptException(file, -1, $"the snapshot is missing or has not {descriptor.Length} bytes");
+        return Has(descriptor) ? descriptor : throw new LogCorruptException(file, -1, $"the snapshot is missing or its size is not {descriptor.Length} bytes");
     }
 
     public bool Has(SnapshotDescriptor descriptor)

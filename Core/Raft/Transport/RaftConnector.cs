@@ -25,7 +25,7 @@ public sealed class RaftConnector(EndPoint own, Func<EndPoint, SslClientAuthenti
             if (stream.NegotiatedApplicationProtocol != tls.ApplicationProtocols[0])
             {
                 await stream.DisposeAsync();
-                throw new IOException($"{endpoint} does not speak {RaftListener.Protocol}");
+                throw new IOException($"{endpoint} does not support protocol {RaftListener.Protocol}");
             }
 
             var connection = new StreamConnection(stream, socket);

@@ -29,7 +29,7 @@ public sealed class RaftListener(EndPoint endPoint) : IConnectionListenerFactory
             return;
         }
 
-        using (_stopping.Token.Register(() => owned.Abort(new ConnectionAbortedException("the manager stops"))))
+        using (_stopping.Token.Register(() => owned.Abort(new ConnectionAbortedException("the manager is shutting down"))))
         {
             await owned.Ended;
         }

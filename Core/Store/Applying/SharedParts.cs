@@ -18,7 +18,7 @@ internal sealed class SharedParts(IReadOnlyList<LogTaskParts> parts, TableDraft 
     {
         if (reference < 0)
         {
-            ObjectCodec.CopyParts(stored ?? throw new InvalidDataException($"task {task.Id} keeps the parts of a task that is not there"), task);
+            ObjectCodec.CopyParts(stored ?? throw new InvalidDataException($"task {task.Id} refers to shared fields of a missing task"), task);
         }
         else if (reference > 0)
         {

@@ -63,8 +63,8 @@ public static class ClusterBackup
         if (CheckOf(header, key) != header.Check)
         {
             throw new UnauthorizedAccessException(header.IsUnlockKey
-                ? "this backup needs the unlock key that the cluster had when it was made"
-                : "this is not the passphrase that the backup was made with");
+                ? "this backup needs the unlock key that the cluster had when the backup was created"
+                : "wrong passphrase for this backup");
         }
 
         using var cipher = new FrameCipher(new Keyring([new(1, key)], 1));
@@ -75,7 +75,7 @@ public static class ClusterBackup
             state = await reader.ReadAsync(cancellationToken);
             if (await source.ReadAsync(new byte[1], cancellationToken) > 0)
             {
-                throw new InvalidDataException("there is something after its end");
+                throw new InvalidDataException("unexpected trailing data");
             }
         }
         catch (InvalidDataException e)

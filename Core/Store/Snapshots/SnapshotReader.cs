@@ -184,7 +184,7 @@ internal sealed class SnapshotReader
         var length = BinaryPrimitives.ReadInt32LittleEndian(prefix);
         if (length is < FrameCipher.Overhead or > MaxFrameLength)
         {
-            throw new InvalidDataException($"snapshot frame {_number} has the impossible length {length}");
+            throw new InvalidDataException($"snapshot frame {_number} has invalid length {length}");
         }
 
         if (_sealed.Length < length)
@@ -205,7 +205,7 @@ internal sealed class SnapshotReader
         }
         catch (EndOfStreamException e)
         {
-            throw new InvalidDataException($"the snapshot is cut off in frame {_number}", e);
+            throw new InvalidDataException($"the snapshot is truncated in frame {_number}", e);
         }
     }
 }

@@ -17,7 +17,7 @@ internal static class StoreInstruments
     private static readonly Histogram<double> CommitDuration = Meter.CreateHistogram(
         "swarm.store.commit.duration",
         "s",
-        "Time from a proposal of this manager to its outcome",
+        "Commit latency of this manager's proposals",
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = Seconds });
 

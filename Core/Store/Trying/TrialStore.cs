@@ -86,7 +86,7 @@ public sealed class TrialStore : ISwarmStore
         command.Sequence = command.Floor = ++_sequence;
         command.Time = _time.GetUtcNow().Ticks - DateTime.UnixEpoch.Ticks;
         var applier = new CommandApplier(_state, Term);
-        var verdicts = applier.Apply(command) ?? throw new InvalidOperationException($"command {_sequence} was given up before it came");
+        var verdicts = applier.Apply(command) ?? throw new InvalidOperationException($"command {_sequence} was abandoned before it was applied");
         _state = applier.Finish((long)_sequence);
         if (applier.Changes.Count > 0)
         {

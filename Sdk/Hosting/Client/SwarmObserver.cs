@@ -59,7 +59,7 @@ internal sealed class SwarmObserver(SwarmResource swarm, SwarmClient client)
         Properties = With(
             snapshot.Properties,
             ("Role", view?.Role.ToString() ?? ""),
-            ("Node state", view?.State.ToString() ?? "no manager answers"),
+            ("Node state", view?.State.ToString() ?? "no manager is reachable"),
             ("Leader", view is { Role: NodeRole.Manager } ? view.IsLeader ? "yes" : "no" : ""),
             ("Availability", view?.Availability.ToString() ?? ""),
             ("Tasks", view?.Tasks.ToString(CultureInfo.InvariantCulture) ?? "")),

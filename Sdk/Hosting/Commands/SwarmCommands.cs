@@ -24,7 +24,7 @@ internal static class SwarmCommands
             new CommandOptions
             {
                 IconName = "ArrowAutofitHeight",
-                Description = "Changes how many tasks a service has.",
+                Description = "Changes a service's number of replicas.",
                 Arguments =
                 [
                     new InteractionInput { Name = Service, Label = "Service", InputType = InputType.Text, Required = true, Value = DemoService.Name },
@@ -35,7 +35,7 @@ internal static class SwarmCommands
             ConsoleLink.Command,
             "Open web console",
             context => ConsoleLink.MakeAsync(swarm.Resource, swarmctl, context.CancellationToken),
-            new CommandOptions { IconName = "Open", Description = "Makes a link that logs a browser in, once.", IsHighlighted = true })
+            new CommandOptions { IconName = "Open", Description = "Creates a single-use login link.", IsHighlighted = true })
         .WithCommand("show-services", "Show services", context => swarmctl.ExecuteAsync([Service, "ls"], context.CancellationToken), new CommandOptions { IconName = "Apps" })
         .WithCommand("show-nodes", "Show nodes", context => swarmctl.ExecuteAsync(["node", "ls"], context.CancellationToken), new CommandOptions { IconName = "Server" })
         .WithCommand(
@@ -47,8 +47,8 @@ internal static class SwarmCommands
             new CommandOptions
             {
                 IconName = "Flash",
-                Description = "Kills the process of the manager that leads. The others elect another one; start the node again when you like.",
-                ConfirmationMessage = "Kill the process of the manager that leads?",
+                Description = "Kills the Raft leader's process. The other managers elect a new leader; you can restart the node at any time.",
+                ConfirmationMessage = "Kill the Raft leader's process?",
             });
 
     public static IResourceBuilder<SwarmNodeResource> WithNodeCommands(this IResourceBuilder<SwarmNodeResource> node, Swarmctl swarmctl) => node
@@ -61,7 +61,7 @@ internal static class SwarmCommands
             "activate",
             "Activate node",
             context => swarmctl.ExecuteAsync(["node", "activate", node.Resource.Hostname], context.CancellationToken),
-            new CommandOptions { IconName = "ArrowEnter", Description = "Lets it have tasks again." });
+            new CommandOptions { IconName = "ArrowEnter", Description = "Allows tasks to be scheduled on this node again." });
 
     private static async Task<ExecuteCommandResult> ShowJoinTokensAsync(SwarmResource swarm, SwarmClient client, CancellationToken cancellationToken) =>
         await client.JoinTokensAsync(cancellationToken) is { } tokens
@@ -69,13 +69,13 @@ internal static class SwarmCommands
                 a worker joins with   --join-addr {swarm.Nodes[0].Address} --join-token {tokens.Worker}
                 a manager joins with  --join-addr {swarm.Nodes[0].Address} --join-token {tokens.Manager}
                 """)
-            : CommandResults.Failure("no manager answers");
+            : CommandResults.Failure("no manager is reachable");
 
     private static ExecuteCommandResult KillLeader(SwarmResource swarm, SwarmObserver observer)
     {
         if (swarm.Nodes.FirstOrDefault(n => observer.Nodes.GetValueOrDefault(n.Hostname)?.IsLeader == true) is not { } leader)
         {
-            return CommandResults.Failure("no manager leads");
+            return CommandResults.Failure("the swarm has no leader");
         }
 
         using var process = Process.GetProcessById(leader.FindProcess());

@@ -24,10 +24,10 @@ internal sealed record SwarmPrograms(string Swarmd, string Swarmctl)
         if (noted?[program].FirstOrDefault() is not { } path)
         {
             throw new DistributedApplicationException(
-                $"AddSwarm does not know where {program} is: the build notes it in the app host's assembly, unless its reference to SwarmOrleans.Hosting excludes build assets");
+                $"AddSwarm cannot locate {program}: make sure that the app host's reference to SwarmOrleans.Hosting does not exclude build assets");
         }
 
         return File.Exists(path) ? Path.GetFullPath(path) : throw new DistributedApplicationException(
-            $"AddSwarm needs the program {program}, and there is none for {RuntimeInformation.RuntimeIdentifier} at {path}: SwarmOrleans.Hosting brings it for linux-x64");
+            $"AddSwarm needs the program {program}, and there is none for {RuntimeInformation.RuntimeIdentifier} at {path}: SwarmOrleans.Hosting includes it only for linux-x64");
     }
 }

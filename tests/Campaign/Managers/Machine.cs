@@ -180,7 +180,7 @@ internal sealed partial class Machine : IAsyncDisposable
         {
             if (line is not null && _log.BaseStream is { CanWrite: true })
             {
-                Elections += line.Contains("this manager leads in term", StringComparison.Ordinal) ? 1 : 0;
+                Elections += line.Contains("became the Raft leader in term", StringComparison.Ordinal) ? 1 : 0;
                 _log.WriteLine(line);
             }
         }

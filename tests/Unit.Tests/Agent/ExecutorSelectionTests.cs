@@ -57,7 +57,7 @@ public sealed class ExecutorSelectionTests : IDisposable
         var nowhere = new Uri($"unix://{_directory}/docker.sock");
         await using var executor = await ExecutorSelection.WaitAsync(ExecutorKind.Auto, nowhere, Processes, "here", TimeProvider.System, log, Stop);
         var line = Assert.Single(log.All);
-        Assert.StartsWith("tasks run as processes of this machine", line, StringComparison.Ordinal);
+        Assert.StartsWith("using the process executor", line, StringComparison.Ordinal);
         Assert.Contains($"no Docker engine answers at {nowhere}", line, StringComparison.Ordinal);
     }
 

@@ -64,7 +64,7 @@ public sealed class ProcessExecutorTests : IDisposable
         task.Spec.Container.User = "nosuchuser";
         task.Spec.Container.Command.Add("/bin/true");
         var error = await Assert.ThrowsAsync<TaskException>(() => RunAsync(task, new FakeExecutor().Inputs.FilesOf(task)));
-        Assert.Equal("this machine has no user nosuchuser", error.Message);
+        Assert.Equal("user nosuchuser not found on this node", error.Message);
     }
 
     // Gives the first line that it writes.

@@ -162,7 +162,7 @@ public sealed class ProcessLogsTests : IDisposable
     [Theory]
     [InlineData("10 apples", null, "log option max-size: must be a size like 10m, or -1 for no limit, not '10 apples'")]
     [InlineData("0", null, "log option max-size: must be a size like 10m, or -1 for no limit, not '0'")]
-    [InlineData("1m", "none", "log option max-file: must be a number from 1, not 'none'")]
+    [InlineData("1m", "none", "log option max-file: must be a number of at least 1, not 'none'")]
     public void LogOption_ThatIsNone_IsNamed(string? size, string? count, string error) =>
         Assert.Equal(error, Assert.Throws<TaskException>(() => OutputLimit.Of(WithOptions(size, count))).Message);
 

@@ -252,7 +252,7 @@ public sealed class SwarmAgentTests : IDisposable
         Assert.All(needed, n => Assert.True(typeof(AgentOptions).GetProperty(n)!.IsDefined(typeof(System.Runtime.CompilerServices.RequiredMemberAttribute), inherit: false)));
         var agent = Start();
         var again = agent.RunAsync(() => false, CancellationToken.None);
-        Assert.Equal("the agent runs already, or has run", Assert.IsType<InvalidOperationException>(again.Exception?.InnerException).Message);
+        Assert.Equal("the agent was already started", Assert.IsType<InvalidOperationException>(again.Exception?.InnerException).Message);
     }
 
     [Fact]

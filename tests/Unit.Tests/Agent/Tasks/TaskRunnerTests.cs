@@ -172,7 +172,7 @@ public sealed class TaskRunnerTests : IDisposable
 
         var runner = Start(With(TaskDatabase.Withheld));
         Assert.Empty(_executor.Calls);
-        Assert.Equal((TaskState.Preparing, "a manager has to send the credentials for its image again"), (runner.Status.State, runner.Status.Err));
+        Assert.Equal((TaskState.Preparing, "waiting for a manager to resend the registry credentials"), (runner.Status.State, runner.Status.Err));
         runner.Update(With("secret"));
         _thread.Advance(Second);
         Assert.Equal(TaskState.Running, runner.Status.State);

@@ -23,7 +23,7 @@ public sealed class DecisionWordsTests : IAsyncDisposable
         await PlaceAsync();
         Assert.Equal(
             [
-                "2 a task is made: the service has fewer than it is to have",
+                "2 a task is created: the service has fewer tasks than desired",
                 "1 a task is placed on alpha, which had 0 of the service's tasks and 0 in all",
                 "1 a task is placed on alpha, which had 1 of the service's tasks and 1 in all",
             ],
@@ -37,7 +37,7 @@ public sealed class DecisionWordsTests : IAsyncDisposable
 
         await _world.UpdateServiceAsync(_world.Store.Current.Find<Service>(web.Id)!, s => s.Replicated.Replicas = 0);
         await ReconcileAsync(web);
-        Assert.Equal(["2 a task is stopped: the service has more than it is to have"], await ToldAsync());
+        Assert.Equal(["2 a task is stopped: the service has more tasks than desired"], await ToldAsync());
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class DecisionWordsTests : IAsyncDisposable
         var web = await _world.CreateServiceAsync("web", s => s.Task.Placement = new Placement { Constraints = { "node.labels.gpu == yes" } });
         await ReconcileAsync(web);
         await PlaceAsync();
-        Assert.Equal("1 a task waits: no suitable node (scheduling constraints not satisfied on 1 node)", (await ToldAsync())[^1]);
+        Assert.Equal("1 a task is pending: no suitable node (scheduling constraints not satisfied on 1 node)", (await ToldAsync())[^1]);
     }
 
     public ValueTask DisposeAsync() => _world.DisposeAsync();

@@ -26,7 +26,7 @@ public sealed class ClusterBackupTests
         }
 
         var refusal = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ClusterBackup.ReadAsync(new MemoryStream(content), "open barley", Stop));
-        Assert.Contains("not the passphrase", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("wrong passphrase", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(-1, content.AsSpan().IndexOf("hidden"u8));
     }
 
@@ -37,8 +37,8 @@ public sealed class ClusterBackupTests
         await RefusedAsync("not a backup", [.. "something else"u8]);
         await RefusedAsync("damaged at offset 8", Changed(content, 20));
         await RefusedAsync("damaged at offset", Changed(content, content.Length - 50));
-        await RefusedAsync("cut off", content[..^1]);
-        await RefusedAsync("something after its end", [.. content, 0]);
+        await RefusedAsync("truncated", content[..^1]);
+        await RefusedAsync("trailing data", [.. content, 0]);
     }
 
     private static async Task RefusedAsync(string message, byte[] content) => Assert.Contains(
