@@ -55,7 +55,7 @@ internal static class AppHostCommand
     }
 }
 
-/// <summary>What was asked for.</summary>
+/// <summary>The parsed command line.</summary>
 /// <param name="Managers">Number of managers.</param>
 /// <param name="Workers">Number of workers.</param>
 /// <param name="Executor">How tasks run.</param>

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.AppHost;
 
-/// <summary>The <c>dotnet run</c> that started this process: whoever kills that one means this one.</summary>
+/// <summary>The parent <c>dotnet run</c> process. This process exits with it.</summary>
 internal static class Launcher
 {
     /// <summary>Its process id; null when something else started this process.</summary>

@@ -48,7 +48,7 @@ internal static class LeaveCommand
         }
 
         if (!force && state.LoadIdentity(allowExpired: true) is { Self.Role: NodeRole.Manager } identity
-            && await RoleInquiry.IsManagerAsync(state, identity, TimeProvider.System, cancellationToken))
+            && await RoleQuery.IsManagerAsync(state, identity, TimeProvider.System, cancellationToken))
         {
             throw new JoinException(
                 $"this node is a manager: start it and demote it first (swarmctl node demote {identity.Self.NodeId}), to preserve quorum; or use --force",

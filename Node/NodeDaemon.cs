@@ -14,7 +14,7 @@ using SwarmOrleans.Silo.Restoring;
 
 namespace SwarmOrleans.Daemon;
 
-/// <summary>One node: always an agent, a manager while its role says so.</summary>
+/// <summary>One node: always an agent, and a manager while it has that role.</summary>
 internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, ILoggerFactory loggers)
 {
     private static readonly TimeSpan ManagerTimeout = TimeSpan.FromSeconds(5);
@@ -46,7 +46,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
 
         var random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal));
         var managers = new RemoteManagers(state.ManagersFile, security, random, options.JoinAddresses);
-        var duty = new ManagerDuty(options, state, security, managers, local, loggers);
+        var duty = new ManagerSupervisor(options, state, security, managers, local, loggers);
         await using var metrics = await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
         var manager = duty.RunAsync(newCluster, stopping.Token);

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts.Templates;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>The inputs of tasks beside their assignment: secrets, configs, and facts about the node for their templates.</summary>
+/// <summary>A task's inputs other than its assignment: secrets, configs, and node facts for templates.</summary>
 /// <param name="dependencies">Secrets and configs of this node.</param>
 /// <param name="directory">Where files of tasks are written; empty for an agent that cannot.</param>
 /// <param name="describe">The node.</param>

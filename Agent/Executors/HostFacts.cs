@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>What this machine is.</summary>
+/// <summary>Describes this host.</summary>
 internal static class HostFacts
 {
     /// <summary>Operating system and architecture, spelled as Docker spells them.</summary>

@@ -6,8 +6,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Processes;
 
 /// <summary>
-/// How much of a task's output is kept: the newest <paramref name="pieces"/> of <paramref name="size"/> bytes, for each of its two files. The process goes on
-/// writing at the end of its file; only the disk space of the oldest pieces is given back. So offsets stay true, and no line is lost while a piece is removed.
+/// Log retention for a process task: the newest <paramref name="pieces"/> segments of <paramref name="size"/> bytes in each of its two files. Old segments are
+/// deallocated by hole punching while the process appends, so offsets stay valid and no line is lost.
 /// </summary>
 internal sealed partial class OutputLimit(long size, int pieces)
 {

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace SwarmOrleans.Agent.Processes;
 
 /// <summary>
-/// When a task wrote what: its process writes into plain files, so that it needs nobody, and how long these were at which time is noted beside them. A line's
-/// time is that of the first mark that covers it, for every reader and always.
+/// Timestamps for a task's output. The process writes plain files, independently of the agent, which records their length over time. A line always has the time of
+/// the first mark that covers it.
 /// </summary>
 internal sealed class OutputMarks(string directory, TimeProvider time)
 {

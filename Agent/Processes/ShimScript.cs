@@ -1,8 +1,8 @@
 namespace SwarmOrleans.Agent.Processes;
 
 /// <summary>
-/// The shell that owns a task's process. It is in a session of its own, so that nothing that ends the agent ends it; it puts the process into a
-/// group of its own, so that a stop reaches all of it; and it notes pid and exit code in files, so that any later agent can tell what became of it.
+/// The shell that supervises a task's process. It runs in its own session, to outlive the agent; gives the task its own process group, so that signals reach all of
+/// it; and records PID and exit code in files for a later agent.
 /// </summary>
 internal static class ShimScript
 {

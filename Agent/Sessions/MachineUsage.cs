@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>What this machine uses of its CPUs, since the last look, and of its memory, as Linux counts it.</summary>
+/// <summary>Samples the host's memory usage, and its CPU usage since the previous sample.</summary>
 /// <param name="read">Reads a file of <c>/proc</c>.</param>
 internal sealed class MachineUsage(Func<string, string> read)
 {

@@ -5,9 +5,7 @@ using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>
-/// The agent of a node: keeps a session with some manager, runs what it assigns, reports what became of it (AGT-1). A lost manager never stops a task.
-/// </summary>
+/// <summary>A node's agent: maintains a session with a manager, runs assigned tasks and reports their status (AGT-1). Losing a manager never stops a task.</summary>
 public sealed partial class SwarmAgent(AgentOptions options)
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>Sends the logs that clients ask for through one manager, for as long as the session with it lasts: the next one is asked anew.</summary>
+/// <summary>Serves one manager's log subscriptions for the duration of the session.</summary>
 internal sealed class LogPublisher(Worker worker, TimeProvider time)
 {
     /// <summary>Runs until cancelled. Without a log broker there is nothing to do, and the session goes on.</summary>

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>One subscription at this node: the selected tasks' logs, in one stream, at the pace of who reads them and no faster than an engine sends them.</summary>
+/// <summary>Streams the selected tasks' logs for one subscription, with backpressure and a rate limit equal to Docker's.</summary>
 internal sealed class LogSubscription(SubscriptionMessage subscription, Worker worker, TimeProvider time)
 {
     private const int Capacity = 64 << 10;

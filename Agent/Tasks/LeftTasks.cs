@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>Tasks that go on although their agent has stopped.</summary>
+/// <summary>Tasks that are still running after their agent has stopped.</summary>
 public static class LeftTasks
 {
     /// <summary>Stops and removes them, on a node whose agent will not come back.</summary>

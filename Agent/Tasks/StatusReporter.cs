@@ -2,10 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>
-/// The latest unreported state of each task. One report is under way at a time; what is reached meanwhile goes with the next, so
-/// that a task which starts at once is reported once.
-/// </summary>
+/// <summary>Coalesces task status updates: one report is in flight at a time, and the next carries the latest state of each task.</summary>
 internal sealed class StatusReporter
 {
     private const int MaxUpdates = 4096;

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Agent;
 
-/// <summary>Stops a task and removes what it left, as often as it takes: a runtime that does not answer may still run it.</summary>
+/// <summary>Stops a task and removes its resources, with retries: an unresponsive runtime may still be running it.</summary>
 /// <param name="open">Gives the task's controller.</param>
 /// <param name="time">Clock.</param>
 internal sealed class TaskRemoval(Func<ITaskController> open, TimeProvider time)

@@ -5,10 +5,7 @@ using Action = SwarmOrleans.Contracts.AssignmentChange.Types.AssignmentAction;
 
 namespace SwarmOrleans.Agent;
 
-/// <summary>
-/// Spans of tasks that start here as part of a trace: from the assignment to the first report that the task runs, or never will. Their manager says which
-/// tasks are followed. A span outlives the session that it began in.
-/// </summary>
+/// <summary>Spans for the task starts that a manager selected for tracing: from assignment until the task runs or fails. A span can outlive its session.</summary>
 internal sealed class TaskStarts
 {
     private const int MaxStarts = 1024;

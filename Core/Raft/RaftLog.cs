@@ -25,14 +25,14 @@ public sealed class RaftLog : IConsensusLog
     private readonly SnapshotFiles _snapshots;
     private readonly ReplicaStateMachine _machine;
     private readonly MemberStorage _members;
-    private readonly GuardKeeper _guard;
+    private readonly LogGuardWriter _guard;
     private readonly JournaledLog _wal;
     private readonly RaftCluster _cluster;
     private readonly LeadershipTracker _leadership;
     private readonly BarrierCoalescer _barrier;
     private readonly MemberChanges _changes;
     private readonly PartsAgreement _parts;
-    private readonly FollowerNudge _nudge;
+    private readonly ReplicationTrigger _trigger;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -42,10 +42,10 @@ public sealed class RaftLog : IConsensusLog
         _logger = options.LoggerFactory.CreateLogger<RaftLog>();
         (_peers, _snapshots, _machine, _members, _wal) = (peers, snapshots, machine, members, wal);
         _cluster = new RaftCluster(EngineConfiguration.Of(options, members)) { AuditTrail = _wal };
-        _guard = new GuardKeeper(guard, wal, _cluster, options.Paths.Log, _logger);
+        _guard = new LogGuardWriter(guard, wal, _cluster, options.Paths.Log, _logger);
         _leadership = new LeadershipTracker(_cluster, _wal, options.Address.ToString(), _logger);
-        _nudge = new FollowerNudge(_cluster, _logger);
-        wal.Continue = _nudge.Request;
+        _trigger = new ReplicationTrigger(_cluster, _logger);
+        wal.Continue = _trigger.Request;
         _barrier = new BarrierCoalescer(new ReadIndex(_cluster, _wal).FindAsync);
         _changes = new MemberChanges(_cluster, _leadership, peers, () => _wal.AppliedIndex);
         _parts = new PartsAgreement(() => Members, peers, options.Address.ToString(), TimeSpan.FromMilliseconds(options.ElectionTimeoutMs));
@@ -166,7 +166,7 @@ public sealed class RaftLog : IConsensusLog
         }
 
         // Followers learn of the commit with the next request; do not let them wait for a heartbeat.
-        _nudge.Request();
+        _trigger.Request();
     }
 
     /// <inheritdoc />
@@ -247,9 +247,9 @@ public sealed class RaftLog : IConsensusLog
         _running = new LogLoops(_logger, TimeProvider.System).RunAsync(
             _stop.Token,
             ("leadership monitor", _leadership.RunAsync),
-            ("commit notification", _nudge.RunAsync),
+            ("commit notification", _trigger.RunAsync),
             ("term checkpoint", _guard.RunAsync),
-            ("disk monitor", new DiskWatch(_wal, HandOverAsync, _logger).RunAsync));
+            ("disk monitor", new DiskStallMonitor(_wal, HandOverAsync, _logger).RunAsync));
     }
 
     // Written when it has changed alone: a full disk must not keep the member from starting.

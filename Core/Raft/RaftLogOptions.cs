@@ -8,7 +8,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Raft;
 
-/// <summary>What a <see cref="RaftLog"/> needs to know.</summary>
+/// <summary>Configuration of a <see cref="RaftLog"/>.</summary>
 public sealed class RaftLogOptions
 {
     /// <summary>Directory of the log; the folders <c>journal</c>, <c>log</c> (term and vote) and <c>snapshots</c> and the files of the guard are made in it.</summary>

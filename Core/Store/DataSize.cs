@@ -3,10 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Store;
 
-/// <summary>
-/// How much a user's change adds to the state. The answer decides whether the change is proposed at all: what is in the log applies on every replica, whatever the limit is
-/// there and then.
-/// </summary>
+/// <summary>Measures how much a user's change adds to the state. The data limit is checked before proposing: a logged entry always applies.</summary>
 public static class DataSize
 {
     /// <summary>Bytes that a task counts for.</summary>

@@ -2,10 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Store;
 
-/// <summary>
-/// What an allocated network holds, so that subnets never overlap and ids on the wire are never the same, whoever allocated them: its subnets, every larger
-/// block that they are in, and its VXLAN ids.
-/// </summary>
+/// <summary>The unique keys of an allocated network, which prevent overlaps: its subnets, every enclosing CIDR block and its VXLAN ids.</summary>
 public static class NetworkKeys
 {
     private const string VxlanIdsOption = "com.docker.network.driver.overlay.vxlanid_list";

@@ -4,7 +4,7 @@ using SwarmOrleans.Store.Tables;
 
 namespace SwarmOrleans.Store;
 
-/// <summary>Tasks by what they belong to; each query costs what it returns.</summary>
+/// <summary>Indexed task queries. Each costs time proportional to its result.</summary>
 public readonly struct TaskIndex
 {
     private readonly StoreView _view;
@@ -36,7 +36,7 @@ public readonly struct TaskIndex
     public IReadOnlyCollection<SwarmTask> UsingNetwork(string id) => _view.ByIndex<SwarmTask>(IndexName.TaskUsingNetwork, id);
 }
 
-/// <summary>Services by what they refer to.</summary>
+/// <summary>Finds services by the objects that they reference.</summary>
 public readonly struct ServiceIndex
 {
     private readonly StoreView _view;

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Daemon.RaftTool;
 
-/// <summary><c>swarmd raft-tool</c>, which <c>swarmctl raft-tool</c> starts: what lies encrypted on the disk of a stopped manager, as JSON (CLI-3).</summary>
+/// <summary><c>swarmd raft-tool</c>, which <c>swarmctl raft-tool</c> runs: dumps a stopped manager's encrypted state as JSON (CLI-3).</summary>
 internal static class RaftToolCommand
 {
     public static Command Create(TextWriter output)

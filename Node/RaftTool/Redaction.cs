@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Daemon.RaftTool;
 
-/// <summary>Objects without what must not be passed on: payloads, keys, tokens, credentials and the values of environment variables.</summary>
+/// <summary>Removes sensitive fields from objects: payloads, keys, tokens, credentials and the values of environment variables.</summary>
 internal static class Redaction
 {
     public static IMessage Of(IStoreObject item)

@@ -12,13 +12,13 @@ internal sealed class SwarmLifetime(SwarmResource swarm, SwarmPrograms programs,
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly CancellationTokenSource _stopping = new();
-    private Keeper? _keeper;
+    private CleanupProcess? _cleanup;
     private Task _observing = Task.CompletedTask;
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(swarm.StateDirectory, OwnerOnly);
-        _keeper = Keeper.Start(swarm, programs);
+        _cleanup = CleanupProcess.Start(swarm, programs);
         Directory.CreateDirectory(swarm.SocketDirectory, OwnerOnly);
         foreach (var node in swarm.Nodes)
         {
@@ -36,15 +36,15 @@ internal sealed class SwarmLifetime(SwarmResource swarm, SwarmPrograms programs,
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         // An application may be stopped twice.
-        using var keeper = Interlocked.Exchange(ref _keeper, null);
-        if (keeper is null)
+        using var cleanup = Interlocked.Exchange(ref _cleanup, null);
+        if (cleanup is null)
         {
             return;
         }
 
         await _stopping.CancelAsync();
         await _observing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await keeper.StopAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await cleanup.StopAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -58,6 +58,6 @@ internal sealed class SwarmLifetime(SwarmResource swarm, SwarmPrograms programs,
     public void Dispose()
     {
         _stopping.Dispose();
-        _keeper?.Dispose();
+        _cleanup?.Dispose();
     }
 }

@@ -1,6 +1,6 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>One node of a swarm: a <c>swarmd</c> process, and what the managers know of it.</summary>
+/// <summary>One node of a swarm: a <c>swarmd</c> process and its status.</summary>
 public sealed class SwarmNodeResource : ExecutableResource
 {
     internal SwarmNodeResource(string name, SwarmResource swarm, string hostname, int port, int? consolePort, string program)

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>Lets the nodes that have a session here examine themselves, and collects what they find. Whoever asks while they do gets the same answers.</summary>
+/// <summary>Runs diagnostic checks on the nodes connected to this manager. Concurrent callers share one round.</summary>
 internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
 {
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(10);

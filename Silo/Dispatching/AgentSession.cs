@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>One agent's session with this manager: what has changed for it since it was last told.</summary>
+/// <summary>One agent's session with this manager, and the changes not yet sent to it.</summary>
 internal sealed class AgentSession(string nodeId, string sessionId)
 {
     private readonly CancellationTokenSource _ended = new();

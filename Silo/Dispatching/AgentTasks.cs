@@ -2,7 +2,9 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>Tasks as agents are told them. A Docker engine refuses a file without owner, and gives one without mode to nobody: both are written out for it.</summary>
+/// <summary>
+/// Prepares tasks for agents. Fills in default file owners and modes: Docker rejects a file without an owner, and makes one without a mode unreadable.
+/// </summary>
 internal static class AgentTasks
 {
     private const string Root = "0";

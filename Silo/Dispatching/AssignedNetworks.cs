@@ -5,7 +5,7 @@ using Action = SwarmOrleans.Contracts.AssignmentChange.Types.AssignmentAction;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>What one agent that carries networks was told of the others' part in them (NET-11). Others, such as Docker's own engines, are told nothing.</summary>
+/// <summary>The overlay network state sent to one agent (NET-11). Nodes without our overlay driver, such as stock engines, get none.</summary>
 internal sealed class AssignedNetworks : IDisposable
 {
     private readonly Dictionary<NetworkKey, NetworkItem> _sent = [];

@@ -6,9 +6,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>
-/// The agents' side of a manager, served from its own replica (part B): sessions, heartbeats, assignments, task states. It knows neither gRPC nor who leads.
-/// </summary>
+/// <summary>Serves agents from the local replica: sessions, heartbeats, assignments and task status. Independent of gRPC and of which manager is the leader.</summary>
 public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherOptions options)
 {
     private static readonly TimeSpan DefaultPeriod = TimeSpan.FromSeconds(5);
@@ -25,7 +23,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         : DefaultPeriod;
 
     /// <summary>Routes changes to sessions and watches heartbeats and leadership until cancelled; then ends all sessions.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => new SessionKeeper(store, _sessions, _messages, _networks, options).RunAsync(cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) => new SessionMonitor(store, _sessions, _messages, _networks, options).RunAsync(cancellationToken);
 
     /// <summary>Opens or resumes a session and yields its messages: at once, and whenever something in them has changed (DSP-2).</summary>
     /// <param name="nodeId">The caller.</param>
@@ -211,7 +209,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     private async Task LeaderKnownAsync(CancellationToken cancellationToken)
     {
         var begin = options.TimeProvider.GetTimestamp();
-        for (var known = store.Leadership; SessionKeeper.IsLost(known); known = store.Leadership)
+        for (var known = store.Leadership; SessionMonitor.IsLost(known); known = store.Leadership)
         {
             var left = options.ElectionWaitTimeout - options.TimeProvider.GetElapsedTime(begin);
             if (left <= TimeSpan.Zero)

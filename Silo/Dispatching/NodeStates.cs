@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>Transactions that change what is observed of a node.</summary>
+/// <summary>Transactions that change a node's observed status.</summary>
 internal static class NodeStates
 {
     /// <summary>Notes that nothing is heard of the node any more, if its session is still the one that was given up; null when there is nothing to note.</summary>

@@ -4,7 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>Makes session messages: always complete, since agents take what is missing for gone (DSP-2).</summary>
+/// <summary>Builds session messages. They are always complete, since agents treat missing items as removed (DSP-2).</summary>
 internal sealed class SessionMessages
 {
     private const int Weight = 10;

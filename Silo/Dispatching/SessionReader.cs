@@ -2,10 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>
-/// What one stream to an agent has yet to tell. Another stream of the same kind takes its place: of what both waited for, the agent would miss what the one says
-/// that it no longer hears.
-/// </summary>
+/// <summary>The pending changes of one stream to an agent. A new stream of the same kind supersedes it, or changes could be lost on the abandoned one.</summary>
 internal sealed class SessionReader
 {
     private readonly Lock _lock = new();

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>What the agents of this manager say that their machines use. They say it while somebody asks, and it is forgotten afterwards.</summary>
+/// <summary>Resource usage reported by this manager's agents. It is collected only while clients request it.</summary>
 public sealed class UsageTable(TimeProvider time)
 {
     private static readonly TimeSpan Interest = TimeSpan.FromSeconds(20);

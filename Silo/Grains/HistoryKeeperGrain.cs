@@ -4,17 +4,17 @@ using SwarmOrleans.Silo.History;
 namespace SwarmOrleans.Silo.Grains;
 
 [OnManager]
-internal sealed class HistoryKeeperGrain(HistoryBook book) : Grain, IHistoryKeeperGrain
+internal sealed class HistoryKeeperGrain(HistoryCache cache) : Grain, IHistoryKeeperGrain
 {
-    public Task<bool> AddAsync(string serviceId, Decision[] next) => Task.FromResult(book.Add(serviceId, next));
+    public Task<bool> AddAsync(string serviceId, Decision[] next) => Task.FromResult(cache.Add(serviceId, next));
 
     public Task ReplaceAsync(string serviceId, Decision[] all)
     {
-        book.Replace(serviceId, all);
+        cache.Replace(serviceId, all);
         return Task.CompletedTask;
     }
 
-    public Task<Decision[]> GetAsync(string serviceId) => Task.FromResult<Decision[]>([.. book.Of(serviceId)]);
+    public Task<Decision[]> GetAsync(string serviceId) => Task.FromResult<Decision[]>([.. cache.Of(serviceId)]);
 
-    public Task<Dictionary<string, Decision[]>> AllAsync() => Task.FromResult(new Dictionary<string, Decision[]>(book.All()));
+    public Task<Dictionary<string, Decision[]>> AllAsync() => Task.FromResult(new Dictionary<string, Decision[]>(cache.All()));
 }

@@ -7,8 +7,8 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Silo.Group;
 
 /// <summary>
-/// Takes managers into the Raft group and lets them go, beside its leader (MGR-5), one at a time. A manager's row is there before its member is and goes after
-/// it: whoever is dialled, or dials, can be compared with it.
+/// Adds and removes Raft members on the leader, one at a time (MGR-5). A manager's row is created before its member and deleted after it, so that peers can always
+/// be checked against it.
 /// </summary>
 /// <param name="store">The leader's replica.</param>
 /// <param name="log">Its log.</param>

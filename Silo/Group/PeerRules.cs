@@ -4,7 +4,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Group;
 
-/// <summary>Which nodes may speak Raft and Orleans with this manager: a manager's certificate alone is not enough.</summary>
+/// <summary>Authorizes Raft and Orleans connections: a manager certificate is necessary but not sufficient.</summary>
 public static class PeerRules
 {
     /// <summary>Null when the node may speak as the manager at <paramref name="address"/>, else why not.</summary>

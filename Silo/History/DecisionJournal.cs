@@ -3,9 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace SwarmOrleans.Silo.History;
 
-/// <summary>
-/// Takes what this manager decides about services, and hands it on in batches. Who decides never waits for it: what does not fit into the queue is lost.
-/// </summary>
+/// <summary>Queues this manager's decisions about services and forwards them in batches. It never blocks: overflow is dropped.</summary>
 public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJournal> logger)
 {
     private const int MaxWaiting = 10_000;

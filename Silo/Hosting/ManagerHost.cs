@@ -27,7 +27,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     private readonly ManagerOptions _options;
     private readonly ILogger _logger;
     private readonly PeerChannels _peers;
-    private readonly GroupEntry _entry;
+    private readonly GroupJoiner _entry;
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
     private SwarmStore? _store;
@@ -41,7 +41,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         _options = options;
         _logger = options.LoggerFactory.CreateLogger<ManagerHost>();
         _peers = new PeerChannels(options.Security);
-        _entry = new GroupEntry(options, _peers);
+        _entry = new GroupJoiner(options, _peers);
     }
 
     /// <summary>The replica.</summary>
@@ -135,9 +135,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var connections = new PeerConnections(_store);
         var serving = new ServingStore(_store, time);
         var silos = new SiloLink(_store);
-        var (book, journal) = (new HistoryBook(), new DecisionJournal(time, _options.LoggerFactory.CreateLogger<DecisionJournal>()));
+        var (cache, journal) = (new HistoryCache(), new DecisionJournal(time, _options.LoggerFactory.CreateLogger<DecisionJournal>()));
         _api = ManagerApi.Build(
-            _options, serving, dispatcher, health, listener, () => new ManagerGroupService(Log(), _store, _store.Keyring, id => ManagerPlaces.Of(_store.Current, id)), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, book, journal, () => _silo?.Grains, time));
+            _options, serving, dispatcher, health, listener, () => new ManagerGroupService(Log(), _store, _store.Keyring, id => ManagerRanks.Of(_store.Current, id)), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time));
         Api = new LocalApi(
             _api.Services.GetRequiredService<ControlService>(), _api.Services.GetRequiredService<WatchService>(), _api.Services.GetRequiredService<CallGuard>(), _stop.Token);
         await _api.StartAsync(cancellationToken);
@@ -150,7 +150,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         _running.Add(serving.RunAsync(_stop.Token));
         await EnterAsync(cancellationToken).UnlessAsync(watching);
 
-        _silo = new SiloHost(_store, _options, connections, silos, book, journal);
+        _silo = new SiloHost(_store, _options, connections, silos, cache, journal);
         LeaderLoops loops = new(
             _store,
             [
@@ -174,7 +174,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         _running.Add(dispatcher.RunAsync(_stop.Token));
         _running.Add(loops.RunAsync(_stop.Token));
         _running.Add(_silo.RunAsync(_stop.Token));
-        _running.Add(new KeyKeeper(_store, keys, _log!.CompactAsync, time, _options.LoggerFactory.CreateLogger<KeyKeeper>()).RunAsync(_stop.Token));
+        _running.Add(new KeyReconciler(_store, keys, _log!.CompactAsync, time, _options.LoggerFactory.CreateLogger<KeyReconciler>()).RunAsync(_stop.Token));
         Failed = Task.WhenAny([.. _running, _log!.Failed]).Unwrap();
         LogReady(self.NodeId, _options.AdvertiseRemoteApi.ToString());
     }

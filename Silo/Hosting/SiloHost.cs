@@ -17,16 +17,15 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Hosting;
 
 /// <summary>
-/// This manager's Orleans silo, as a host inside the process: when the others have declared it dead, after a long pause say, it is built anew while
-/// log, APIs and sessions go on.
+/// Hosts this manager's Orleans silo, and restarts it if peers declare it dead, for example after a long pause. Raft, APIs and sessions keep running meanwhile.
 /// </summary>
 /// <param name="store">The replica.</param>
 /// <param name="options">What the manager knows.</param>
 /// <param name="peers">Knows who is a manager; null to let everybody with a manager's certificate.</param>
 /// <param name="link">Where other silos come in; null for a silo that none can reach.</param>
-/// <param name="book">This manager's copy of the services' histories.</param>
+/// <param name="cache">This manager's copy of the services' histories.</param>
 /// <param name="journal">Takes what the grains decide.</param>
-public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, PeerConnections? peers = null, SiloLink? link = null, HistoryBook? book = null, DecisionJournal? journal = null)
+public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, PeerConnections? peers = null, SiloLink? link = null, HistoryCache? cache = null, DecisionJournal? journal = null)
     : IAsyncDisposable
 {
     private static readonly TimeSpan RebuildPause = TimeSpan.FromSeconds(1);
@@ -39,8 +38,8 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<SiloHost>();
     private readonly SiloLink _link = link ?? new SiloLink(store);
-    private readonly HistoryBook _book = book ?? new HistoryBook();
-    private readonly EarlierSilos _earlier = new(store, options.Security, options.TimeProvider);
+    private readonly HistoryCache _cache = cache ?? new HistoryCache();
+    private readonly LegacySilos _earlier = new(store, options.Security, options.TimeProvider);
     private RunningSilo? _silo;
 
     /// <summary>Calls to grains; null while the silo is down.</summary>
@@ -75,11 +74,11 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     public async ValueTask DisposeAsync() => await StopAsync(isDead: false);
 
     /// <summary>What the grains need to be activated.</summary>
-    internal static void AddGrains(IServiceCollection services, ISwarmStore store, TimeProvider time, HistoryBook book, DecisionJournal? journal = null)
+    internal static void AddGrains(IServiceCollection services, ISwarmStore store, TimeProvider time, HistoryCache cache, DecisionJournal? journal = null)
     {
         services.AddSingleton(new ServiceRunner(store, RandomIdSource.Secure, time, journal));
-        services.AddSingleton(book);
-        services.AddSingleton(silo => ActivatorUtilities.CreateInstance<HistoryKeepers>(silo, time));
+        services.AddSingleton(cache);
+        services.AddSingleton(silo => ActivatorUtilities.CreateInstance<HistoryReplicas>(silo, time));
         services.AddPlacementDirector<OnManager, OnManagerDirector>();
         services.AddSingleton(new NodeRunner(store, time));
     }
@@ -140,7 +139,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
 
     private async Task KeepHistoriesAsync(IServiceProvider silo, CancellationToken cancellationToken)
     {
-        await silo.GetRequiredService<HistoryKeepers>().CatchUpAsync();
+        await silo.GetRequiredService<HistoryReplicas>().CatchUpAsync();
         await (journal?.RunAsync((id, decisions) => Factory().GetGrain<IServiceHistoryGrain>(id).AddAsync([.. decisions]), cancellationToken)
             ?? Task.Delay(Timeout.Infinite, cancellationToken));
     }
@@ -164,7 +163,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             _link.AddTo(silo.Services);
             silo.ConfigureEndpoints(endPoint.Address, endPoint.Port, gatewayPort: 0, listenOnAnyHostAddress: false);
             silo.Services.AddSingleton<IMembershipTable>(new StoreMembershipTable(store));
-            AddGrains(silo.Services, store, options.TimeProvider, _book, journal);
+            AddGrains(silo.Services, store, options.TimeProvider, _cache, journal);
             silo.Configure<SiloConnectionOptions>(o => o.ConfigureSiloOutboundConnection(c => c.UseSwarmTls(options.Security, peers, cut)));
             ConfigureTimes(silo);
         });

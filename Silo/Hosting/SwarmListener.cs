@@ -64,7 +64,7 @@ public static class SwarmListener
     {
         // The handshake has verified the certificate; only managers may speak Raft, each for itself.
         if (PeerOf(connection) is not { Role: NodeRole.Manager } peer
-            || await RaftGreeting.ReadAsync(connection.Transport.Input, connection.ConnectionClosed) is not { } address
+            || await RaftHandshake.ReadAsync(connection.Transport.Input, connection.ConnectionClosed) is not { } address
             || peers?.Refuse(peer.NodeId, address) is not null)
         {
             return;

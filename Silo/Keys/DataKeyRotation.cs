@@ -16,8 +16,8 @@ internal enum DataKeyStep
 }
 
 /// <summary>
-/// The order in which the managers come to another data key: one is announced, they fetch it and confirm that it is on their disks, and one entry in the log
-/// makes it the current one. Everything it depends on is stored, so that whoever leads goes on from where it stands.
+/// The steps of data key rotation: announce a key, wait until managers have persisted it, then activate it with one log entry. Progress is stored, so a new leader
+/// resumes it.
 /// </summary>
 internal static class DataKeyRotation
 {

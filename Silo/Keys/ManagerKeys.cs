@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Keys;
 
-/// <summary>The keys of a running manager: what the store uses, what the key file holds, and what other managers have.</summary>
+/// <summary>A running manager's data keys: in the store, in the key file and from peers.</summary>
 internal sealed class ManagerKeys(StateDirectory state, SwarmStore store, KeySource others, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);

@@ -5,7 +5,7 @@ using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo.Keys;
 
-/// <summary>What each version of the cluster object certifies nodes with: read once, used for many nodes.</summary>
+/// <summary>Caches the certificate authority for each version of the cluster object.</summary>
 internal static class NodeAuthorities
 {
     private static readonly ConditionalWeakTable<Cluster, NodeAuthority> Known = [];

@@ -4,7 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>An allocator on one store: it is fed with the store's state, and what it decides is committed, bound to a leadership.</summary>
+/// <summary>Feeds an allocator from a store and commits its decisions, fenced by the leadership term.</summary>
 internal sealed class AllocationWork(ISwarmStore store, long term)
 {
     private const int MaxBatch = 1000;

@@ -2,10 +2,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>
-/// Allocates networks, services' virtual IPs and nodes' addresses, beside the leader. That nothing is given twice does not rest on it: subnets, ids and
-/// addresses are keys of the store, which decides when a transaction is applied.
-/// </summary>
+/// <summary>Allocates subnets, virtual IPs and node addresses on the leader. The store's unique keys, not this loop, prevent duplicates.</summary>
 public sealed class AllocatorLoop(ISwarmStore store) : ILeaderLoop
 {
     /// <inheritdoc />

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>Work that runs beside the Raft leader. Nobody calls it; it follows the change feed.</summary>
+/// <summary>A control loop that runs on the Raft leader and follows the change feed.</summary>
 public interface ILeaderLoop
 {
     /// <summary>Runs for one leadership, until cancelled. Whatever it commits must be bound to <paramref name="term"/>.</summary>

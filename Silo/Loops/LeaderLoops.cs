@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>Starts the leader loops when this manager begins to lead and stops them when it ends.</summary>
+/// <summary>Runs the leader loops while this manager is the leader.</summary>
 public sealed partial class LeaderLoops(ISwarmStore store, IReadOnlyList<ILeaderLoop> loops, TimeProvider time, ILogger<LeaderLoops> logger)
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);

@@ -4,8 +4,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Loops;
 
 /// <summary>
-/// Makes the keys of Docker engines' networks and rotates them (AGT-6). Their age is stored with them: however often the leader changes, they are rotated when it
-/// is time. Sessions tell the engines.
+/// Generates and rotates the network keys of Docker engines (AGT-6). Key age is stored, so failovers do not postpone rotation. Sessions distribute the keys.
 /// </summary>
 public sealed class NetworkKeyLoop(ISwarmStore store, TimeProvider time) : ILeaderLoop
 {

@@ -5,8 +5,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Loops;
 
 /// <summary>
-/// Watches over sessions whose manager cannot: it died, or was started again. Each gets a full grace by this manager's own clock; what has not
-/// turned to another manager by then is DOWN.
+/// Monitors the sessions of failed or restarted managers. A node that has not reconnected after a full grace period, by this manager's clock, is DOWN.
 /// </summary>
 public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReachable, TimeProvider time, TimeSpan? grace = null) : ILeaderLoop
 {

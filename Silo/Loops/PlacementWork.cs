@@ -7,7 +7,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>A scheduler, and what stands before it, on one store: it is fed with the store's state, and what it decides is committed.</summary>
+/// <summary>Feeds a scheduler and its preceding stages from a store, and commits their decisions.</summary>
 internal sealed class PlacementWork
 {
     private const int MaxBatch = 500;
@@ -161,7 +161,7 @@ internal sealed class PlacementWork
     {
         if (_journal is not null)
         {
-            foreach (var (serviceId, told) in DecisionWords.Of(committed))
+            foreach (var (serviceId, told) in DecisionFormatter.Of(committed))
             {
                 _journal.Note(serviceId, told);
             }

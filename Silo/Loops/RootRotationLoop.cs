@@ -8,8 +8,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Loops;
 
 /// <summary>
-/// Brings a rotation of the root CA to its end (CA-7): asks nodes in batches for new certificates, and when all have one, makes the new root the only one.
-/// Its progress is in the store, so that the next leader goes on where this one ends.
+/// Completes a root CA rotation (CA-7): has nodes renew their certificates in batches, then drops the old root. Progress is stored, so a new leader resumes it.
 /// </summary>
 public sealed class RootRotationLoop(ISwarmStore store, TimeProvider time) : ILeaderLoop
 {

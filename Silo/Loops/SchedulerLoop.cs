@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>Places tasks, beside the leader. Every placement is bound to the term and to the node and volumes as they were seen.</summary>
+/// <summary>Schedules tasks on the leader. Each placement is conditional on the term and on the versions of its node and volumes.</summary>
 public sealed class SchedulerLoop(ISwarmStore store, TimeProvider time, DecisionJournal? journal = null) : ILeaderLoop
 {
     /// <inheritdoc />

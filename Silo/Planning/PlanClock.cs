@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Silo.Planning;
 
-/// <summary>A clock that stands still but when it is set: what a plan waits for is there at once.</summary>
+/// <summary>A manually advanced clock, so that a dry run never waits.</summary>
 internal sealed class PlanClock(DateTimeOffset start) : TimeProvider
 {
     private readonly DateTimeOffset _start = start;

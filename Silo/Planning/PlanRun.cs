@@ -10,8 +10,7 @@ using SwarmOrleans.Store.Trying;
 namespace SwarmOrleans.Silo.Planning;
 
 /// <summary>
-/// Lets allocator, reconciler, scheduler and agents work on a trial store, one after the other, until none of them has anything to do and nobody waits for a
-/// later time. They are the ones that work on the real store; the agents alone are stood in for: what they are told to do is done at once.
+/// Runs the real allocator, reconciler and scheduler on a trial store until no work or timer remains. Only the agents are simulated: they act instantly.
 /// </summary>
 internal sealed class PlanRun : IAsyncDisposable
 {
@@ -39,10 +38,10 @@ internal sealed class PlanRun : IAsyncDisposable
         _runner = new ServiceRunner(store, ids, clock);
         _seen = store.Current.Version;
         _changes = store.WatchAsync(_seen, CancellationToken.None).GetAsyncEnumerator();
-        Fates = new TaskFates(store.Current.Tasks.OfService(serviceId), store.Current.Find<Service>(serviceId).IsPerNode());
+        Fates = new TaskOutcomes(store.Current.Tasks.OfService(serviceId), store.Current.Find<Service>(serviceId).IsPerNode());
     }
 
-    public TaskFates Fates { get; }
+    public TaskOutcomes Fates { get; }
 
     /// <summary>Which bound was reached; empty when nothing is left to do.</summary>
     public string CutShort { get; private set; } = "";

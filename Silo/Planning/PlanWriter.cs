@@ -5,17 +5,17 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Planning;
 
-/// <summary>Writes down what became of a service's tasks in a trial.</summary>
+/// <summary>Builds a plan from the task outcomes of a dry run.</summary>
 internal static class PlanWriter
 {
     private const int MaxStaying = 1000;
 
     /// <summary>Fills in steps, nodes and numbers.</summary>
-    public static void Describe(ServicePlan plan, TaskFates fates, StoreView view, DateTimeOffset start, int maxListed)
+    public static void Describe(ServicePlan plan, TaskOutcomes outcomes, StoreView view, DateTimeOffset start, int maxListed)
     {
         var listed = 0;
         var nodes = new Dictionary<string, NodePlan>();
-        foreach (var changes in fates.Changes())
+        foreach (var changes in outcomes.Changes())
         {
             var step = new PlanStep { After = Duration.FromTimeSpan(changes.Key.At - start) };
             foreach (var (leaving, starting) in changes)
@@ -41,7 +41,7 @@ internal static class PlanWriter
             }
         }
 
-        foreach (var staying in fates.Staying())
+        foreach (var staying in outcomes.Staying())
         {
             plan.Stays++;
             _ = On(staying.NodeId) is { } node ? node.Stays++ : 0;

@@ -6,10 +6,7 @@ using SwarmOrleans.Store.Trying;
 
 namespace SwarmOrleans.Silo.Planning;
 
-/// <summary>
-/// Says what a change would lead to: does it on a trial store that begins with this manager's replica, and looks what comes of it.
-/// One plan at a time: each looks at the whole swarm once.
-/// </summary>
+/// <summary>Plans a change by executing it on a trial store over this manager's replica. Plans run one at a time, because each reads the whole swarm.</summary>
 public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);

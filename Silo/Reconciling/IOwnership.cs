@@ -2,7 +2,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Reconciling;
 
-/// <summary>Which manager looks after a key.</summary>
+/// <summary>Maps a key to the manager that owns it.</summary>
 public interface IOwnership
 {
     /// <summary>True when this manager does, as of the view's members.</summary>

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Silo.Reconciling;
 
-/// <summary>What a reconciler looks after: a service, or a node.</summary>
+/// <summary>The subject of a reconciler: a service or a node.</summary>
 /// <param name="Id">Id of the service or node.</param>
 /// <param name="IsNode">True for a node.</param>
 public readonly record struct ReconcileKey(string Id, bool IsNode)

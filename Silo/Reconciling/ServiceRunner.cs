@@ -7,7 +7,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Reconciling;
 
-/// <summary>Reads a service from the replica, asks what should be, and commits it: the body of a <c>ServiceGrain</c>, without Orleans.</summary>
+/// <summary>Reads a service from the replica, reconciles it and commits the result: the body of a <c>ServiceGrain</c>, without Orleans.</summary>
 public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider time, DecisionJournal? journal = null)
 {
     private const int MaxSteps = 16;
@@ -42,7 +42,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
 
             if (result.IsCommitted)
             {
-                journal?.Note(serviceId, DecisionWords.Of(decision, view, serviceId));
+                journal?.Note(serviceId, DecisionFormatter.Of(decision, view, serviceId));
             }
         }
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace SwarmOrleans.Silo.Restoring;
 
-/// <summary>Begins this process anew, with its arguments and its number. For what is on the disk it is as if the process had been killed.</summary>
+/// <summary>Re-executes this process with the same arguments and PID. For state on disk this equals a crash.</summary>
 internal static partial class ProcessRestart
 {
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(5);

@@ -7,8 +7,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Restoring;
 
 /// <summary>
-/// Puts the cluster of a backup in the place of a manager's own, which is empty. What the manager will have on its disk is made beside what it has; the next
-/// start takes it over piece by piece and goes on as the only manager that is left of the old cluster.
+/// Replaces a manager's empty cluster with a backup. The new state is staged next to the current one; the next start moves it into place and runs as the restored
+/// cluster's only manager.
 /// </summary>
 public static class RestoredCluster
 {

@@ -9,7 +9,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Rpc;
 
 /// <summary>Service event history. Falls back to this manager's copy while the grain is unreachable.</summary>
-public sealed class HistoryService(ISwarmStore store, HistoryBook book, DecisionJournal journal, Func<Orleans.IGrainFactory?> grains, TimeProvider time) : Histories.HistoriesBase
+public sealed class HistoryService(ISwarmStore store, HistoryCache cache, DecisionJournal journal, Func<Orleans.IGrainFactory?> grains, TimeProvider time) : Histories.HistoriesBase
 {
     private const int MaxText = 1000;
 
@@ -19,7 +19,7 @@ public sealed class HistoryService(ISwarmStore store, HistoryBook book, Decision
     public override async Task<ListServiceEventsResponse> ListServiceEvents(ListServiceEventsRequest request, ServerCallContext context)
     {
         Require(request.ServiceId);
-        var decisions = request.FromCopy ? book.Of(request.ServiceId) : await ListAsync(request.ServiceId);
+        var decisions = request.FromCopy ? cache.Of(request.ServiceId) : await ListAsync(request.ServiceId);
         return new ListServiceEventsResponse
         {
             Events = { decisions.Select(d => new ServiceEvent { At = Timestamp.FromDateTimeOffset(d.At), Text = d.Text, Count = (uint)d.Count }) },
@@ -66,6 +66,6 @@ public sealed class HistoryService(ISwarmStore store, HistoryBook book, Decision
             // Its manager is gone, or there is no leader to say so.
         }
 
-        return book.Of(serviceId);
+        return cache.Of(serviceId);
     }
 }

@@ -5,8 +5,8 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Silo.Serving;
 
 /// <summary>
-/// The replica as users' requests see it. Once the managers have had no leader for some seconds, which an election does not take, writes fail at once, and
-/// callers that asked for it read what is known here (<see cref="StaleRead"/>).
+/// The replica as seen by client requests. After some seconds without a leader, longer than an election, writes fail fast and callers that opted in get stale reads
+/// (<see cref="StaleRead"/>).
 /// </summary>
 public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmStore
 {

@@ -1,8 +1,6 @@
 namespace SwarmOrleans.Silo.Serving;
 
-/// <summary>
-/// A call whose caller would rather have old data than none, and knows how to tell them apart. It says so with a header, and is told by a trailer of the same name.
-/// </summary>
+/// <summary>Opt-in to stale reads: the caller sends a header, and a trailer of the same name marks a stale response.</summary>
 public sealed class StaleRead
 {
     /// <summary>Name of both.</summary>

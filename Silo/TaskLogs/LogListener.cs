@@ -3,7 +3,7 @@ using SwarmOrleans.Silo.Dispatching;
 
 namespace SwarmOrleans.Silo.TaskLogs;
 
-/// <summary>One node that listens for subscriptions: what it is still to be told, and the logs that it was asked for.</summary>
+/// <summary>One node's subscription stream: its unsent messages and its open log requests.</summary>
 internal sealed class LogListener(string nodeId)
 {
     /// <summary>Readings of one node's logs at once: what all of them hold back must fit into the flow control of the agent's one connection.</summary>
@@ -134,7 +134,7 @@ internal sealed class LogListener(string nodeId)
     private DispatcherException Disconnected() => new(DispatcherError.Aborted, $"node {nodeId} disconnected unexpectedly");
 }
 
-/// <summary>What one node sends for one subscription.</summary>
+/// <summary>The log messages of one node for one subscription.</summary>
 internal sealed class NodeLog(string id, bool isFollowed)
 {
     private const int Capacity = 128 << 10;

@@ -3,10 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.TaskLogs;
 
-/// <summary>
-/// How far the logs of one node's tasks have been read, so that after a broken connection they go on where they were: nothing twice, nothing left out. Each
-/// task's output is in the order of its times, which its node gives it.
-/// </summary>
+/// <summary>The read position in one node's task logs, for resuming without gaps or duplicates. Each task's output is ordered by its node's timestamps.</summary>
 internal sealed class LogPosition(TimeProvider time)
 {
     // A task that was silent this long while others spoke has nothing older on its way.

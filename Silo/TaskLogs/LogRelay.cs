@@ -4,10 +4,7 @@ using SwarmOrleans.Silo.Dispatching;
 
 namespace SwarmOrleans.Silo.TaskLogs;
 
-/// <summary>
-/// The agents' side of task logs on one manager (part F): tells the nodes that are connected here whose logs are wanted, and hands on what they send. The pace
-/// is the reader's: an agent's stream waits while nobody takes from it.
-/// </summary>
+/// <summary>The agent side of task logs on one manager: sends subscriptions to connected nodes and relays their messages, with backpressure.</summary>
 public sealed class LogRelay
 {
     // Agents that were just told to stop may have this much on its way.

@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.TaskLogs;
 
-/// <summary>The clients' side of task logs (part F): any manager brings together what the agents send, whichever managers those are connected to.</summary>
+/// <summary>The client side of task logs: aggregates messages from agents on any manager.</summary>
 public sealed class LogSubscriptions(ISwarmStore store, INodeLogs logs, IIdSource ids, TimeProvider time)
 {
     private const int Capacity = 256 << 10;

@@ -4,9 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.TaskLogs;
 
-/// <summary>
-/// One node's part of a subscription: finds the manager that the node is connected to, reads there, and goes on at another one when the node has moved.
-/// </summary>
+/// <summary>Reads one node's part of a subscription from its manager, and resumes when the node moves to another.</summary>
 internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscription, ISwarmStore store, INodeLogs logs, IIdSource ids, TimeProvider time)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);

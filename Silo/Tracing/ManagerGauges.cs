@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Tracing;
 
-/// <summary>What a manager's replica holds, read when somebody collects it, for as long as the manager runs.</summary>
+/// <summary>Gauges over a manager's replica, read at collection time.</summary>
 public sealed partial class ManagerGauges : IDisposable
 {
     private readonly Meter _meter = new(ManagerInstruments.Name);

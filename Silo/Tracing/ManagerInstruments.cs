@@ -6,7 +6,7 @@ using SwarmOrleans.Store.Trying;
 
 namespace SwarmOrleans.Silo.Tracing;
 
-/// <summary>What a manager counts and times: docs/telemetry.md lists it. <see cref="ManagerGauges"/> has the rest.</summary>
+/// <summary>A manager's counters and histograms, listed in docs/telemetry.md. See also <see cref="ManagerGauges"/>.</summary>
 internal static class ManagerInstruments
 {
     /// <summary>Name of the meter.</summary>

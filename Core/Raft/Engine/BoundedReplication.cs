@@ -8,16 +8,16 @@ using SwarmOrleans.Raft.Journaling;
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>
-/// Sends a follower a part of what it lacks: the engine would send all of it, and a request that outlives its timeout is begun again from the start. The
-/// answer to a part, or to a snapshot, must not count towards the commit index: with four or more members the engine takes the median of the answers so
-/// far, which is right only if each is for the whole round.
+/// Limits each replication request: the engine would send a follower's whole backlog, and restart it after every timeout. The response to a partial request or a
+/// snapshot must not advance the commit index: with four or more members the engine takes the median of the responses so far, which is correct only if each covers
+/// the whole round.
 /// </summary>
 /// <param name="inner">Sends a request and waits for the answer.</param>
 /// <param name="bound">How much one request carries.</param>
 /// <param name="late">Asks those that do not answer in time.</param>
 /// <param name="goOn">Called when a part was taken in, or when the member lacks what comes before: the next request need not wait for a heartbeat.</param>
 internal sealed class BoundedReplication<TResult>(
-    ILogEntryConsumer<IRaftLogEntry, TResult> inner, RequestBound bound, LateMembers late, Action goOn)
+    ILogEntryConsumer<IRaftLogEntry, TResult> inner, RequestSizeLimit bound, SlowFollowerProbe late, Action goOn)
 {
     public async ValueTask<TResult> SendAsync(JournalEntry[] entries, bool isWhole, CancellationToken token)
     {

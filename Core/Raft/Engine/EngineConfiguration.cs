@@ -7,7 +7,7 @@ internal static class EngineConfiguration
 {
     public static RaftCluster.CustomTransportConfiguration Of(RaftLogOptions options, MemberStorage members)
     {
-        var turn = ElectionTurn.Of(options.Place, options.ElectionTimeoutMs);
+        var turn = StaggeredTimeout.Of(options.Place, options.ElectionTimeoutMs);
         return new(options.Address, options.Listener, options.Connector)
         {
             PublicEndPoint = options.Address,

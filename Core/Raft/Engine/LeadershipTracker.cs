@@ -5,8 +5,7 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>
-/// Pairs each leadership of this member with its term and its token. The term is taken while the engine holds its transition lock: read later
-/// it may be one that this member has learnt of but does not lead.
+/// Pairs each leadership of this member with its term and token. The term is read under the engine's transition lock: later it could be another leader's.
 /// </summary>
 internal sealed partial class LeadershipTracker : IDisposable
 {

@@ -4,8 +4,8 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>
-/// Notes the term and the commit index beside the log, with a checksum. The engine's own files for them have none: without this a lost or damaged
-/// one would start a member that has forgotten what it voted for or acknowledged.
+/// A checksummed checkpoint of term and commit index. The engine's files have no checksum, so a lost or corrupt one would start a member that has forgotten its
+/// vote or acknowledgements.
 /// </summary>
 internal sealed class LogGuard(string file)
 {

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace SwarmOrleans.Raft.Engine;
 
-/// <summary>What a log does in the background. A loop that fails is reported and started again; the others go on meanwhile.</summary>
+/// <summary>Runs the log's background loops. A failed loop is logged and restarted without affecting the others.</summary>
 internal sealed partial class LogLoops(ILogger logger, TimeProvider time)
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);

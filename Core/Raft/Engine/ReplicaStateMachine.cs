@@ -10,9 +10,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Raft.Engine;
 
-/// <summary>
-/// Feeds the replica. Snapshots are captured at once and written in the background; apply goes on meanwhile.
-/// </summary>
+/// <summary>Applies entries to the replica. Snapshots are captured instantly and written in the background.</summary>
 internal sealed partial class ReplicaStateMachine(
     ILogConsumer consumer,
     MemberStorage members,

@@ -3,9 +3,8 @@ using System.Buffers;
 namespace SwarmOrleans.Raft.Journaling;
 
 /// <summary>
-/// A long entry lies in the log as parts, one after the other, so that it crosses a slow link in requests that are answered in time and leave room for others.
-/// It is applied when all are committed. If another leader's entry comes in between, the parts before it are for nothing: their leader was never told that they
-/// count.
+/// Splits a large entry into consecutive parts, so that requests on a slow link neither time out nor block others. The entry is applied when all parts are
+/// committed. Parts interrupted by another leader's entry are discarded: they were never acknowledged.
 /// </summary>
 /// <remarks>A part's command id is the number of parts that follow it, in the first one negative. Whole entries have none.</remarks>
 internal static class EntryParts

@@ -6,9 +6,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace SwarmOrleans.Raft.Journaling;
 
 /// <summary>
-/// The entries of the log on the disk: records one after the other in files of fixed length, one write and one flush for all that wait together. What a
-/// record of an index holds replaces everything that was recorded from that index on. There is always a file more than is needed: when the disk is full,
-/// writing goes on for a while, then waits for room.
+/// The write-ahead log: records in fixed-size segment files, with group commit. A record supersedes all earlier records from its index on. One spare segment is
+/// preallocated: on a full disk, writes fill it and then block.
 /// </summary>
 internal sealed partial class Journal : IAsyncDisposable
 {

@@ -2,10 +2,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Raft.Journaling;
 
-/// <summary>
-/// Reads a journal at start. A write that a crash cut off, whatever of it reached the disk, is the end; damage anywhere else, and damage to what is known
-/// to have been committed, is reported with its place.
-/// </summary>
+/// <summary>Reads the journal at start. A torn final write ends it; any other corruption, or the loss of a committed entry, is reported with file and offset.</summary>
 internal sealed class JournalReader
 {
     private readonly List<JournalEntry> _entries = [];

@@ -18,7 +18,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     private readonly ReplicaStateMachine _machine;
     private readonly Journal _journal;
     private readonly EntryWindow _entries;
-    private readonly RequestBound _bound;
+    private readonly RequestSizeLimit _bound;
     private readonly LogApplier _applier;
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _verified;
@@ -30,9 +30,9 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// <param name="entries">What it holds after the snapshot.</param>
     /// <param name="committedIndex">Up to where it is known to be committed.</param>
     public JournaledLog(Options options, ReplicaStateMachine machine, Journal journal, List<JournalEntry> entries, long committedIndex)
-        : base(options, new NoEntriesMachine())
+        : base(options, new EmptyStateMachine())
     {
-        (_machine, _journal, _bound) = (machine, journal, new RequestBound(Timeout.InfiniteTimeSpan));
+        (_machine, _journal, _bound) = (machine, journal, new RequestSizeLimit(Timeout.InfiniteTimeSpan));
         var snapshot = machine.Snapshot;
         EntryParts.DropOpen(entries);
         _entries = new EntryWindow(snapshot?.Index ?? 0, snapshot?.Term ?? 0, entries);
@@ -56,7 +56,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
         init
         {
             field = value;
-            _bound = new RequestBound(value);
+            _bound = new RequestSizeLimit(value);
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// <summary>Index of the last entry known to be committed.</summary>
     public long CommittedIndex => _applier.Committed.Value;
 
-    private LateMembers Late => field ??= new LateMembers(IsFollowingAsync, DiskTimeout);
+    private SlowFollowerProbe Late => field ??= new SlowFollowerProbe(IsFollowingAsync, DiskTimeout);
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 

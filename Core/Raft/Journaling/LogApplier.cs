@@ -2,7 +2,7 @@ using SwarmOrleans.Raft.Engine;
 
 namespace SwarmOrleans.Raft.Journaling;
 
-/// <summary>Applies committed entries to this member's replica, one after the other, and takes what a snapshot holds from disk and memory.</summary>
+/// <summary>Applies committed entries to the replica in order, and compacts the entries that a snapshot covers.</summary>
 internal sealed class LogApplier : IAsyncDisposable
 {
     private readonly ReplicaStateMachine _machine;

@@ -4,7 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace SwarmOrleans.Raft.Snapshots;
 
-/// <summary>What Raft carries instead of a snapshot's bytes: those travel apart, without a request timeout, and can be resumed.</summary>
+/// <summary>Stands in for a snapshot in Raft messages. The content is transferred out of band, resumably and without a request timeout.</summary>
 /// <param name="Index">Last entry that the snapshot contains.</param>
 /// <param name="Term">Term of that entry.</param>
 /// <param name="Length">Bytes of the file.</param>

@@ -5,9 +5,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Raft.Snapshots;
 
-/// <summary>
-/// Snapshot files of one member: <c>INDEX-TERM.snap</c>, written beside and renamed, and <c>current</c>, the descriptor of the one in use.
-/// </summary>
+/// <summary>A member's snapshot files: <c>INDEX-TERM.snap</c>, written by atomic rename, and <c>current</c>, the descriptor of the one in use.</summary>
 internal sealed class SnapshotFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -29,7 +29,7 @@ public sealed class RaftConnector(EndPoint own, Func<EndPoint, SslClientAuthenti
             }
 
             var connection = new StreamConnection(stream, socket);
-            await RaftGreeting.WriteAsync(connection.Output, own.ToString()!, cancellationToken);
+            await RaftHandshake.WriteAsync(connection.Output, own.ToString()!, cancellationToken);
             return connection;
         }
         catch

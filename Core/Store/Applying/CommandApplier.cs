@@ -5,9 +5,7 @@ using SwarmOrleans.Store.Tables;
 
 namespace SwarmOrleans.Store.Applying;
 
-/// <summary>
-/// Decides commands, alike on every replica: the outcome depends on the state and the entry alone. One instance applies one log entry.
-/// </summary>
+/// <summary>Applies the commands of one log entry deterministically: the outcome depends only on the state and the entry.</summary>
 internal sealed class CommandApplier(StoreState state, long term)
 {
     private const ulong HistoryStep = 1ul << 32;

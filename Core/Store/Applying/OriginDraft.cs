@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace SwarmOrleans.Store.Applying;
 
-/// <summary>What one manager has been answered, while an entry is applied.</summary>
+/// <summary>The mutable copy of one manager's verdicts while an entry is applied.</summary>
 internal sealed class OriginDraft
 {
     // A late copy of a command outlives the process that sent it by seconds; sixteen starts take longer.

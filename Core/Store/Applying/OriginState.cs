@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace SwarmOrleans.Store.Applying;
 
 /// <summary>
-/// What one manager has been answered. A command of a new boot ends the boot before it: two starts of one manager never overlap, since
-/// the state directory is locked.
+/// The verdicts of one manager's commands, for deduplication. A new boot supersedes the previous one: the state directory lock keeps them from overlapping.
 /// </summary>
 internal sealed record OriginState(
     string Boot, ulong Floor, VerdictWindow Verdicts, ImmutableArray<string> EndedBoots)

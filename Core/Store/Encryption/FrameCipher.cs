@@ -141,7 +141,7 @@ internal sealed class FrameCipher(Keyring keyring) : IDisposable
     }
 }
 
-/// <summary>What a frame is part of.</summary>
+/// <summary>The kind of data in an encrypted frame.</summary>
 internal enum FramePurpose : byte
 {
     /// <summary>An entry of the log.</summary>

@@ -1,9 +1,9 @@
 namespace SwarmOrleans.Store.Log;
 
-/// <summary>Nothing was appended, since this member does not lead or no leader can be reached.</summary>
+/// <summary>Nothing was appended: this member is not the leader, or no leader is reachable.</summary>
 public sealed class NotLeaderException(string message, Exception? inner = null) : Exception(message, inner);
 
-/// <summary>The entry may or may not be committed; only resubmitting the same request id tells.</summary>
+/// <summary>The entry may or may not be committed; resubmit the same request id to find out.</summary>
 public sealed class OutcomeUnknownException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>A change of the group's membership was refused or did not come about.</summary>

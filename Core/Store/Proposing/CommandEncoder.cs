@@ -6,7 +6,7 @@ using SwarmOrleans.Store.Tables;
 
 namespace SwarmOrleans.Store.Proposing;
 
-/// <summary>Turns transactions into a command, writing what tasks have in common once.</summary>
+/// <summary>Encodes transactions as a command, deduplicating the fields that tasks share.</summary>
 internal sealed class CommandEncoder(StoreView view)
 {
     // A command rarely creates tasks of many services; a longer search would cost more than it saves.

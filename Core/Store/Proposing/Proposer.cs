@@ -6,8 +6,8 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Store.Proposing;
 
 /// <summary>
-/// Brings commands into the log. On the leader it appends what waits as one entry, one entry at a time, so that a busy group shares
-/// its syncs and an idle one does not wait; elsewhere it hands commands to the leader. What gets no verdict is sent again under the same number.
+/// Submits commands to the log. The leader batches pending commands into one entry, one entry at a time, so that load shares flushes and an idle group adds no
+/// delay; a follower forwards them. A command without a verdict is resent with the same sequence number.
 /// </summary>
 internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, FrameCipher cipher, PendingCommands pending) : IAsyncDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Channel<Outgoing> _queue = Channel.CreateBounded<Outgoing>(new BoundedChannelOptions(MaxForwarded) { SingleReader = true });
-    private readonly Pace _pace = new(options.TimeProvider);
+    private readonly BurstDetector _bursts = new(options.TimeProvider);
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -92,10 +92,10 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
             asked = null;
             batch.Clear();
             Take(batch);
-            if (_pace.IsSteady && batch.TrueForAll(CanWait))
+            if (_bursts.IsSteady && batch.TrueForAll(CanWait))
             {
                 asked = AskAsync(cancellationToken);
-                if (await asked.WithinAsync(Pace.MaxGap, options.TimeProvider, cancellationToken))
+                if (await asked.WithinAsync(BurstDetector.MaxGap, options.TimeProvider, cancellationToken))
                 {
                     asked = null;
                     Take(batch);
@@ -104,7 +104,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
 
             if (!batch.TrueForAll(CanWait))
             {
-                _pace.Note();
+                _bursts.Note();
             }
 
             if (batch.Count > 0)

@@ -1,8 +1,8 @@
 namespace SwarmOrleans.Store.Tables;
 
 /// <summary>
-/// An immutable set of ids, in ordinal order: a tree whose leaves are short arrays. Very many tasks are each in several of these sets, and a node of a tree
-/// for each would take more memory than their states do; one set may have all of them, and a change must not copy what grows with it.
+/// An immutable, ordinally sorted set of ids: a tree with short arrays as leaves. One tree node per id would use more memory than the tasks do, and one array would
+/// make each change O(n).
 /// </summary>
 internal sealed class IdSet
 {

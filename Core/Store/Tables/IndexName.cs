@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Store.Tables;
 
-/// <summary>The secondary indexes (STO-7). Those of low selectivity hold only what still needs work.</summary>
+/// <summary>The secondary indexes (STO-7). Those of low selectivity hold only objects with pending work.</summary>
 internal enum IndexName
 {
     TaskByService,

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Store.Tables;
 
-/// <summary>What a table holds under an id: an object, or one that is still packed.</summary>
+/// <summary>A table entry: a decoded object, or one that is still encoded.</summary>
 internal readonly struct StoredObject
 {
     private readonly object? _form;

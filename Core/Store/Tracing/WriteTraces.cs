@@ -1,8 +1,8 @@
 namespace SwarmOrleans.Store.Tracing;
 
 /// <summary>
-/// The traces that the last writes belong to, by store version: whoever acts on an object finds the trace by the version that wrote it. Every manager keeps
-/// them for itself, in memory, as it applies the log. Safe for any number of readers beside one writer.
+/// Maps recent store versions to trace contexts, so that work on an object joins the trace that wrote it. In memory on each manager. Safe for many readers and one
+/// writer.
 /// </summary>
 internal sealed class WriteTraces(TimeProvider time)
 {

@@ -8,8 +8,8 @@ using SwarmOrleans.Store.Watching;
 namespace SwarmOrleans.Store.Trying;
 
 /// <summary>
-/// A store that begins with a view and keeps to itself what is committed to it, for finding out what would happen. Transactions are decided as the log's are,
-/// and at once; no log ever hears of them, and the view stays as it is. It leads itself. Not safe for concurrent use.
+/// An unreplicated store over a view, for dry runs. Transactions apply synchronously under the usual rules and leave the view unchanged. It always reports itself
+/// as the leader. Not thread-safe.
 /// </summary>
 public sealed class TrialStore : ISwarmStore
 {

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Hosting.Client;
 
-/// <summary>What the managers know of a node.</summary>
+/// <summary>A node's status as reported by the managers.</summary>
 /// <param name="Role">Manager or worker, as it is.</param>
 /// <param name="State">Ready or down.</param>
 /// <param name="Availability">Active, paused or drained.</param>

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Hosting.Client;
 
-/// <summary>Shows in the dashboard what the managers know: asks them while the application runs, and updates the resources.</summary>
+/// <summary>Polls the managers and updates the dashboard's resources.</summary>
 internal sealed class SwarmObserver(SwarmResource swarm, SwarmClient client)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);

@@ -2,7 +2,7 @@ using SwarmOrleans.Hosting.Client;
 
 namespace SwarmOrleans.Hosting.Commands;
 
-/// <summary>A service to look at: three tasks that say each second where they run.</summary>
+/// <summary>A demo service: three tasks that log their node every second.</summary>
 internal static class DemoService
 {
     public const string Name = "demo";

@@ -3,7 +3,7 @@ using SwarmOrleans.Hosting.Programs;
 
 namespace SwarmOrleans.Hosting.Commands;
 
-/// <summary>Runs <c>swarmctl</c> for the dashboard's commands: what they do can be typed as well.</summary>
+/// <summary>Runs <c>swarmctl</c> for the dashboard's commands.</summary>
 internal sealed class Swarmctl(SwarmResource swarm, SwarmPrograms programs)
 {
     /// <summary>Runs it to its end.</summary>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace SwarmOrleans.Hosting.Programs;
 
-/// <summary>Where <c>swarmd</c> and <c>swarmctl</c> are. The build notes it in the app host's assembly.</summary>
+/// <summary>The paths of <c>swarmd</c> and <c>swarmctl</c>, which the build records in the app host's assembly metadata.</summary>
 /// <param name="Swarmd">The daemon.</param>
 /// <param name="Swarmctl">The client.</param>
 internal sealed record SwarmPrograms(string Swarmd, string Swarmctl)

@@ -16,7 +16,7 @@ public sealed class ServiceHistoryTests
         await cluster.GrainsOf(1).GetGrain<IServiceHistoryGrain>("web").AddAsync([New("made"), New("placed")]);
 
         // Each manager has a copy; the grain itself was on the first that goes.
-        Assert.All(cluster.Silos.Silos, silo => Assert.Equal(2, silo.ServiceProvider.GetRequiredService<HistoryBook>().Of("web").Count));
+        Assert.All(cluster.Silos.Silos, silo => Assert.Equal(2, silo.ServiceProvider.GetRequiredService<HistoryCache>().Of("web").Count));
         await cluster.Silos.KillSiloAsync(cluster.Silos.Silos[1], TestContext.Current.CancellationToken);
         await cluster.Silos.WaitForLivenessToStabilizeAsync(true);
         await cluster.GrainsOf(1).GetGrain<IServiceHistoryGrain>("web").AddAsync([New("replaced")]);

@@ -26,9 +26,9 @@ internal sealed class KeyedManager : IAsyncDisposable
         var time = TimeProvider.System;
         Keys = new ManagerKeys(state, member.Store, new KeySource(_peers, () => Others(member), time), time);
         member.ObtainKey = Keys.ObtainAsync;
-        var keeper = new KeyKeeper(member.Store, Keys, member.Log.CompactAsync, time, NullLogger<KeyKeeper>.Instance);
+        var reconciler = new KeyReconciler(member.Store, Keys, member.Log.CompactAsync, time, NullLogger<KeyReconciler>.Instance);
         var loops = new LeaderLoops(member.Store, [new DataKeyLoop(member.Store, Keys, isReachable, time)], time, NullLogger<LeaderLoops>.Instance);
-        _running = Task.WhenAll(keeper.RunAsync(_stop.Token), loops.RunAsync(_stop.Token));
+        _running = Task.WhenAll(reconciler.RunAsync(_stop.Token), loops.RunAsync(_stop.Token));
     }
 
     public RaftMember Member { get; }

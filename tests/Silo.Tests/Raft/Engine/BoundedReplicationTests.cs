@@ -37,16 +37,16 @@ public sealed class BoundedReplicationTests
     [Fact]
     public async Task RequestThatFails_MakesTheNextOnesSmaller_DownToALimit()
     {
-        var bound = new RequestBound(TimeSpan.FromSeconds(1));
+        var bound = new RequestSizeLimit(TimeSpan.FromSeconds(1));
         var failing = Replication(new Broken(new TimeoutException()), bound);
         await Assert.ThrowsAsync<TimeoutException>(async () => await failing.SendAsync(Entries, false, Stop));
-        Assert.Equal(RequestBound.FirstBytes / 2, bound.Bytes);
+        Assert.Equal(RequestSizeLimit.FirstBytes / 2, bound.Bytes);
         for (var i = 0; i < 10; i++)
         {
             await Assert.ThrowsAsync<TimeoutException>(async () => await failing.SendAsync(Entries, false, Stop));
         }
 
-        Assert.Equal(RequestBound.MinBytes, bound.Bytes);
+        Assert.Equal(RequestSizeLimit.MinBytes, bound.Bytes);
     }
 
     // A member that waits for a heartbeat after each part would take minutes for what crosses its link in seconds. A new leader's first request is one that
@@ -59,8 +59,8 @@ public sealed class BoundedReplicationTests
     public async Task MemberThatLacksMore_GetsTheNextRequestAtOnce(bool isWhole, HeartbeatResult answer, int expected)
     {
         var continued = 0;
-        var late = new LateMembers((_, _) => Task.FromResult(false), Timeout.InfiniteTimeSpan);
-        var replication = new BoundedReplication<Result<ReplicationStatus>>(new Follower(answer), new RequestBound(TimeSpan.Zero), late, () => continued++);
+        var late = new SlowFollowerProbe((_, _) => Task.FromResult(false), Timeout.InfiniteTimeSpan);
+        var replication = new BoundedReplication<Result<ReplicationStatus>>(new Follower(answer), new RequestSizeLimit(TimeSpan.Zero), late, () => continued++);
         await replication.SendAsync(Entries, isWhole, Stop);
         Assert.Equal(expected, continued);
     }
@@ -100,14 +100,14 @@ public sealed class BoundedReplicationTests
     {
         var asked = new TaskCompletionSource<EndPoint>();
         var slow = new Slow();
-        var late = new LateMembers(
+        var late = new SlowFollowerProbe(
             (member, _) =>
             {
                 asked.SetResult(member);
                 return Task.FromResult(true);
             },
             TimeSpan.FromMilliseconds(1));
-        var sending = new BoundedReplication<Result<ReplicationStatus>>(slow, new RequestBound(TimeSpan.Zero), late, () => { }).SendAsync(Entries, true, Stop).AsTask();
+        var sending = new BoundedReplication<Result<ReplicationStatus>>(slow, new RequestSizeLimit(TimeSpan.Zero), late, () => { }).SendAsync(Entries, true, Stop).AsTask();
         Assert.Equal(slow.Receiver.EndPoint, await asked.Task.WaitAsync(TimeSpan.FromSeconds(30), Stop));
         Assert.False(sending.IsCompleted);
         slow.Answer.SetException(new MemberUnavailableException(slow.Receiver, null, new OperationCanceledException()));
@@ -118,12 +118,12 @@ public sealed class BoundedReplicationTests
     [Fact]
     public void Engine_KeepsWhomItSendsToInThatField() => Assert.Contains(
         typeof(RaftCluster).Assembly.GetTypes().Where(t => t.GetInterfaces().Contains(typeof(ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>>))),
-        t => t.GetField(LateMembers.MemberField, BindingFlags.Instance | BindingFlags.NonPublic) is not null);
+        t => t.GetField(SlowFollowerProbe.MemberField, BindingFlags.Instance | BindingFlags.NonPublic) is not null);
 
     private static BoundedReplication<Result<ReplicationStatus>> Replication(
-        ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>> follower, RequestBound? bound = null, bool isFollowing = false) =>
+        ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>> follower, RequestSizeLimit? bound = null, bool isFollowing = false) =>
         new(
-            follower, bound ?? new RequestBound(TimeSpan.Zero), new LateMembers((_, _) => Task.FromResult(isFollowing), Timeout.InfiniteTimeSpan), () => { });
+            follower, bound ?? new RequestSizeLimit(TimeSpan.Zero), new SlowFollowerProbe((_, _) => Task.FromResult(isFollowing), Timeout.InfiniteTimeSpan), () => { });
 
     private sealed class Member : IClusterMember
     {

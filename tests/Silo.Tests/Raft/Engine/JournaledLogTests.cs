@@ -82,7 +82,7 @@ public sealed class JournaledLogTests : IAsyncDisposable
     {
         for (var i = 0; i < 3; i++)
         {
-            await Trail.AppendAsync(new BinaryLogEntry { Term = 1, Content = new byte[RequestBound.FirstBytes / 2] }, Stop);
+            await Trail.AppendAsync(new BinaryLogEntry { Term = 1, Content = new byte[RequestSizeLimit.FirstBytes / 2] }, Stop);
         }
 
         var follower = new Follower();

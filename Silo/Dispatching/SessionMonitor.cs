@@ -4,8 +4,8 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>Wakes sessions when something of theirs has changed, and ends those whose node is silent, gone or served by another manager.</summary>
-internal sealed class SessionKeeper(ISwarmStore store, SessionTable sessions, SessionMessages messages, NetworkAudience networks, DispatcherOptions options)
+/// <summary>Wakes sessions on relevant changes, and closes those whose node missed its heartbeats, was removed or moved to another manager.</summary>
+internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, SessionMessages messages, NetworkAudience networks, DispatcherOptions options)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 

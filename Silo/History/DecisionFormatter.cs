@@ -4,8 +4,8 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.History;
 
-/// <summary>Says in words what was decided about a service's tasks, and why. Equal decisions get equal words.</summary>
-internal static class DecisionWords
+/// <summary>Formats decisions about a service's tasks, with their reasons. Equal decisions get equal text.</summary>
+internal static class DecisionFormatter
 {
     // A batch with more placements of one service is told as one.
     private const int MaxPlacements = 10;

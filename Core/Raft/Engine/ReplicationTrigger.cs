@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace SwarmOrleans.Raft.Engine;
 
-/// <summary>Begins the next round of requests to the followers at once, instead of with the next heartbeat.</summary>
-internal sealed partial class FollowerNudge(RaftCluster cluster, ILogger logger)
+/// <summary>Starts the next replication round immediately, instead of at the next heartbeat.</summary>
+internal sealed partial class ReplicationTrigger(RaftCluster cluster, ILogger logger)
 {
     private readonly SemaphoreSlim _wanted = new(0);
 

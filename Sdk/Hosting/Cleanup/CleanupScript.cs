@@ -1,10 +1,10 @@
 namespace SwarmOrleans.Hosting.Cleanup;
 
 /// <summary>
-/// The shell that outlives the app host, however that ends. It stops the nodes, workers first, and waits: each stops its tasks before it ends. Aspire's
-/// orchestrator would give them five seconds and then kill them, which leaves their tasks running.
+/// The cleanup script, which outlives the app host. It stops the nodes, workers first, and waits for them to stop their tasks. Aspire would kill them after five
+/// seconds and leave the tasks running.
 /// </summary>
-internal static class KeeperScript
+internal static class CleanupScript
 {
     /// <summary>What the app host writes to it when it ends in order.</summary>
     public const string Stop = "stop";

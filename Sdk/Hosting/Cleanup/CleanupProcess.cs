@@ -3,19 +3,19 @@ using SwarmOrleans.Hosting.Programs;
 
 namespace SwarmOrleans.Hosting.Cleanup;
 
-/// <summary>Stops a swarm and removes what is temporary, from a process of its own: it also does so when this process is killed.</summary>
-internal sealed class Keeper : IDisposable
+/// <summary>A separate process that stops the swarm and deletes temporary state, even if the app host is killed.</summary>
+internal sealed class CleanupProcess : IDisposable
 {
     private readonly Process _process;
 
-    private Keeper(Process process) => _process = process;
+    private CleanupProcess(Process process) => _process = process;
 
-    public static Keeper Start(SwarmResource swarm, SwarmPrograms programs)
+    public static CleanupProcess Start(SwarmResource swarm, SwarmPrograms programs)
     {
         var start = new ProcessStartInfo("setsid") { RedirectStandardInput = true, Environment = { ["DOTNET_ROOT"] = SwarmPrograms.DotnetRoot } };
         string[] arguments =
         [
-            "/bin/sh", "-c", KeeperScript.Text, "swarm-keeper",
+            "/bin/sh", "-c", CleanupScript.Text, "swarm-cleanup",
             swarm.StateDirectory, swarm.IsTemporary ? "temporary" : "kept", programs.Swarmd, swarm.Executor.ToString().ToLowerInvariant(),
         ];
         foreach (var argument in arguments)
@@ -23,14 +23,14 @@ internal sealed class Keeper : IDisposable
             start.ArgumentList.Add(argument);
         }
 
-        return new Keeper(Process.Start(start)!);
+        return new CleanupProcess(Process.Start(start)!);
     }
 
     /// <summary>Stops the swarm.</summary>
     /// <param name="cancellationToken">Ends the waiting, not the stopping.</param>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await _process.StandardInput.WriteLineAsync(KeeperScript.Stop);
+        await _process.StandardInput.WriteLineAsync(CleanupScript.Stop);
         _process.StandardInput.Close();
         await _process.WaitForExitAsync(cancellationToken);
     }

@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Silo.History;
 
-/// <summary>This manager's copy of the histories of services. It outlives the silo, which may be built anew.</summary>
-public sealed class HistoryBook
+/// <summary>This manager's copy of the service histories. It survives silo restarts.</summary>
+public sealed class HistoryCache
 {
     /// <summary>Decisions that each service keeps.</summary>
     public const int MaxDecisions = 200;

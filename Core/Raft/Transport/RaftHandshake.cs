@@ -5,10 +5,9 @@ using System.Text;
 namespace SwarmOrleans.Raft.Transport;
 
 /// <summary>
-/// The first bytes of a connection: for which member it speaks. The engine names members by address and does not see certificates; with this the two
-/// can be compared.
+/// The handshake of a Raft connection: the caller's member address. The engine does not see certificates; this lets the address be checked against one.
 /// </summary>
-public static class RaftGreeting
+public static class RaftHandshake
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 

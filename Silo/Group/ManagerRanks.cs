@@ -3,8 +3,8 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Group;
 
-/// <summary>Gives each manager a place of its own, by the age of its node: one that joins comes after all that are there, also those that join at the same time.</summary>
-internal static class ManagerPlaces
+/// <summary>Ranks managers uniquely by node age. A joining manager ranks after the existing ones, also when several join at once.</summary>
+internal static class ManagerRanks
 {
     /// <summary>The place of a manager, from 0; after all others if its node is not known yet.</summary>
     public static int Of(StoreView view, string nodeId)

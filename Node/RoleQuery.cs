@@ -6,8 +6,8 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Daemon;
 
-/// <summary>Whether a stopped node is still a manager. Its certificate may be older than its demotion, so the others are asked.</summary>
-internal static class RoleInquiry
+/// <summary>Asks the managers for a stopped node's role, since its certificate may predate a demotion.</summary>
+internal static class RoleQuery
 {
     // The first call of a process takes seconds on a busy machine.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);

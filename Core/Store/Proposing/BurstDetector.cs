@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Store.Proposing;
 
-/// <summary>Tells whether entries for which somebody waits follow each other closely: then the next one can take along what nobody waits for.</summary>
-internal sealed class Pace(TimeProvider time)
+/// <summary>Detects a burst of client writes, so that background writes can be batched with the next one.</summary>
+internal sealed class BurstDetector(TimeProvider time)
 {
     /// <summary>The most that lies between two of them, and so the most that others wait for the next one.</summary>
     public static readonly TimeSpan MaxGap = TimeSpan.FromMilliseconds(5);
@@ -17,7 +17,7 @@ internal sealed class Pace(TimeProvider time)
     /// <summary>Such an entry is on its way.</summary>
     public void Note()
     {
-        // Without time between them nothing is known of their pace.
+        // Without time between them nothing is known of their bursts.
         _row = time.GetElapsedTime(_last) is var gap && gap > TimeSpan.Zero && gap < MaxGap ? _row + 1 : 0;
         _last = time.GetTimestamp();
     }

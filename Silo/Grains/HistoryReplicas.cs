@@ -4,8 +4,8 @@ using SwarmOrleans.Silo.History;
 
 namespace SwarmOrleans.Silo.Grains;
 
-/// <summary>The copies of histories on all managers: as long as one of them runs, none is lost. One that does not answer is done without.</summary>
-internal sealed class HistoryKeepers(IGrainFactory grains, IClusterMembershipService members, ILocalSiloDetails self, HistoryBook book, TimeProvider time)
+/// <summary>Replicates service histories to all managers, so that they survive while any one runs. Unresponsive replicas are skipped.</summary>
+internal sealed class HistoryReplicas(IGrainFactory grains, IClusterMembershipService members, ILocalSiloDetails self, HistoryCache cache, TimeProvider time)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
@@ -13,15 +13,15 @@ internal sealed class HistoryKeepers(IGrainFactory grains, IClusterMembershipSer
     public async Task<Decision[]> NewestAsync(string serviceId)
     {
         var others = await Task.WhenAll(Others().Select(m => TryAsync(m, keeper => keeper.GetAsync(serviceId))));
-        return others.OfType<Decision[]>().Append([.. book.Of(serviceId)]).MaxBy(d => d.Length == 0 ? 0 : d[^1].Number)!;
+        return others.OfType<Decision[]>().Append([.. cache.Of(serviceId)]).MaxBy(d => d.Length == 0 ? 0 : d[^1].Number)!;
     }
 
     /// <summary>Gives all managers what is new; one that lacks more gets everything.</summary>
     public Task AddAsync(string serviceId, Decision[] next, Decision[] all)
     {
-        if (!book.Add(serviceId, next))
+        if (!cache.Add(serviceId, next))
         {
-            book.Replace(serviceId, all);
+            cache.Replace(serviceId, all);
         }
 
         return Task.WhenAll(Others().Select(m => TryAsync(m, async keeper =>
@@ -44,7 +44,7 @@ internal sealed class HistoryKeepers(IGrainFactory grains, IClusterMembershipSer
             {
                 foreach (var (serviceId, decisions) in all)
                 {
-                    book.Replace(serviceId, decisions);
+                    cache.Replace(serviceId, decisions);
                 }
 
                 return;

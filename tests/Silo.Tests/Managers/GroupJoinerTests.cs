@@ -8,7 +8,7 @@ using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Silo.Managers;
 
-public sealed class GroupEntryTests
+public sealed class GroupJoinerTests
 {
     [Theory]
     [InlineData("can't initialize raft node: attempted to join raft cluster without knowing own address", "10.0.0.1:4242")]
@@ -31,7 +31,7 @@ public sealed class GroupEntryTests
         };
         using var peers = new PeerChannels(options.Security);
         var failure = await Assert.ThrowsAsync<IOException>(
-            () => new GroupEntry(options, peers).JoinAsync("boot", (_, _) => Task.CompletedTask, TestContext.Current.CancellationToken));
+            () => new GroupJoiner(options, peers).JoinAsync("boot", (_, _) => Task.CompletedTask, TestContext.Current.CancellationToken));
         Assert.StartsWith(message, failure.Message, StringComparison.Ordinal);
         Directory.Delete(state.Path, recursive: true);
     }

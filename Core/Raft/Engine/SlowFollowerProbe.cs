@@ -5,8 +5,8 @@ using DotNext.Net.Cluster;
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>
-/// Asks members that keep their leader waiting, beside the log, whether they follow it still: while they do, it has not lost them. They are asked before the
-/// request is given up, since they hear nothing of their leader until the next one, and stand for election soon.
+/// Probes slow followers out of band: one that still follows this leader does not count as lost. The probe precedes the request timeout, because the follower gets
+/// no heartbeat until the next request and would soon start an election.
 /// </summary>
 /// <remarks>
 /// Their answer proves this member's leadership as an answer to the request would: both are given after the round began, and a read waits for a round that
@@ -14,7 +14,7 @@ namespace SwarmOrleans.Raft.Engine;
 /// </remarks>
 /// <param name="isFollowing">Asks a member whether it is in no later term than this leader.</param>
 /// <param name="timeout">After how long a member is late.</param>
-internal sealed class LateMembers(Func<EndPoint, CancellationToken, Task<bool>> isFollowing, TimeSpan timeout)
+internal sealed class SlowFollowerProbe(Func<EndPoint, CancellationToken, Task<bool>> isFollowing, TimeSpan timeout)
 {
     /// <summary>Where the engine's sender keeps whom it sends to; it tells only when that has failed.</summary>
     public const string MemberField = "member";

@@ -5,11 +5,11 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Keys;
 
 /// <summary>
-/// Runs on every manager and keeps its keys as the cluster wants them (MGR-8): sealed with the unlock key; a new data key fetched and confirmed; an old one
-/// dropped, once nothing on the disk is written with it any more.
+/// Reconciles a manager's keys with the cluster's settings (MGR-8): seals them with the unlock key, fetches and confirms a new data key, and drops an old one once
+/// no file uses it.
 /// </summary>
-internal sealed partial class KeyKeeper(
-    ISwarmStore store, ManagerKeys keys, Func<CancellationToken, Task> compact, TimeProvider time, ILogger<KeyKeeper> logger)
+internal sealed partial class KeyReconciler(
+    ISwarmStore store, ManagerKeys keys, Func<CancellationToken, Task> compact, TimeProvider time, ILogger<KeyReconciler> logger)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 

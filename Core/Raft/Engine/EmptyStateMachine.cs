@@ -2,8 +2,8 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace SwarmOrleans.Raft.Engine;
 
-/// <summary>What the engine's own log is given, of which we use term and vote alone: it never has an entry.</summary>
-internal sealed class NoEntriesMachine : IStateMachine
+/// <summary>An empty state machine for the engine's own log, which stores only term and vote.</summary>
+internal sealed class EmptyStateMachine : IStateMachine
 {
     public ISnapshot? Snapshot => null;
 

@@ -12,15 +12,13 @@ using SwarmOrleans.Silo.Tracing;
 
 namespace SwarmOrleans.Daemon;
 
-/// <summary>
-/// Runs a manager in this process while the node's certificate says that it is one. Promotion and demotion touch neither the agent nor its tasks.
-/// </summary>
-internal sealed partial class ManagerDuty(
+/// <summary>Runs a manager in this process while the node's certificate has that role. Promotion and demotion affect neither the agent nor its tasks.</summary>
+internal sealed partial class ManagerSupervisor(
     NodeOptions options, StateDirectory state, SecurityConfig security, RemoteManagers managers, LocalNode local, ILoggerFactory loggers)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
 
-    private readonly ILogger _logger = loggers.CreateLogger<ManagerDuty>();
+    private readonly ILogger _logger = loggers.CreateLogger<ManagerSupervisor>();
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when the node's first manager is ready, or there is none to wait for.</summary>

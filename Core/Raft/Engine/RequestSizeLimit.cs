@@ -1,11 +1,11 @@
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>
-/// How many bytes of entries one request carries, unless one entry alone is longer. It follows the time that answers take, and is halved when a request fails:
-/// what a follower on a slow link, with a slow disk or on a busy machine cannot take in within the request's timeout it would be sent for ever.
+/// The adaptive size limit of a replication request; a single entry may exceed it. It tracks response latency and is halved on failure, or a request too large for
+/// a slow follower would time out forever.
 /// </summary>
 /// <param name="targetLatency">How long an answer should take at most: well below the timeout, so that a link that gets slower fails no request.</param>
-internal sealed class RequestBound(TimeSpan targetLatency)
+internal sealed class RequestSizeLimit(TimeSpan targetLatency)
 {
     /// <summary>To begin with, while nothing is known of the links.</summary>
     public const long FirstBytes = 128 << 10;

@@ -3,15 +3,15 @@ using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Silo.Planning;
 
-/// <summary>The fate of one service's tasks while a plan runs.</summary>
-internal sealed class TaskFates
+/// <summary>Tracks the outcomes of one service's tasks during a dry run.</summary>
+internal sealed class TaskOutcomes
 {
-    private readonly Dictionary<string, Fate> _fates = [];
+    private readonly Dictionary<string, Fate> _outcomes = [];
     private readonly bool _isPerNode;
 
     /// <param name="tasks">The service's tasks before it; those that have ended or are stopping have their fate behind them.</param>
     /// <param name="isPerNode">Its slots are nodes.</param>
-    public TaskFates(IEnumerable<SwarmTask> tasks, bool isPerNode)
+    public TaskOutcomes(IEnumerable<SwarmTask> tasks, bool isPerNode)
     {
         _isPerNode = isPerNode;
         foreach (var task in tasks.Where(t => t.IsWanted() && !t.HasEnded()))
@@ -35,7 +35,7 @@ internal sealed class TaskFates
             Add(now!, round, at);
             Made++;
         }
-        else if (_fates.TryGetValue(old.Id, out var fate) && fate is { Stopped: 0, HasEnded: false })
+        else if (_outcomes.TryGetValue(old.Id, out var fate) && fate is { Stopped: 0, HasEnded: false })
         {
             fate.NodeId = now?.NodeId ?? fate.NodeId;
             fate.HasEnded = now is not null && now.IsWanted() && now.HasEnded();
@@ -51,21 +51,21 @@ internal sealed class TaskFates
     {
         var changes = new List<(int Round, DateTimeOffset At, Fate? Leaving, Fate? Starting)>();
         var paired = new HashSet<Fate>();
-        var slots = _fates.Values.ToLookup(f => f.Key);
-        foreach (var fate in _fates.Values.Where(f => f.Made > 0))
+        var slots = _outcomes.Values.ToLookup(f => f.Key);
+        foreach (var fate in _outcomes.Values.Where(f => f.Made > 0))
         {
             var leaving = slots[fate.Key].FirstOrDefault(f => f.Order < fate.Order && f.Stopped >= fate.Made && paired.Add(f));
             changes.Add((fate.Made, fate.MadeAt, leaving, fate));
         }
 
-        changes.AddRange(_fates.Values.Where(f => f.Stopped > 0 && !paired.Contains(f)).Select(f => (f.Stopped, f.StoppedAt, (Fate?)f, (Fate?)null)));
+        changes.AddRange(_outcomes.Values.Where(f => f.Stopped > 0 && !paired.Contains(f)).Select(f => (f.Stopped, f.StoppedAt, (Fate?)f, (Fate?)null)));
         return changes.OrderBy(c => c.Round).ThenBy(c => (c.Starting ?? c.Leaving)!.Key).GroupBy(c => (c.Round, c.At), c => (c.Leaving, c.Starting));
     }
 
     /// <summary>Tasks that were there before and still are.</summary>
-    public IEnumerable<Fate> Staying() => _fates.Values.Where(f => f is { Made: 0, Stopped: 0 }).OrderBy(f => f.Key);
+    public IEnumerable<Fate> Staying() => _outcomes.Values.Where(f => f is { Made: 0, Stopped: 0 }).OrderBy(f => f.Key);
 
-    private void Add(SwarmTask task, int round, DateTimeOffset at) => _fates[task.Id] = new Fate(task.Id, _fates.Count)
+    private void Add(SwarmTask task, int round, DateTimeOffset at) => _outcomes[task.Id] = new Fate(task.Id, _outcomes.Count)
     {
         Key = (task.Slot, _isPerNode ? task.NodeId : ""),
         NodeId = task.NodeId,
@@ -74,7 +74,7 @@ internal sealed class TaskFates
     };
 }
 
-/// <summary>What becomes of one task.</summary>
+/// <summary>The outcome of one task.</summary>
 /// <param name="id">Its id.</param>
 /// <param name="order">Its number, in the order in which tasks were seen.</param>
 internal sealed class Fate(string id, int order)

@@ -5,13 +5,13 @@ using SwarmOrleans.Raft.Journaling;
 
 namespace SwarmOrleans.Raft.Engine;
 
-/// <summary>Keeps the note of term and commit index (<see cref="LogGuard"/>) up to date, and ends the log when the engine could not store its own.</summary>
+/// <summary>Updates the checkpoint of term and commit index (<see cref="LogGuard"/>), and stops the log if the engine cannot persist its own state.</summary>
 /// <param name="guard">The note.</param>
 /// <param name="log">The log.</param>
 /// <param name="cluster">The engine.</param>
 /// <param name="directory">Where the engine keeps its state, for messages.</param>
 /// <param name="logger">Says that the note could not be written.</param>
-internal sealed partial class GuardKeeper(LogGuard guard, JournaledLog log, RaftCluster cluster, string directory, ILogger logger)
+internal sealed partial class LogGuardWriter(LogGuard guard, JournaledLog log, RaftCluster cluster, string directory, ILogger logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 

@@ -10,10 +10,10 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Hosting;
 
 /// <summary>
-/// Finds silos of an earlier version that take connections at ports of their own, not at their managers' remote APIs. They and a silo of this version cannot hear each
-/// other, and would declare each other dead for ever: while one of them is active, it and its like do the work.
+/// Detects silos of an earlier version, which listen on their own ports. They cannot communicate with this version's, and the two would keep declaring each other
+/// dead, so the old silos do the work while any is active.
 /// </summary>
-internal sealed class EarlierSilos(ISwarmStore store, SecurityConfig security, TimeProvider time)
+internal sealed class LegacySilos(ISwarmStore store, SecurityConfig security, TimeProvider time)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 

@@ -6,11 +6,8 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Group;
 
-/// <summary>
-/// How this manager gets into the Raft group, and finds out that the group goes on without it: it was demoted or replaced while it was down, has another
-/// address than before, or the others were told to go on alone.
-/// </summary>
-internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels peers)
+/// <summary>Joins this manager to the Raft group, and detects eviction: by demotion, replacement, an address change or <c>--force-new-cluster</c> elsewhere.</summary>
+internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels peers)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan RefusedPause = TimeSpan.FromSeconds(3);
@@ -18,7 +15,7 @@ internal sealed partial class GroupEntry(ManagerOptions options, PeerChannels pe
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskPause = TimeSpan.FromSeconds(1);
 
-    private readonly ILogger _logger = options.LoggerFactory.CreateLogger<GroupEntry>();
+    private readonly ILogger _logger = options.LoggerFactory.CreateLogger<GroupJoiner>();
 
     /// <summary>Asks the leader, through the managers that are known, to be taken in.</summary>
     /// <param name="bootId">This start of the manager.</param>

@@ -4,13 +4,13 @@ using SwarmOrleans.Raft.Journaling;
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>
-/// Lets another member lead when this one's disk hangs. A leader's heartbeats do not wait for its disk, so that a slow one costs nobody the leader; but with one
-/// that has stopped nothing would ever be committed, and nobody else would stand for election.
+/// Gives up leadership when the disk hangs. Heartbeats do not wait for the disk, so a leader with a stalled disk would otherwise commit nothing and never be
+/// replaced.
 /// </summary>
 /// <param name="log">Knows for how long its disk has kept it from a commit.</param>
 /// <param name="handOver">Lets another member lead; false when none did.</param>
 /// <param name="logger">Says why.</param>
-internal sealed partial class DiskWatch(JournaledLog log, Func<CancellationToken, Task<bool>> handOver, ILogger logger)
+internal sealed partial class DiskStallMonitor(JournaledLog log, Func<CancellationToken, Task<bool>> handOver, ILogger logger)
 {
     // Longer than the pauses of a disk that has much to do.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(1);

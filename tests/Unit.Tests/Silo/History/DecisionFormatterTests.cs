@@ -9,7 +9,7 @@ using SwarmOrleans.Tests.Unit.Control;
 namespace SwarmOrleans.Tests.Unit.Silo.History;
 
 /// <summary>What the reconciler and the scheduler note about their decisions, on a real store.</summary>
-public sealed class DecisionWordsTests : IAsyncDisposable
+public sealed class DecisionFormatterTests : IAsyncDisposable
 {
     private readonly ControlWorld _world = new();
     private readonly DecisionJournal _journal = new(TimeProvider.System, NullLogger<DecisionJournal>.Instance);

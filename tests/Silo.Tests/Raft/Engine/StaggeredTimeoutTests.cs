@@ -2,7 +2,7 @@ using SwarmOrleans.Raft.Engine;
 
 namespace SwarmOrleans.Tests.Silo.Raft.Engine;
 
-public sealed class ElectionTurnTests
+public sealed class StaggeredTimeoutTests
 {
     private const int TimeoutMs = 300;
 
@@ -15,7 +15,7 @@ public sealed class ElectionTurnTests
     {
         for (var lost = 0; lost < members; lost++)
         {
-            var turns = Enumerable.Range(0, members).Where(place => place != lost).Select(place => ElectionTurn.Of(place, TimeoutMs)).ToList();
+            var turns = Enumerable.Range(0, members).Where(place => place != lost).Select(place => StaggeredTimeout.Of(place, TimeoutMs)).ToList();
             var elected = Enumerable.Range(1, turns.Count).First(granted => granted - (turns.Count - granted) - 1 > 0) - 1;
             Assert.InRange(turns[elected].UpperMs, TimeoutMs, latestMs);
             Assert.All(turns.Skip(elected + 1), later => Assert.True(later.LowerMs - turns[elected].UpperMs >= TimeoutMs / 12));
@@ -23,5 +23,5 @@ public sealed class ElectionTurnTests
     }
 
     [Fact]
-    public void PlacesBeyondTheLast_BeginAnew() => Assert.Equal(ElectionTurn.Of(0, TimeoutMs), ElectionTurn.Of(7, TimeoutMs));
+    public void PlacesBeyondTheLast_BeginAnew() => Assert.Equal(StaggeredTimeout.Of(0, TimeoutMs), StaggeredTimeout.Of(7, TimeoutMs));
 }

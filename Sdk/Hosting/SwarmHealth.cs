@@ -7,8 +7,8 @@ using SwarmOrleans.Hosting.Programs;
 
 namespace SwarmOrleans.Hosting;
 
-/// <summary>The swarm as one resource: healthy when all of its nodes are ready and one of them leads.</summary>
-internal static class WholeSwarm
+/// <summary>The swarm's aggregate status: healthy when all nodes are ready and there is a leader.</summary>
+internal static class SwarmHealth
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
