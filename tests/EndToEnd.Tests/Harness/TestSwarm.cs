@@ -182,6 +182,12 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
         (string? network, string? address) = MachineOf is null ? (Network, engine) : MachineOf(name);
         var engineArguments = address is null ? Array.Empty<string>() : ["--engine-addr", address];
         string[] command = ["-d", DirectoryOf(name), "--hostname", name, "--executor", executor, .. engineArguments, .. ArgumentsOf(name), .. arguments];
+        if (!command.Contains("--election-timeout"))
+        {
+            // A busy test machine must not cause elections. The fault campaign covers the default timeout.
+            command = [.. command, "--election-timeout", "800"];
+        }
+
         _nodes[name] = (
             network is null ? NodeProcess.StartWith(EnvironmentOf(name), BuiltPrograms.Swarmd, command) : NetworkNamespace.Start(network, BuiltPrograms.Swarmd, command),
             arguments);
