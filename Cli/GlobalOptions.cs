@@ -60,7 +60,7 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
 
     public bool IsJson(ParseResult result) => result.GetValue(_format) == OutputFormat.Json;
 
-    /// <summary>What was made or changed: as JSON, or its id alone.</summary>
+    /// <summary>Prints a created or updated object as JSON, or only its ID.</summary>
     public void Answer(ParseResult result, IMessage message, string id)
     {
         if (IsJson(result))

@@ -47,7 +47,7 @@ public sealed class SwarmctlCommand
     /// <summary>The tree's root.</summary>
     internal Command Root => _root;
 
-    /// <summary>Says which streams a person sees; none unless told.</summary>
+    /// <summary>Sets which streams are terminals; none by default.</summary>
     public SwarmctlCommand In(TerminalInfo terminal)
     {
         _globals.Terminal = terminal;

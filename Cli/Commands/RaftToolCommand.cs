@@ -23,7 +23,7 @@ internal static class RaftToolCommand
         return command;
     }
 
-    // Both programs are installed together; else the shell's path tells. Never the current directory, where the runtime would look too.
+    // Searches next to swarmctl, then PATH. Never the current directory, which the runtime would also search.
     private static string Find() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Prepend(AppContext.BaseDirectory)
             .Select(directory => Path.Combine(directory, Daemon)).FirstOrDefault(p => Path.IsPathRooted(p) && File.Exists(p))

@@ -43,7 +43,7 @@ internal sealed class WaitFlags
         }
     }
 
-    // Beside the standard output, which has the id alone.
+    // Progress goes to standard error, so that standard output has only the ID.
     private static IProgressDisplay DisplayOf(GlobalOptions globals, bool isQuiet) => isQuiet ? new LineDisplay(TextWriter.Null)
         : globals.Terminal.HasError ? new TerminalDisplay(globals.Error.Raw, globals.Terminal.Width)
         : new LineDisplay(globals.Error);

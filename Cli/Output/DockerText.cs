@@ -11,7 +11,7 @@ internal static class DockerText
 
     public static string ShortId(string id) => id.Length > IdLength ? id[..IdLength] : id;
 
-    /// <summary>An image by its tag alone. One that has none keeps its digest.</summary>
+    /// <summary>Drops the digest of a tagged image.</summary>
     public static string WithoutDigest(string image) =>
         ImageReference.TryParse(image) is { Tag: not null } tagged ? tagged.WithoutDigest : image;
 

@@ -36,14 +36,14 @@ internal sealed class ConvergenceWatch(TimeProvider time)
 
 /// <summary>The result of one poll.</summary>
 /// <param name="Progress">How far the service is.</param>
-/// <param name="Note">What goes on besides, or how it has ended; empty for nothing.</param>
+/// <param name="Note">The current activity or the final result; may be empty.</param>
 /// <param name="Outcome">Whether it has ended.</param>
 internal sealed record ConvergenceStatus(Convergence Progress, string Note, Outcome Outcome);
 
 /// <summary>How a change of a service has ended.</summary>
 internal enum Outcome
 {
-    /// <summary>It goes on.</summary>
+    /// <summary>Still in progress.</summary>
     None,
 
     /// <summary>The service is as its spec says.</summary>
@@ -52,6 +52,6 @@ internal enum Outcome
     /// <summary>The service has its former spec again.</summary>
     RolledBack,
 
-    /// <summary>It does not go on by itself.</summary>
+    /// <summary>Will not continue without an operator.</summary>
     Failed,
 }

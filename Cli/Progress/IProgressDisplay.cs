@@ -5,7 +5,7 @@ namespace SwarmOrleans.Cli.Progress;
 /// <summary>Displays a service's convergence progress.</summary>
 internal interface IProgressDisplay
 {
-    /// <summary>How far the service is; <paramref name="note"/> says what goes on besides, if anything does.</summary>
+    /// <summary>Shows the service's progress, with an optional <paramref name="note"/>.</summary>
     void Show(Convergence progress, string note);
 
     /// <summary>The last that is said.</summary>

@@ -23,7 +23,7 @@ internal sealed class StackWait(
             {
                 if (!found.TryGetValue(id, out var now))
                 {
-                    // Somebody has removed it: there is nothing to wait for.
+                    // The service was removed, so there is nothing to wait for.
                     waiting.Remove(id);
                     continue;
                 }

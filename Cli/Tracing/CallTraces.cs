@@ -73,7 +73,7 @@ internal sealed class CallTraces : Interceptor
             .AddSource(Source.Name)
             .AddOtlpExporter(o =>
             {
-                // The command has done its work: whoever typed it does not wait long for a collector that does not answer.
+                // The command has finished, so an unresponsive collector must not delay its exit.
                 if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(TimeoutVariable)))
                 {
                     o.TimeoutMilliseconds = 2000;

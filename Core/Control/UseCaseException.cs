@@ -14,7 +14,7 @@ public enum UseCaseError
     /// <summary>The id or name is taken.</summary>
     AlreadyExists,
 
-    /// <summary>Nobody may do that through this API.</summary>
+    /// <summary>The operation is not permitted.</summary>
     PermissionDenied,
 
     /// <summary>The cluster's state forbids it now.</summary>

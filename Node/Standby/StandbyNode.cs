@@ -110,7 +110,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         _changing.Dispose();
     }
 
-    // One after the other, whoever asks.
+    // Serializes membership changes.
     private async Task<T> ChangeAsync<T>(Func<Task<T>> change)
     {
         await _changing.WaitAsync();
@@ -128,7 +128,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         }
     }
 
-    // False when the node is not there yet and goes on trying.
+    // False if the join is still in progress.
     private async Task<bool> EnterAsync(NodeOptions entered, AddressRequest addresses, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (_active is not null)
@@ -168,7 +168,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         return _active;
     }
 
-    // A node that fails ends the process, as it does elsewhere; one that was removed can still be told to leave.
+    // A failure exits the process. A removed node stays up, so that it can still leave.
     private async Task WatchAsync(ActiveNode active)
     {
         try
@@ -177,7 +177,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         }
         catch (OperationCanceledException) when (active.Stop.IsCancellationRequested)
         {
-            // It was told to stop.
+            // Stopped on request.
         }
         catch (NodeRemovedException e)
         {
@@ -190,7 +190,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         }
         catch (Exception e) when (OperatorErrors.Includes(e))
         {
-            // Unless the client that sent it there has been told.
+            // Unless the error was already returned to the client.
             if (_active == active)
             {
                 local.Become(LocalNodeState.Error, e.Message);

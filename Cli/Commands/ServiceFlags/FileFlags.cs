@@ -78,7 +78,7 @@ internal sealed class FileFlags
         references.Add(added);
     }
 
-    // No two secrets, and no two configs, have names that differ in their case alone.
+    // Names of secrets and configs are unique ignoring case.
     private static bool IsNamed(string name, string id, string text) => name.Equals(text, StringComparison.OrdinalIgnoreCase) || id == text;
 
     private static void Remove<T>(ParseResult result, Option<string[]> option, IList<T> references, Func<T, string, bool> isNamed)

@@ -68,7 +68,7 @@ internal static class StackDeployCommand
         return command;
     }
 
-    // What a manager refuses is told with its place, as all that is wrong with a file.
+    // Prefixes a manager's error with the object's source location.
     private static async Task<DeployStackResponse> DeployAsync(
         StacksRpc.StacksClient client, DeployStackRequest request, IReadOnlyDictionary<string, SourceLocation> locations, CancellationToken cancellationToken)
     {

@@ -10,7 +10,7 @@ internal sealed partial class StackFiles : IStackFiles
     /// <summary>The name under which standard input is read.</summary>
     public const string StandardInput = "-";
 
-    // To read, not to be given to child processes, and without waiting: the open of a pipe would return when somebody writes to it.
+    // Read-only, close-on-exec and non-blocking: opening a FIFO would otherwise wait for a writer.
     private const int ReadAtOnce = 0x80800;
 
     public string PathOf(string stackFile, string path)

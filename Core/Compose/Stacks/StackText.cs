@@ -28,7 +28,7 @@ public static class StackText
         using var text = new StringWriter { NewLine = "\n" };
         new YamlStream(new YamlDocument(root)).Save(text, assignAnchors: false);
 
-        // The end of a document is marked, which nobody writes.
+        // Drops the YAML document end marker.
         return text.ToString().Replace("\n...\n", "\n", StringComparison.Ordinal);
     }
 

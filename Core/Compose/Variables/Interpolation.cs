@@ -19,7 +19,7 @@ internal sealed class Interpolation(Func<string, string?> valueOf)
 
     /// <summary>The text with the values in it.</summary>
     /// <param name="text">As written.</param>
-    /// <param name="note">Is told of what is read in another way than it looks.</param>
+    /// <param name="note">Receives warnings about surprising interpolation.</param>
     /// <exception cref="FormatException">The text is not of one of the forms, or a variable is needed and missing.</exception>
     public string Apply(string text, Action<string>? note = null) => text.Contains('$', StringComparison.Ordinal) ? Apply(text, note, new StringBuilder()) : text;
 

@@ -67,7 +67,7 @@ internal readonly record struct AddressRange
             return null;
         }
 
-        // .NET also reads "10" and "0x0a.1" as addresses, which nobody writes for one.
+        // .NET would also accept "10" and "0x0a.1" as addresses.
         if (address.AddressFamily == AddressFamily.InterNetwork && text.AsSpan().Count('.') != 3)
         {
             return null;

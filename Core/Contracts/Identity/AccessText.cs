@@ -13,6 +13,6 @@ public static class AccessText
     /// <summary>A new one: <c>SWMWEB-1-</c> and 43 characters that an address can hold too.</summary>
     public static string Create() => Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(Length));
 
-    /// <summary>What is stored of it. A hash without salt does: nobody can guess 32 random bytes.</summary>
+    /// <summary>The stored hash. 32 random bytes need no salt.</summary>
     public static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 }

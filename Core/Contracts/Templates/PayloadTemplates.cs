@@ -16,7 +16,7 @@ public sealed class PayloadTemplates(NodeDescription? node, SwarmTask task, Func
 
     private readonly ContainerSpec _spec = task.Spec.Container;
 
-    /// <summary>Checks what can be told of a payload before any task uses it: the kind of templating and the template's syntax.</summary>
+    /// <summary>Validates the template driver and the template's syntax.</summary>
     /// <exception cref="TemplateException">It cannot be expanded, whatever the task.</exception>
     public static void Check(ByteString data, Driver? templating)
     {

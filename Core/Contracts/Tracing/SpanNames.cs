@@ -12,7 +12,7 @@ public static class SpanNames
     /// <summary>The scheduler has decided on tasks.</summary>
     public const string Schedule = "schedule tasks";
 
-    /// <summary>A node is told of tasks.</summary>
+    /// <summary>Sending assignments to a node.</summary>
     public const string Assign = "assign tasks";
 
     /// <summary>A node brings a task from its assignment to running.</summary>

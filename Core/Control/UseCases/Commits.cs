@@ -70,7 +70,7 @@ internal static class Commits
         return result.ConflictOrThrow();
     }
 
-    /// <summary>The transaction, unless it is too large, or adds more than the swarm's data limit has room for.</summary>
+    /// <summary>Returns the transaction, unless it exceeds the transaction size limit or the cluster's data limit.</summary>
     /// <exception cref="UseCaseException">It is, or does.</exception>
     public static StoreTransaction WithinLimits(this StoreTransaction transaction, StoreView view)
     {

@@ -112,7 +112,7 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
         transaction.Update(cluster);
     }
 
-    // Without the member, a majority of the rest must be there (API-29). A manager that never came into the group is missed by nobody.
+    // The remaining members must have quorum (API-29). A manager that never joined the Raft group does not count.
     private static void RequireDemotable(StoreView view, string id, GroupHealth group)
     {
         var members = view.All<Manager>().ToList();
@@ -173,7 +173,7 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
 /// <summary>Reports the health of the Raft group.</summary>
 public interface IManagerHealth
 {
-    /// <summary>Asks the leader, which alone talks to all managers; without one, says what this manager knows.</summary>
+    /// <summary>Queries the leader; without one, returns this manager's local view.</summary>
     Task<GroupHealth> ObserveAsync(CancellationToken cancellationToken);
 }
 

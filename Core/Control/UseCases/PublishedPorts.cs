@@ -53,7 +53,7 @@ public static class PublishedPorts
         return PortCursor.SpreadBy(service.Id, PortRange.DynamicOf(view.Cluster));
     }
 
-    /// <summary>Conditions: nobody else has the endpoint's ports when the transaction is applied.</summary>
+    /// <summary>Adds preconditions that no other service holds the endpoint's ports.</summary>
     public static void Require(StoreTransaction transaction, Service service)
     {
         ArgumentNullException.ThrowIfNull(transaction);

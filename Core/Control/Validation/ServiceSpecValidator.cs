@@ -8,7 +8,7 @@ public static class ServiceSpecValidator
 {
     private const int MaxPort = 65535;
 
-    /// <summary>Checks everything that can be told from the spec alone.</summary>
+    /// <summary>Runs the checks that need no cluster state.</summary>
     /// <exception cref="UseCaseException">A field is invalid.</exception>
     public static void Validate(ServiceSpec? spec)
     {

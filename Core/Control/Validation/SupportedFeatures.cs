@@ -13,8 +13,8 @@ public static class SupportedFeatures
     public static void RefuseVolume(VolumeSpec spec) => throw UseCaseException.Unimplemented($"spec: {NoVolumes}");
 
     /// <summary>
-    /// Refuses what a spec asks for and nobody serves. An ingress port needs a node that carries the routing mesh; while there is none, the user learns at once
-    /// that the port can be published on the tasks' own nodes. A service that has one keeps it, whoever leaves: its tasks wait, and say for what.
+    /// Refuses unsupported features. An ingress port needs a node that provides the routing mesh; without one, the error suggests
+    /// host mode. A service that already has an ingress port keeps it, and its tasks stay pending with an explanation.
     /// </summary>
     /// <param name="view">The state that is decided on.</param>
     /// <param name="old">The service's present spec; null when it is new.</param>

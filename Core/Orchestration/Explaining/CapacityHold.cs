@@ -6,7 +6,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Explains that a start-first update lacks the capacity for both tasks of a slot, and suggests stop-first.</summary>
 internal static class CapacityHold
 {
-    /// <summary>One entry, or none while there is room, or while the old tasks' going would not make any.</summary>
+    /// <summary>The hold; none if there is capacity, or if stopping the old tasks would not free enough.</summary>
     public static IEnumerable<Hold> Of(Workspace work, ExplainInput input)
     {
         if (work.Service.PendingDelete || UpdateStep.ConfigOf(work.Service).Order != Order.StartFirst)

@@ -144,7 +144,7 @@ internal static class ServiceHolds
 
     private static void AddNodes(List<Hold?> holds, Workspace work)
     {
-        // Other services say of plugins what their tasks wait for, but nobody misses a node that only has no engine.
+        // Pending tasks already report missing plugins, but a node without an engine would go unnoticed.
         var fit = new NodeFit(work);
         var nodes = work.Nodes.Where(n => TaskFacts.IsOpen(n) && fit.MatchesPlacement(n) && !(work.Service.IsPerNode() ? fit.IsEquipped(n) : fit.CanRunImage(n))).ToList();
         if (nodes.Count > 0)

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Explains why a task is not running. Pure.</summary>
 public static class TaskExplainer
 {
-    /// <summary>Nodes that are shown when nobody says how many.</summary>
+    /// <summary>The default number of nodes to show.</summary>
     public const int DefaultNodes = 20;
 
     /// <summary>Most nodes that are shown.</summary>

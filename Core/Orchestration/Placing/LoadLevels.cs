@@ -110,7 +110,7 @@ internal sealed class NodeLinks
     public int[] Level = [];
     public int[] Leaf = [];
 
-    /// <summary>Makes room for the node.</summary>
+    /// <summary>Grows the arrays to include the node.</summary>
     public void Ensure(int node)
     {
         var old = Next.Length;

@@ -10,7 +10,7 @@ internal sealed class OverlayDriverUsage
 {
     private readonly Dictionary<string, Dictionary<NodeLoad, int>> _nodes = [];
 
-    /// <summary>What of the task one kind carries alone: its networks, but for that of published ports, and the ports of its service.</summary>
+    /// <summary>The keys that are bound to one driver: the task's networks except ingress, and its service's published ports.</summary>
     public static string[] KeysOf(SwarmTask task)
     {
         if (task.IsGuestRange())
@@ -53,7 +53,7 @@ internal sealed class OverlayDriverUsage
         }
     }
 
-    /// <summary>A number that is another one when another kind of node carries one of them.</summary>
+    /// <summary>A number that changes when one of the keys changes its driver.</summary>
     public long KindsOf(string[] overlayKeys)
     {
         var kinds = 0L;
@@ -65,6 +65,6 @@ internal sealed class OverlayDriverUsage
         return kinds;
     }
 
-    /// <summary>True for agents, false for engines, null while nobody carries it.</summary>
+    /// <summary>True for swarmd's driver, false for Docker's, null while the key is unused.</summary>
     public bool? AreAgents(string key) => _nodes.GetValueOrDefault(key)?.Keys.FirstOrDefault(n => n.Node is not null)?.Node!.HasCarryingAgent();
 }

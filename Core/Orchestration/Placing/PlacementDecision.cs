@@ -12,7 +12,7 @@ public enum PlacementOutcome
     /// <summary>It can run on the node that it was made for (SCH-23).</summary>
     Confirmed,
 
-    /// <summary>It goes on waiting, for a reason that has not been written yet (SCH-22).</summary>
+    /// <summary>The task stays pending, with a new reason to store (SCH-22).</summary>
     Waits,
 
     /// <summary>It is not wanted any more and never had a node: it is SHUTDOWN (SCH-22).</summary>

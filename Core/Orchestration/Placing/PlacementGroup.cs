@@ -53,7 +53,7 @@ internal sealed class PlacementGroup
     /// <summary>Mounts of cluster volumes; null when there are none.</summary>
     public IReadOnlyList<Mount>? VolumeMounts { get; }
 
-    /// <summary>What one kind of node carries for all who use it.</summary>
+    /// <summary>The networks and ports whose tasks must share one overlay driver.</summary>
     public string[] OverlayKeys { get; }
 
     /// <summary>Labels that tasks are spread over, the first first.</summary>

@@ -19,7 +19,7 @@ public sealed partial class Scheduler
     private bool _isPackingDefault;
     private bool _hasWork;
 
-    // What the last plan has placed made room for tasks that it had skipped.
+    // The last plan's placements may have unblocked tasks that it skipped.
     private bool _canPlaceMore;
 
     /// <summary>Knows of no node and no task yet.</summary>

@@ -11,7 +11,7 @@ internal sealed class WaitingGroups(ChangeLog log, VolumeSet volumes)
     /// <summary>Those that a plan has to look at now.</summary>
     public IReadOnlyCollection<PlacementGroup> Open => _settled == (log.End, volumes.Version) ? _changed : _all;
 
-    /// <summary>A task of the group has begun to wait, or is to be told again why it does.</summary>
+    /// <summary>A task of the group became pending, or needs its reason reported again.</summary>
     public void Add(PlacementGroup group)
     {
         DropEmpty();
@@ -27,7 +27,7 @@ internal sealed class WaitingGroups(ChangeLog log, VolumeSet volumes)
     public void NoteEmpty(PlacementGroup group) => _emptied.Add(group);
 
     /// <summary>A plan has ended.</summary>
-    /// <param name="isComplete">It has looked at all that were open, and told every task why it waits.</param>
+    /// <param name="isComplete">The plan visited every open group and reported every pending task.</param>
     public void Settle(bool isComplete)
     {
         _settled = isComplete ? (log.End, volumes.Version) : (-1, -1);

@@ -11,7 +11,7 @@ internal sealed class WaitingTasks
     /// <summary>Number of those that really wait.</summary>
     public int Count { get; set; }
 
-    /// <summary>How many at the beginning have been told why they wait.</summary>
+    /// <summary>The number of leading tasks whose pending reason has been reported.</summary>
     public int Reported { get; set; }
 
     /// <summary>All that were added, in the order in which they are to be placed after <see cref="Sort"/>.</summary>

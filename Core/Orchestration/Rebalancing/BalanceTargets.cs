@@ -21,7 +21,7 @@ internal sealed class BalanceTargets
         }
     }
 
-    /// <summary>When the next node that was refused for its youth alone, or for a failure, will not be any more.</summary>
+    /// <summary>When the next node that was excluded as new or recently failed becomes eligible.</summary>
     public DateTimeOffset? RetryAt { get; private set; }
 
     /// <summary>The node is READY and ACTIVE, suits the tasks, has been so for a while, and no task of the service failed there lately.</summary>

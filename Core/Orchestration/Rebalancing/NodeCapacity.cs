@@ -14,7 +14,7 @@ internal sealed class NodeCapacity(PlacementGroup group, Func<string, IEnumerabl
     private readonly Dictionary<string, NodeLoad> _loads = [];
     private readonly NodeLoadReader _reader = new(tasksOnNode);
 
-    /// <summary>Takes room for one more task; false when there is none, or too many nodes were looked into.</summary>
+    /// <summary>Reserves capacity for one more task; false if there is none or the scan limit is reached.</summary>
     public bool TryTake(Node node)
     {
         if (_filters.Length == 0)

@@ -112,7 +112,7 @@ public static class Rebalancer
         return leaves;
     }
 
-    // A task moves if it is what its slot relies on: one that is being replaced, or not there yet, is somebody else's matter.
+    // Only a slot's running task moves; other steps handle tasks that are starting or being replaced.
     private static HashSet<string> Movable(BalanceInput input) => input.Tasks.Where(t => t.IsWanted()).GroupBy(t => t.Slot)
         .Where(slot => slot.Count() == 1).Select(slot => slot.First())
         .Where(t => t.Observed() == TaskState.Running && t.DesiredState == TaskState.Running && input.MayMove(t))

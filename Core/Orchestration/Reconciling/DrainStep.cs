@@ -16,7 +16,7 @@ internal static class DrainStep
         var moving = work.Progress.MovingSlots.Count == 0 ? [] : Moving(work, slots.Select(s => s.Key).ToHashSet());
         var config = work.Service.Spec.Update ?? new UpdateConfig { Parallelism = 1 };
 
-        // What has no room beside a running task stops holding up the others once that one may stop first.
+        // A replacement without capacity stops blocking the drain once the order is stop-first.
         _ = moving.RemoveWhere(k => config.Order != Order.StartFirst && OverlapStep.WaitsForCapacity(work, k));
         var busy = moving.Count + work.Moves.All.Count(m => !moving.Contains(SlotKey.Numbered(m.Slot)))
             + (work.Progress.Update?.Slots.Count(s => s.SettledAt is null && !moving.Contains(SlotKey.Numbered(s.Slot_))) ?? 0);
@@ -27,7 +27,7 @@ internal static class DrainStep
                 continue;
             }
 
-            // What does not run yet is missed by nobody.
+            // A task that is not running yet can stop without reducing availability.
             var isRunning = task.Observed() == TaskState.Running;
             if (isRunning && config.Parallelism != 0 && (ulong)busy >= config.Parallelism)
             {

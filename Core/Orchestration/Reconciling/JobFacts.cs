@@ -5,7 +5,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>The state of one job slot.</summary>
 internal enum JobSlotState
 {
-    /// <summary>Nobody is at it.</summary>
+    /// <summary>No task is working on the slot.</summary>
     Free,
 
     /// <summary>A task is to run to its end.</summary>

@@ -48,7 +48,7 @@ internal static class RebalanceStep
         Remember(work, run);
     }
 
-    // Nothing that tells nothing is kept.
+    // Empty state is not stored.
     private static void Remember(Workspace work, RebalanceRun run)
     {
         run.Moves.Clear();

@@ -84,7 +84,7 @@ internal static class RestartStep
             TaskEnds.End(work.Edit(task), TaskState.Orphaned, work.Timestamp);
         }
 
-        // Asked about the end as it is stored, so that whoever asks again is told the same.
+        // Uses the stored end state, so that the decision is repeatable.
         if (!IsDue(work, work.Find(task.Id)!) || OverlapStep.HasSuccessor(work, task))
         {
             return;

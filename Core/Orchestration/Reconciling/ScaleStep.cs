@@ -17,7 +17,7 @@ internal static class ScaleStep
         return (ulong)slots.Count > wanted ? ScaleDown(work, slots, (int)wanted) : slots;
     }
 
-    /// <summary>Fills free slots from the lowest number on; what is left in slots that nobody needs goes when it has stopped.</summary>
+    /// <summary>Fills free slots, lowest first. Tasks in surplus slots are removed once they have stopped.</summary>
     public static void ScaleUp(Workspace work, List<SlotView> slots)
     {
         var wanted = work.Service.Spec.Replicated?.Replicas ?? 0;

@@ -23,16 +23,16 @@ public sealed class ServiceInput
     /// <summary>The node with that id, or null.</summary>
     public required Func<string, Node?> FindNode { get; init; }
 
-    /// <summary>All nodes. Asked for by services with one task per node alone.</summary>
+    /// <summary>All nodes. Read only for services with one task per node.</summary>
     public required Func<IEnumerable<Node>> AllNodes { get; init; }
 
     /// <summary>The tasks, of whatever service, on the node with that id. Asked about nodes that a rebalance would move tasks to.</summary>
     public Func<string, IEnumerable<SwarmTask>> TasksOnNode { get; init; } = _ => [];
 
-    /// <summary>Which other service has a published port. Asked for by services that go back to other ports alone.</summary>
+    /// <summary>Finds the other service that holds a published port. Called only when a rollback changes ports.</summary>
     public PortHolder FindPortHolder { get; init; } = (_, _, _) => null;
 
-    /// <summary>The network with that id, or null. Asked for by services with one task per node alone.</summary>
+    /// <summary>The network with that ID, or null. Called only for services with one task per node.</summary>
     public Func<string, Network?> FindNetwork { get; init; } = _ => null;
 
     /// <summary>The time that the decision is made for.</summary>

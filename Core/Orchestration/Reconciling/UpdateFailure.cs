@@ -21,7 +21,7 @@ internal static class UpdateFailure
             return;
         }
 
-        // Whoever resumes it has seen these failures.
+        // A resumed update does not count these failures again.
         foreach (var slot in slots.All.Where(s => s.Failed))
         {
             slot.Failed = slot.Created = false;

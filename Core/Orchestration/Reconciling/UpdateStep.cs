@@ -128,7 +128,7 @@ internal sealed class UpdateStep
         }
     }
 
-    // The order has become stop-first while new tasks had no room beside the old ones: those stop now, as many at a time as the update may.
+    // The order changed to stop-first while new tasks lacked capacity: stop the old ones, up to the update's parallelism.
     private void MakeRoom()
     {
         if (_config.Order == Order.StartFirst)

@@ -52,7 +52,7 @@ internal static class UpdateWatch
     {
         if (task is null || (!task.IsWanted() && !task.HasFailed()))
         {
-            // Its node went away, or somebody deleted it: another may have taken its place, and is followed instead.
+            // The task lost its node or was deleted: follow its replacement, if any.
             var successor = OverlapStep.Best(work, work.InSlot(new SlotKey(slot.Slot_, slot.NodeId)));
             slot.TaskId = successor?.Id ?? slot.TaskId;
             slot.SettledAt = successor is null ? work.Timestamp : null;

@@ -54,7 +54,7 @@ internal sealed class Workspace
 
     public ProgressIndex<SlotKey, SlotRestarts> Restarts { get; }
 
-    /// <summary>Tasks on their way to other nodes for the sake of balance. Written back by the rebalance step alone.</summary>
+    /// <summary>Rebalance moves in progress. Only the rebalance step writes them back.</summary>
     public ProgressIndex<SlotKey, RebalanceRun.Types.Move> Moves { get; }
 
     /// <summary>The service as decided so far. Change it through <see cref="EditService"/> alone.</summary>

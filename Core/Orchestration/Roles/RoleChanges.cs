@@ -8,7 +8,7 @@ public static class RoleChanges
     /// <summary>The next step; asked again after each.</summary>
     /// <param name="node">The node.</param>
     /// <param name="isMember">It is a member of the group of managers.</param>
-    /// <param name="isLeader">It leads that group.</param>
+    /// <param name="isLeader">The node is the Raft leader.</param>
     /// <param name="members">How many members there are.</param>
     public static RoleStep Next(Node node, bool isMember, bool isLeader, int members)
     {

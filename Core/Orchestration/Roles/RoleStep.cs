@@ -9,7 +9,7 @@ public enum RoleStep
     /// <summary>Its role becomes manager: it gets a manager's certificate, starts one, and joins the group by itself.</summary>
     Promote,
 
-    /// <summary>It leads: another manager must, before it can be let go.</summary>
+    /// <summary>The node must transfer leadership before it can be removed.</summary>
     HandOver,
 
     /// <summary>It leaves the group, and its role becomes worker.</summary>

@@ -63,7 +63,7 @@ public sealed class StackDeployments(
         return new StackRun(trial, request, new StackIds(ids), time, requireSupported).DeployAsync(trial.Current, cancellationToken);
     }
 
-    // Whoever asked may have gone. What cannot be removed now is used by the next deployment, or goes with the stack.
+    // Runs even if the client has disconnected. Leftovers are reused by the next deployment or removed with the stack.
     private static async Task UndoAsync(StackRun run)
     {
         try

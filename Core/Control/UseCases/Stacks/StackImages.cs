@@ -7,7 +7,7 @@ namespace SwarmOrleans.Control;
 
 /// <summary>Asks an image's registry what the image is now.</summary>
 /// <param name="image">Its name with a tag.</param>
-/// <param name="registryAuth">The service's login for the registry; empty for none.</param>
+/// <param name="registryAuth">The service's registry credentials; empty for none.</param>
 /// <param name="cancellationToken">Cancels the operation.</param>
 /// <returns>Its digest, and the platforms that it runs on.</returns>
 /// <exception cref="UseCaseException">The registry does not say.</exception>

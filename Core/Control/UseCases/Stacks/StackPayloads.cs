@@ -25,7 +25,7 @@ internal static class StackPayloads
     /// <param name="wanted">As the stack has it.</param>
     /// <param name="contentOf">Labels, content and template driver.</param>
     /// <param name="create">Makes a new one with the name that is free.</param>
-    /// <exception cref="UseCaseException">Somebody else has an object of that name.</exception>
+    /// <exception cref="UseCaseException">The name belongs to an object outside the stack.</exception>
     public static (T Item, bool IsNew) Find<T>(StoreView view, string stack, T wanted, Func<T, PayloadContent> contentOf, Func<string, T> create)
         where T : class, IStoreObject, new()
     {

@@ -126,7 +126,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
     }
 
-    // What no stack file says: a forced restart, and the login for the image's registry.
+    // Keeps the fields that stack files lack: the force-update counter and registry credentials.
     private static void Keep(ServiceSpec old, ServiceSpec next)
     {
         next.Task.ForceUpdate = old.Task.ForceUpdate;

@@ -48,7 +48,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         }
     }
 
-    /// <summary>Removes the new objects again, but for those that somebody uses by now. A deployment whose outcome is not known keeps what it needs.</summary>
+    /// <summary>Removes the new objects unless they are in use, as they are if a commit with unknown outcome succeeded.</summary>
     public async Task UndoAsync(CancellationToken cancellationToken)
     {
         foreach (var item in _written)

@@ -24,7 +24,7 @@ internal sealed class HostPortFilter(HostPort[] ports)
 
     public override string Describe(NodeLoad node) => $"in use there: {string.Join(", ", UsedOn(node))}";
 
-    /// <summary>Those of the ports that somebody has there.</summary>
+    /// <summary>The requested ports that are in use on the node.</summary>
     public IEnumerable<HostPort> UsedOn(NodeLoad node) => ports.Where(node.Uses);
 }
 
