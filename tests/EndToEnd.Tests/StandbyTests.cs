@@ -15,13 +15,17 @@ public sealed class StandbyTests
         var (own, other) = (TestSwarm.FreeAddress(), TestSwarm.FreeAddress());
         Assert.Contains("docker swarm init", (await first.TryAsync("node", "ls")).StandardError, StringComparison.Ordinal);
 
-        await first.DoAsync("swarm", "init", "--listen-addr", own, "--advertise-addr", own, "--task-history-limit", "3");
+        string[] init = ["swarm", "init", "--listen-addr", own, "--advertise-addr", own];
+        Assert.Contains("1024-49151", (await first.TryAsync([.. init, "--data-path-port", "80"])).StandardError, StringComparison.Ordinal);
+        Assert.Contains("--data-path-addr", (await first.TryAsync([.. init, "--data-path-addr", "nosuch0"])).StandardError, StringComparison.Ordinal);
+        await first.DoAsync([.. init, "--task-history-limit", "3", "--data-path-addr", "lo", "--data-path-port", "7789"]);
         Assert.Equal("3", await first.DoAsync("info", "--format", "{{.Swarm.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit}}"));
         await second.DoAsync("swarm", "join", "--listen-addr", other, "--token", await first.DoAsync("swarm", "join-token", "-q", "worker"), own);
         Assert.Equal(["first Ready Leader", "second Ready"], (await first.DoAsync("node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")).Split('\n').Select(l => l.Trim()).Order());
 
         await first.RestartAsync();
         await first.UntilAsync("the swarm is there again", "first", "node", "ls");
+        await first.UntilAsync("the data path port is kept", "Data Path Port: 7789", "info");
         await second.DoAsync("swarm", "leave");
         Assert.Contains("last manager", (await first.TryAsync("swarm", "leave")).StandardError, StringComparison.Ordinal);
         await first.DoAsync("swarm", "leave", "--force");
