@@ -73,11 +73,12 @@ internal static class LeaveCommand
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         try
         {
+            await OverlayNetworking.RestoreAsync(state.Path, TimeProvider.System);
             var ended = await LeftTasks.RemoveAsync(executor, database, files, TimeProvider.System, cancellationToken);
-            if (executor is DockerExecutor)
+            if (executor is DockerExecutor docker)
             {
-                await using var carrier = new NetworkCarrier(new CarrierOptions { NodeId = "" });
-                await carrier.RemoveAsync();
+                await using var overlay = new OverlayNetworking(new OverlayOptions { NodeId = "", StateDirectory = state.Path });
+                await docker.RemoveOverlayAsync(overlay, disconnects: true);
             }
 
             return ended;

@@ -68,7 +68,7 @@ internal static class NodeCommand
         });
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
         root.Add(LeaveCommand.Create(Console.Out, stateDirectory, executor, engine));
-        root.Add(RestoreNetworksCommand.Create(stateDirectory));
+        NetworkCommands.Create(stateDirectory, engine).ToList().ForEach(root.Add);
         root.SetAction((result, cancellationToken) => run(() => Options(result), result.GetValue(level), cancellationToken));
         return root;
 
@@ -185,8 +185,7 @@ internal static class NodeCommand
     {
         var option = new Option<uint>("--data-path-port")
         {
-            Description = "UDP port for overlay (VXLAN) traffic",
-            DefaultValueFactory = _ => Agent.Networks.NetworkCarrier.DefaultPort,
+            Description = "UDP port for overlay (VXLAN) traffic; defaults to the port given to docker swarm init, or 4789",
         };
         option.Validators.Add(given =>
         {

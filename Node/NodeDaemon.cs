@@ -30,6 +30,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     {
         using var state = StateDirectory.Open(options.StateDirectory);
         options = options with { ForceNewCluster = RestoredCluster.Adopt(state.Path) || options.ForceNewCluster };
+        await OverlayNetworking.ResumeAsync(state.Path, TimeProvider.System, _logger).WaitAsync(cancellationToken);
         local.Become(state.IsLocked ? LocalNodeState.Locked : LocalNodeState.Pending);
         await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
         var newCluster = await ObtainIdentityAsync(state, cancellationToken);
@@ -99,9 +100,11 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TimeProvider.System,
             _logger,
             cancellationToken);
-        await using var carrier = executor is DockerExecutor docker && options.Engine.Scheme == "unix" ? docker.Carrier = CarrierOf(state, security) : null;
+        var docker = options.Engine.Scheme == "unix" ? executor as DockerExecutor : null;
+        await using var overlay = docker is null ? null : OverlayOf(state, security);
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
+        await (docker?.UseOverlayAsync(overlay!, database.Load(), cancellationToken) ?? Task.CompletedTask);
         using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, await executor.DescribeAsync(cancellationToken), database);
         if (executor is DockerExecutor containers && options.Engine.Scheme == "unix" && local.ApiSockets is { } sockets)
         {
@@ -119,8 +122,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TlsInfo = () => security.Current.TlsInfo,
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
             OnSessionMessage = renewer.Observe,
-            OnAssignments = carrier is null ? null : carrier.Apply,
-            Examiner = new NodeExaminer(executor, security, state.WorkerDirectory, carrier, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeExaminer>()),
+            OnAssignments = overlay is null ? null : overlay.Apply,
+            Examiner = new NodeExaminer(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeExaminer>()),
             Security = security,
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),
@@ -139,23 +142,22 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         finally
         {
             MemoryDirectory.RemoveIfEmpty(files);
-            if (options.StopTasksOnExit && carrier is not null)
+            if (options.StopTasksOnExit && overlay is not null)
             {
-                await carrier.RemoveAsync();
+                await docker!.RemoveOverlayAsync(overlay, disconnects: true);
             }
         }
     }
 
-    private NetworkCarrier CarrierOf(StateDirectory state, SecurityConfig security) => new(new CarrierOptions
+    private OverlayNetworking OverlayOf(StateDirectory state, SecurityConfig security) => new(new OverlayOptions
     {
         NodeId = security.Current.Self.NodeId,
 
         // A manager's own agent reaches it by a socket, which says nothing of an address.
         Address = options.DataPathAddress.Length == 0 && security.Current.Self.Role == NodeRole.Manager ? options.AdvertiseRemoteApi.Address.ToString() : options.DataPathAddress,
         Port = options.DataPathPort,
-        DevicesFile = state.DevicesFile,
-        KeyFile = state.NetworkKeyFile,
-        Logger = loggers.CreateLogger<NetworkCarrier>(),
+        StateDirectory = state.Path,
+        Logger = loggers.CreateLogger<OverlayNetworking>(),
     });
 
     [LoggerMessage(7001, LogLevel.Information, "node {NodeId} is a {Role} of cluster {ClusterId}")]

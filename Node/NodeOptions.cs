@@ -61,7 +61,7 @@ internal sealed record NodeOptions
     public string DataPathAddress { get; init; } = "";
 
     /// <summary>UDP port there.</summary>
-    public uint DataPathPort { get; init; } = Agent.Networks.NetworkCarrier.DefaultPort;
+    public uint DataPathPort { get; init; }
 
     public bool StopTasksOnExit { get; init; }
 

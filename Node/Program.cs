@@ -2,13 +2,19 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Daemon;
 using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
 using SwarmOrleans.Store.Log;
 
+// The network daemon runs on every node all the time: started the usual way, it does not load the command line parser.
+return await (args is [NetworkDaemon.Command, NetworkDaemon.StateOption, var directory, .. ([] or [NetworkDaemon.ExitOption]) and var rest]
+    ? NetworkDaemon.RunAsync(directory, exitsWithState: rest.Length > 0, TimeProvider.System)
+    : ParseAsync(args));
+
 // Signals are handled below. By itself the parser would end the process two seconds after one, whatever still has to be brought to an end.
-return await NodeCommand.Create(RunAsync).InvokeAsync(args, new InvocationConfiguration { ProcessTerminationTimeout = null });
+static Task<int> ParseAsync(string[] args) => NodeCommand.Create(RunAsync).InvokeAsync(args, new InvocationConfiguration { ProcessTerminationTimeout = null });
 
 static async Task<int> RunAsync(Func<NodeOptions> parse, LogLevel level, CancellationToken cancellationToken)
 {

@@ -65,9 +65,22 @@ await 'the secret, over the network' has hidden front sh -c 'nc -w 2 back 80 < /
 
 say 'a new container of swarmd takes the tasks over'
 before=$(docker ps -qf name=front.)
-docker restart swarmd > /dev/null
+docker stop swarmd > /dev/null
+await 'DNS while swarmd is down' has hidden front sh -c 'nc -w 2 back 80 < /dev/null'
+docker start swarmd > /dev/null
 await 'the node' has ' READY ' control node ls
 await 'both services' has '1/1' control service ls
 [ "$before" = "$(docker ps -qf name=front.)" ] || fail 'the task was started again'
 await 'the secret, over the network' has hidden front sh -c 'nc -w 2 back 80 < /dev/null'
+
+say 'the network daemon is supervised, and removed when the node leaves'
+daemon() { docker ps -aqf label=swarmorleans.network-daemon; }
+docker kill "$(daemon)" > /dev/null
+await 'DNS' has hidden front sh -c 'nc -w 2 back 80 < /dev/null'
+control service update back --publish-add 8080:80 > /dev/null
+await 'the routing mesh' has hidden sh -c 'busybox nc -w 2 10.234.0.1 8080 < /dev/null'
+docker rm -f swarmd > /dev/null
+eval "$(sed -n '/^docker run .*--name swarmd/,/[^\\]$/p' docs/installing.md | sed 's/-d --name swarmd --restart always/--rm/') leave --force"
+gone() { [ -z "$(docker ps -aq)" ]; }
+await 'no container is left' gone
 echo 'the image runs services'

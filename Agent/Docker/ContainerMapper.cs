@@ -49,7 +49,6 @@ internal static class ContainerMapper
             Healthcheck = Health(spec.Healthcheck),
             ExposedPorts = ContainerPorts.Exposed(task),
             HostConfig = Host(task, files, engine),
-            NetworkingConfig = EngineNetworks.NamesOf(task)!,
         };
     }
 
@@ -77,7 +76,6 @@ internal static class ContainerMapper
         var config = new HostConfig
         {
             PortBindings = ContainerPorts.Bindings(task),
-            NetworkMode = EngineNetworks.ModeOf(task)!,
             GroupAdd = [.. spec.Groups],
             ReadonlyRootfs = spec.ReadOnly,
             Init = spec.Init,
@@ -86,7 +84,7 @@ internal static class ContainerMapper
             SecurityOpt = [.. ContainerPrivileges.Of(spec.Privileges)],
             Sysctls = new Dictionary<string, string>(spec.Sysctls),
             ExtraHosts = [.. spec.Hosts.Select(ToExtraHost)],
-            DNS = [.. EngineNetworks.NameServersOf(task)],
+            DNS = [.. spec.DnsConfig?.Nameservers ?? []],
             DNSSearch = [.. spec.DnsConfig?.Search ?? []],
             DNSOptions = [.. spec.DnsConfig?.Options ?? []],
             OomScoreAdj = spec.OomScoreAdj,

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Docker.DotNet.Models;
-using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
 using PortConfig = SwarmOrleans.Contracts.PortConfig;
 using PortStatus = SwarmOrleans.Contracts.PortStatus;
@@ -14,8 +13,8 @@ internal static class ContainerPorts
     /// <summary>The ports of the container that are published on this machine, as in <c>80/tcp</c>.</summary>
     public static Dictionary<string, EmptyStruct> Exposed(SwarmTask task) => HostPorts.Of(task).Select(KeyOf).Distinct().ToDictionary(key => key, _ => default(EmptyStruct));
 
-    /// <summary>Where they are published; the engine chooses a number where none is given. On networks that span nodes the node's router publishes them.</summary>
-    public static Dictionary<string, IList<PortBinding>> Bindings(SwarmTask task) => HostPorts.Of(task).Where(_ => !task.Networks.Any(LocalTask.SpansNodes)).GroupBy(KeyOf).ToDictionary(
+    /// <summary>Where they are published; the engine chooses a number where none is given.</summary>
+    public static Dictionary<string, IList<PortBinding>> Bindings(SwarmTask task) => HostPorts.Of(task).GroupBy(KeyOf).ToDictionary(
         group => group.Key, IList<PortBinding> (group) => [.. group.Select(p => new PortBinding { HostPort = p.PublishedPort == 0 ? "" : Spell(p.PublishedPort) })]);
 
     /// <summary>What the engine says of a running container; one entry a port, though the engine binds IPv4 and IPv6 apart.</summary>

@@ -1,7 +1,6 @@
 using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
-using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
 using ContainerStatus = SwarmOrleans.Contracts.ContainerStatus;
@@ -10,7 +9,7 @@ using PortStatus = SwarmOrleans.Contracts.PortStatus;
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>One task as a container. The container is found by its name, so that a task that was running is simply there after a restart of the agent.</summary>
-internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine engine, NetworkCarrier? carrier = null) : ITaskController
+internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine engine, TaskOverlay? overlay = null) : ITaskController
 {
     private const string Unhealthy = "unhealthy container";
 
@@ -23,25 +22,39 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     // The engine finishes a request whose caller has gone: whatever comes next must wait for it, or it finds half a container.
     private Task _request = Task.CompletedTask;
+    private bool _isPulled;
 
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task PrepareAsync(CancellationToken cancellationToken)
+    public Task PrepareAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(CreateAsync(cancellationToken));
+
+    public Task StartAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(RunAsync(cancellationToken));
+
+    public async Task WaitAsync(CancellationToken cancellationToken)
     {
-        if (!IsOnRouter)
+        await LeaveOnFailureAsync(WaitForExitAsync(cancellationToken));
+        overlay?.Leave();
+    }
+
+    private async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        if (overlay is null)
         {
-            EngineNetworks.Require(task);
+            TaskOverlay.RequireNone(task);
         }
 
-        await engine.Images.RunAsync(_spec, cancellationToken);
+        // A later step may fail and be retried many times.
+        await (_isPulled ? Task.CompletedTask : engine.Images.RunAsync(_spec, cancellationToken));
+        _isPulled = true;
         await CreateVolumesAsync(cancellationToken);
         var traits = await engine.TraitsAsync(cancellationToken);
         await files.WriteAsync(traits.Users, cancellationToken);
         await NetworksReadyAsync(cancellationToken);
-        await RequestAsync(() => engine.Networks.CreateAsync(task, _name, () => CreateContainerAsync(traits)), cancellationToken);
+        await RequestAsync(
+            async () => await engine.Networks.CreateAsync(task, ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits), CreateContainerAsync), cancellationToken);
     }
 
-    public async Task StartAsync(CancellationToken cancellationToken)
+    private async Task RunAsync(CancellationToken cancellationToken)
     {
         // One that has run, perhaps while the agent was away, is not run again: its end is found when it is waited for.
         var container = await RequireAsync(cancellationToken);
@@ -59,14 +72,16 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
             }
         }
 
+        await (overlay?.AttachAsync(() => RequireAsync(cancellationToken), cancellationToken) ?? Task.CompletedTask);
         if (ContainerHealth.IsChecked(container))
         {
             await WaitUntilHealthyAsync(cancellationToken);
         }
     }
 
-    public async Task WaitAsync(CancellationToken cancellationToken)
+    private async Task WaitForExitAsync(CancellationToken cancellationToken)
     {
+        overlay?.SetRunning((await InspectAsync(cancellationToken))?.State?.Pid ?? 0);
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var end = Errors.TranslateAsync(() => _containers.WaitContainerAsync(_name, watching.Token));
         var illness = WaitUntilUnhealthyAsync(watching.Token);
@@ -94,9 +109,9 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     public async Task ShutdownAsync(CancellationToken cancellationToken)
     {
-        if (IsOnRouter && await InspectAsync(cancellationToken) is { State: { Running: true } state })
+        if (overlay is not null && await InspectAsync(cancellationToken) is { State: { Running: true } state })
         {
-            await carrier!.CloseAsync(task.Id, state.Pid, cancellationToken);
+            await overlay.DrainAsync(state.Pid, cancellationToken);
         }
 
         await StopAsync(cancellationToken);
@@ -104,10 +119,12 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     private async Task StopAsync(CancellationToken cancellationToken)
     {
+        overlay?.Withdraw();
         await RequestEndedAsync(cancellationToken);
         var grace = _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
         await EndAsync(() => _containers.StopContainerAsync(
             _name, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
+        overlay?.Leave();
     }
 
     public async Task RemoveAsync(CancellationToken cancellationToken)
@@ -116,14 +133,13 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         await EndAsync(() => _containers.RemoveContainerAsync(
             _name, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, cancellationToken));
         await EndAsync(() => engine.Networks.RemoveAsync(task));
-        carrier?.Leave(task.Id);
     }
 
     public async Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => await InspectAsync(cancellationToken) is { } container
         ? new ContainerStatus { ContainerId = container.ID, Pid = (int)(container.State?.Pid ?? 0), ExitCode = (int)(container.State?.ExitCode ?? 0) }
         : null;
 
-    public async Task<PortStatus?> GetPortsAsync(CancellationToken cancellationToken) => !HostPorts.Of(task).Any() ? null : IsOnRouter
+    public async Task<PortStatus?> GetPortsAsync(CancellationToken cancellationToken) => !HostPorts.Of(task).Any() ? null : overlay?.IsMacvlan == true
         ? new PortStatus { Ports = { HostPorts.Of(task) } }
         : ContainerPorts.StatusOf((await InspectAsync(cancellationToken))?.NetworkSettings?.Ports);
 
@@ -132,9 +148,20 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private bool IsOnRouter => carrier?.IsOpen == true && task.Networks.Any(LocalTask.SpansNodes);
+    private Task NetworksReadyAsync(CancellationToken cancellationToken) => overlay?.ReadyAsync(cancellationToken) ?? Task.CompletedTask;
 
-    private Task NetworksReadyAsync(CancellationToken cancellationToken) => IsOnRouter ? carrier!.ReadyAsync(task.Id, cancellationToken) : Task.CompletedTask;
+    private async Task LeaveOnFailureAsync(Task step)
+    {
+        try
+        {
+            await step;
+        }
+        catch (Exception e) when (e is not (OperationCanceledException or TaskException { IsTemporary: true }))
+        {
+            overlay?.Leave();
+            throw;
+        }
+    }
 
     private static TaskException Failed(long code, string cause) =>
         new($"task: non-zero exit ({code}){(cause.Length > 0 ? ": " : "")}{cause}", exitCode: (int)code);
@@ -167,11 +194,11 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         _ = _request.Exception;
     }
 
-    private async Task CreateContainerAsync(EngineTraits traits)
+    private async Task CreateContainerAsync(CreateContainerParameters parameters)
     {
         try
         {
-            await _containers.CreateContainerAsync(ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits), CancellationToken.None);
+            await _containers.CreateContainerAsync(parameters, CancellationToken.None);
         }
         catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.Conflict)
         {

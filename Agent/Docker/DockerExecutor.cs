@@ -1,22 +1,18 @@
 using Docker.DotNet;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
 using Version = System.Version;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>Runs tasks as containers of a Docker Engine, 20.10 to 29.</summary>
-public sealed class DockerExecutor : IExecutor
+/// <summary>Runs tasks as containers of a Docker Engine, 20.10 or later.</summary>
+public sealed partial class DockerExecutor : IExecutor
 {
-    /// <summary>Carries networks that span nodes; null where nobody does.</summary>
-    public NetworkCarrier? Carrier { get; set; }
-
     /// <summary>Newest version of the Engine's API that this executor is written for.</summary>
     public static readonly Version NewestApi = new(1, 46);
 
-    private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Engine _engine;
 
@@ -41,7 +37,7 @@ public sealed class DockerExecutor : IExecutor
     {
         try
         {
-            using var probe = new DockerClientBuilder().WithEndpoint(endpoint).WithTimeout(ConnectPatience).Build();
+            using var probe = new DockerClientBuilder().WithEndpoint(endpoint).WithTimeout(ConnectTimeout).Build();
             var engine = await probe.System.GetVersionAsync(cancellationToken);
             var version = Agree(engine.APIVersion, engine.MinAPIVersion);
             var client = new DockerClientBuilder().WithEndpoint(endpoint).WithApiVersion(version).WithTimeout(Timeout.InfiniteTimeSpan).Build();
@@ -50,7 +46,7 @@ public sealed class DockerExecutor : IExecutor
         catch (Exception e) when (e is HttpRequestException or IOException or DockerApiException or TimeoutException or System.Net.Sockets.SocketException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new TaskException($"no Docker engine answers at {endpoint}: {(e is OperationCanceledException ? $"no answer within {ConnectPatience.TotalSeconds} seconds" : e.Message)}", isTemporary: true, inner: e);
+            throw new TaskException($"no Docker engine answers at {endpoint}: {(e is OperationCanceledException ? $"no answer within {ConnectTimeout.TotalSeconds} seconds" : e.Message)}", isTemporary: true, inner: e);
         }
     }
 
@@ -69,7 +65,7 @@ public sealed class DockerExecutor : IExecutor
 
     /// <inheritdoc />
     public async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        EngineFacts.Describe(await _engine.GetInfoAsync(cancellationToken), await _engine.ListPluginsAsync(cancellationToken), Carrier is null ? null : await Carrier.OfferAsync(cancellationToken));
+        EngineFacts.Describe(await _engine.GetInfoAsync(cancellationToken), await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
 
     /// <inheritdoc />
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;
@@ -78,23 +74,14 @@ public sealed class DockerExecutor : IExecutor
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         ArgumentNullException.ThrowIfNull(task);
-        var isGuestRange = task.IsGuestRange() && Carrier is not null;
-        if (task.Spec?.Container is null && !isGuestRange)
+        if (task.IsGuestRange() && Overlay is { } overlay)
         {
-            throw new TaskException("the Docker executor runs container specs only");
+            return new AttachableNetworkController(task, _engine, overlay);
         }
 
-        if (Carrier is not null && (task.Status?.State ?? TaskState.New) <= TaskState.Running && LocalTask.Of(task) is { } local)
-        {
-            Carrier.Join(local);
-        }
-
-        if (isGuestRange)
-        {
-            return new GuestRangeController(task, _engine, Carrier!);
-        }
-
-        return new DockerController(task, files, _engine, Carrier);
+        return task.Spec?.Container is null
+            ? throw new TaskException("the Docker executor runs container specs only")
+            : new DockerController(task, files, _engine, TaskOverlay.Join(task, Overlay));
     }
 
     /// <inheritdoc />

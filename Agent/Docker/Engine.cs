@@ -15,7 +15,7 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
 
     public DockerClient Client => client;
 
-    public EngineNetworks Networks { get; } = new(client);
+    public EngineNetworks Networks { get; } = new(client, api);
 
     public ImagePull Images { get; } = new(client, logger);
 

@@ -25,7 +25,7 @@ internal static class EngineFacts
 
         // Every engine has the driver, but only one that is a member of the swarm itself hears from the others where containers are. For the rest the agent does it.
         engine.Plugins.Add(Named("Volume", info.Plugins?.Volume)
-            .Concat(Named("Network", info.Plugins?.Network?.Where(n => n != "overlay")))
+            .Concat(Named("Network", info.Plugins?.Network?.Where(n => n != "overlay" && n != Networks.HostNames.Driver)))
             .Concat(Named("Network", offer is null ? [] : ["overlay"]))
             .Concat(Named("Authorization", info.Plugins?.Authorization))
             .Concat(Named("Log", info.Plugins?.Log))

@@ -16,23 +16,15 @@ internal static partial class OwnContainer
     /// <param name="client">The engine.</param>
     /// <param name="directory">A directory of the node's state.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public static async Task<IReadOnlyList<string>> FindLackAsync(DockerClient client, string directory, CancellationToken cancellationToken)
-    {
-        if (!File.Exists("/.dockerenv") || Id().Match(await File.ReadAllTextAsync("/proc/self/mountinfo", cancellationToken)) is not { Success: true } id)
-        {
-            return [];
-        }
+    public static async Task<IReadOnlyList<string>> FindLackAsync(DockerClient client, string directory, CancellationToken cancellationToken) =>
+        await InspectAsync(client, cancellationToken) is { } self ? LackOf(self, directory) : [];
 
-        try
-        {
-            return LackOf(await client.Containers.InspectContainerAsync(id.Groups[1].Value, cancellationToken), directory);
-        }
-        catch (DockerApiException)
-        {
-            // It is of another engine than its tasks.
-            return [];
-        }
-    }
+    /// <summary>Null outside a Docker container.</summary>
+    public static string? ReadId() => File.Exists("/.dockerenv") && Id().Match(File.ReadAllText("/proc/self/mountinfo")) is { Success: true } id ? id.Groups[1].Value : null;
+
+    /// <summary>Null unless the agent runs in a container of this engine.</summary>
+    public static async Task<ContainerInspectResponse?> InspectAsync(DockerClient client, CancellationToken cancellationToken) =>
+        ReadId() is { } id ? await Errors.TranslateAsync(() => client.Containers.InspectContainerAsync(id, cancellationToken).OrNullAsync()) : null;
 
     /// <summary>What a container lacks.</summary>
     internal static IReadOnlyList<string> LackOf(ContainerInspectResponse self, string directory)

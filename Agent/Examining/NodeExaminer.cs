@@ -11,11 +11,11 @@ namespace SwarmOrleans.Agent.Examining;
 /// <param name="executor">Runs the tasks.</param>
 /// <param name="security">The node's identity.</param>
 /// <param name="directory">A directory on the disk of its state.</param>
-/// <param name="carrier">Carries networks that span nodes; null where nobody does.</param>
+/// <param name="overlay">Null on a node without overlay networking.</param>
 /// <param name="random">Spreads the examinations of many nodes.</param>
 /// <param name="time">Clock.</param>
 /// <param name="logger">Told of what goes wrong.</param>
-public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig security, string directory, NetworkCarrier? carrier, Random random, TimeProvider time, ILogger logger)
+public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig security, string directory, OverlayNetworking? overlay, Random random, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
@@ -77,7 +77,7 @@ public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig secu
         await Task.WhenAll(
             new WayProbe(time).MeasureAsync(manager, examination.Session, cancellationToken),
             DescribeEngineAsync(examination, cancellationToken),
-            ProbeLinksAsync(examination, order.Seed, cancellationToken),
+            overlay?.DiagnoseAsync(examination, order.Seed, cancellationToken) ?? Task.CompletedTask,
             isManager ? Task.CompletedTask : MeasureDiskAsync(examination, cancellationToken),
             isManager ? Task.CompletedTask : TryManagersAsync(examination, managers, cancellationToken));
         return examination;
@@ -96,15 +96,6 @@ public sealed partial class NodeExaminer(IExecutor executor, SecurityConfig secu
         catch (TimeoutException)
         {
             examination.EngineProblem = $"no answer within {CheckTimeout.TotalSeconds:0} s";
-        }
-    }
-
-    private async Task ProbeLinksAsync(NodeExamination examination, ulong seed, CancellationToken cancellationToken)
-    {
-        if (carrier is not null && await carrier.ProbeLinksAsync(seed, cancellationToken) is { } links)
-        {
-            examination.CarriesNetworks = true;
-            examination.Links.AddRange(links);
         }
     }
 

@@ -34,6 +34,9 @@ public interface ITaskController : IAsyncDisposable
     /// <exception cref="TaskException">It ended with a failure.</exception>
     Task WaitAsync(CancellationToken cancellationToken);
 
+    /// <summary>The same, for a task whose status changes while it runs: each new status is passed to <paramref name="report"/>.</summary>
+    Task WaitAsync(Action<ContainerStatus> report, CancellationToken cancellationToken) => WaitAsync(cancellationToken);
+
     /// <summary>Stops it with its signal, and kills it after its grace.</summary>
     Task ShutdownAsync(CancellationToken cancellationToken);
 

@@ -2,16 +2,19 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>What the managers say of the swarm's networks. Not safe for concurrent use.</summary>
+/// <summary>The managers' view of the overlay networks, corrected by what this node knows sooner. Not thread-safe.</summary>
 internal sealed class NetworkState
 {
+    private readonly HashSet<string> _withdrawn = [];
+    private readonly Dictionary<string, StandaloneContainers> _standalone = [];
+
     public Dictionary<string, NetworkNode> Nodes { get; } = [];
 
     public Dictionary<string, NetworkService> Services { get; } = [];
 
     public Dictionary<string, NetworkTask> Tasks { get; } = [];
 
-    /// <summary>Follows one message of the assignment stream. True when it has changed something.</summary>
+    /// <summary>Applies one message of the assignment stream. True if anything may have changed.</summary>
     public bool Apply(AssignmentsMessage message)
     {
         var isComplete = message.Type == AssignmentsMessage.Types.Type.Complete;
@@ -32,7 +35,61 @@ internal sealed class NetworkState
             }
         }
 
+        if (isComplete)
+        {
+            _withdrawn.IntersectWith(Tasks.Keys);
+        }
+
         return isComplete || count > 0;
+    }
+
+    /// <summary>True if the task's node is known and not down.</summary>
+    public bool IsReachable(NetworkTask task) => Nodes.GetValueOrDefault(task.NodeId) is { IsDown: false };
+
+    /// <summary>Takes the task out of load balancing and DNS for as long as the managers list it. True if that is a change.</summary>
+    public bool Withdraw(string taskId) => _standalone.Remove(taskId) | (Tasks.ContainsKey(taskId) && _withdrawn.Add(taskId) && Correct(taskId));
+
+    /// <summary>The managers' next update of the task counts again.</summary>
+    public void Readmit(string taskId) => _withdrawn.Remove(taskId);
+
+    /// <summary>Sets the standalone containers of a local task. True if the task is listed.</summary>
+    public bool SetStandalone(string taskId, StandaloneContainers containers)
+    {
+        _standalone[taskId] = containers;
+        return Correct(taskId);
+    }
+
+    /// <summary>A message from which <see cref="Apply(AssignmentsMessage)"/> restores this state.</summary>
+    public AssignmentsMessage ToMessage()
+    {
+        var items = Nodes.Values.Select(n => new NetworkItem { Node = n })
+            .Concat(Services.Values.Select(s => new NetworkItem { Service = s }))
+            .Concat(Tasks.Values.Select(t => new NetworkItem { Task = t }));
+        return new AssignmentsMessage
+        {
+            Type = AssignmentsMessage.Types.Type.Complete,
+            Changes = { items.Select(item => new AssignmentChange { Assignment = new Assignment { NetworkItem = item } }) },
+        };
+    }
+
+    private bool Correct(string taskId)
+    {
+        if (!Tasks.TryGetValue(taskId, out var task))
+        {
+            _withdrawn.Remove(taskId);
+            return false;
+        }
+
+        if (_withdrawn.Contains(taskId))
+        {
+            Tasks[taskId] = new NetworkTask { Id = task.Id, ServiceId = task.ServiceId, NodeId = task.NodeId, Addresses = { task.Addresses } };
+        }
+        else if (_standalone.TryGetValue(taskId, out var containers))
+        {
+            Tasks[taskId] = new NetworkTask(task) { Standalone = containers };
+        }
+
+        return true;
     }
 
     private void Apply(NetworkItem item, bool isGone)
@@ -40,7 +97,7 @@ internal sealed class NetworkState
         switch (item.ItemCase)
         {
             case NetworkItem.ItemOneofCase.Node:
-                // A node says itself where it is, and what it says goes into commands.
+                // A node reports its own address, and the address goes into scripts.
                 var isKnown = !isGone && Subnet.TryParseAddress(item.Node.Address) is { } address && Subnet.Format(address) == item.Node.Address;
                 Set(Nodes, item.Node.Id, isKnown ? item.Node : null);
                 break;
@@ -49,6 +106,7 @@ internal sealed class NetworkState
                 break;
             case NetworkItem.ItemOneofCase.Task:
                 Set(Tasks, item.Task.Id, isGone ? null : item.Task);
+                Correct(item.Task.Id);
                 break;
         }
     }

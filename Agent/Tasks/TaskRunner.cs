@@ -7,6 +7,8 @@ namespace SwarmOrleans.Agent;
 /// <summary>Takes one task from state to state (AGT-3) until it is removed.</summary>
 internal sealed class TaskRunner
 {
+    private const int MaxBackoffFactor = 10;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly IExecutor _executor;
@@ -20,6 +22,7 @@ internal sealed class TaskRunner
     private SwarmTask _task;
     private SwarmTaskStatus _status;
     private ITaskController? _controller;
+    private int _failures;
     private Task _running = Task.CompletedTask;
 
     public TaskRunner(SwarmTask task, IExecutor executor, TaskInputs inputs, TimeProvider time, Action<string, SwarmTaskStatus> report)
@@ -207,7 +210,11 @@ internal sealed class TaskRunner
         try
         {
             await CallAsync(step, task, _step.Token);
-            var container = state >= TaskState.Starting && step != TaskStep.Advance ? await _controller!.GetStatusAsync(_stop.Token) : null;
+            _failures = 0;
+
+            // The container id is a task's default host name, which peers must resolve before the task is healthy (NET-14).
+            var hasStatus = step == TaskStep.Prepare ? task.Networks.Count > 0 : state >= TaskState.Starting && step != TaskStep.Advance;
+            var container = hasStatus ? await _controller!.GetStatusAsync(_stop.Token) : null;
             var ports = step == TaskStep.Start ? await _controller!.GetPortsAsync(_stop.Token) : null;
             Report(state, message, "", container, ports);
         }
@@ -223,7 +230,7 @@ internal sealed class TaskRunner
         catch (TaskException e) when (e.IsTemporary)
         {
             Report(_status.State, _status.Message, e.Message, _status.Container);
-            await PauseAsync();
+            await PauseAsync(step is TaskStep.Prepare or TaskStep.Start ? Math.Min(1 + (_failures++ / 2), MaxBackoffFactor) : 1);
         }
 #pragma warning disable CA1031 // A task whose runner ends with an error nobody has foreseen would never change its state again.
         catch (Exception e)
@@ -238,7 +245,7 @@ internal sealed class TaskRunner
     {
         TaskStep.Prepare => _controller!.PrepareAsync(cancellationToken),
         TaskStep.Start => _controller!.StartAsync(cancellationToken),
-        TaskStep.Wait => _controller!.WaitAsync(cancellationToken),
+        TaskStep.Wait => _controller!.WaitAsync(container => Report(_status.State, _status.Message, "", container), cancellationToken),
         TaskStep.Shutdown => _controller!.ShutdownAsync(cancellationToken),
         _ => _controller!.UpdateAsync(task, cancellationToken),
     };
@@ -290,11 +297,11 @@ internal sealed class TaskRunner
         }
     }
 
-    private async Task PauseAsync()
+    private async Task PauseAsync(int factor = 1)
     {
         try
         {
-            await _changed.Task.WithinAsync(RetryPause, _time, _stop.Token);
+            await _changed.Task.WithinAsync(RetryPause * factor, _time, _stop.Token);
         }
         catch (OperationCanceledException)
         {

@@ -63,6 +63,7 @@ internal static class DoctorCommand
         }
 
         WriteNodes(diagnosis.Nodes, output);
+        WriteTaskChecks(diagnosis.Nodes, output);
         foreach (var finding in diagnosis.Findings.Take(MaxRows))
         {
             output.WriteLine($"{finding.Hostname}: {finding.Text}");
@@ -119,6 +120,24 @@ internal static class DoctorCommand
             links.WriteTo(output);
             output.WriteLine();
         }
+    }
+
+    private static void WriteTaskChecks(RepeatedField<NodeExamination> nodes, TextWriter output)
+    {
+        var rows = nodes.OrderBy(n => n.Hostname, StringComparer.Ordinal).SelectMany(n => n.TaskChecks.Select(c => (n.Hostname, Check: c))).ToList();
+        if (rows.Count is 0 or > MaxRows)
+        {
+            return;
+        }
+
+        var table = new TextTable("Node", "Network", "Checked in task", "DNS", "Peer");
+        foreach (var (node, check) in rows)
+        {
+            table.Add(node, check.Network, check.TaskId, check.DnsProblem.Length > 0 ? "failed" : "ok", check.PeerProblem.Length > 0 ? "failed" : "ok");
+        }
+
+        table.WriteTo(output);
+        output.WriteLine();
     }
 
     private static string WordOf(Outcome outcome) => outcome switch

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Templates;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
@@ -8,16 +9,18 @@ using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>
-/// What an agent that carries networks hears of nodes, services and tasks (NET-11). Of those that share no network with its own tasks it hears where their published
-/// ports lead, and nothing else.
+/// The network state that an agent receives (NET-11). For services and tasks that share no network with its own tasks, that is only their routing mesh backends.
 /// </summary>
 internal static class NetworkItems
 {
-    // Most agents are told the same of most tasks.
-    private static readonly ConditionalWeakTable<SwarmTask, NetworkItem> PublicItems = [];
+    private const int ShortId = 12;
 
-    /// <summary>Null for a node that carries none, or has no number yet.</summary>
-    public static NetworkItem? Of(Node? node) => node is { NetworkNumber: > 0, Description.NetworkOffer: { } offer }
+    // Most agents receive the same data for a task.
+    private static readonly ConditionalWeakTable<SwarmTask, NetworkItem> PublicItems = [];
+    private static readonly ConditionalWeakTable<SwarmTask, string[]> Names = [];
+
+    /// <summary>Null for a node without overlay networking or without a number.</summary>
+    public static NetworkItem? Of(Node? node, uint clusterPort = 0) => node is { NetworkNumber: > 0, Description.NetworkOffer: { } offer }
         ? new NetworkItem
         {
             Node = new NetworkNode
@@ -25,7 +28,7 @@ internal static class NetworkItems
                 Id = node.Id,
                 Number = node.NetworkNumber,
                 Address = offer.Address.Length > 0 ? offer.Address : node.Status?.Addr ?? "",
-                Port = offer.Port,
+                Port = offer.UsesClusterPort && clusterPort > 0 ? clusterPort : offer.Port,
                 IsDown = node.Status?.State == NodeStatus.Types.State.Down,
                 EncryptionKey = node.CanEncrypt() ? offer.EncryptionKey : ByteString.Empty,
             },
@@ -70,7 +73,38 @@ internal static class NetworkItems
             return task.Networks.Any(n => n.Network.IsIngress()) ? PublicItems.GetValue(task, t => Make(t, networks)) : null;
         }
 
-        return Make(task, networks);
+        var item = Make(task, networks);
+        if (task.IsGuestRange())
+        {
+            item.Task.Standalone = task.Status.Container?.Standalone;
+        }
+        else if (task.Status.State >= TaskState.Starting)
+        {
+            item.Task.Names.AddRange(Names.GetValue(task, t => NamesOf(t, view.Find<Node>(t.NodeId)?.Description)));
+            item.Task.IsStarting = task.Status.State == TaskState.Starting && task.DesiredState <= TaskState.Complete;
+        }
+
+        return item;
+    }
+
+    // NET-14
+    private static string[] NamesOf(SwarmTask task, NodeDescription? node)
+    {
+        var container = task.Status.Container?.ContainerId ?? "";
+        return Array.FindAll([DisplayNames.Of(task), container[..Math.Min(container.Length, ShortId)], HostnameOf(task, node)], (string name) => name.Length > 0);
+    }
+
+    private static string HostnameOf(SwarmTask task, NodeDescription? node)
+    {
+        try
+        {
+            return task.Spec?.Container is { Hostname.Length: > 0 } ? ContainerTemplates.Expand(node, task).Hostname : "";
+        }
+        catch (TemplateException)
+        {
+            // The agent rejects the task with the same error.
+            return "";
+        }
     }
 
     private static NetworkItem Make(SwarmTask task, IReadOnlySet<string> networks) => new()

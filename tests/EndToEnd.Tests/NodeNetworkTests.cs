@@ -2,7 +2,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>Networks that span machines, carried by our own agents beside plain engines.</summary>
+/// <summary>Overlay networks, provided by our own agents beside plain engines.</summary>
 public sealed class NodeNetworkTests
 {
     private static readonly string[] Healthy = ["--health-cmd", "/bin/busybox nc -w 1 127.0.0.1 80 </dev/null", "--health-interval", "1s"];
@@ -60,7 +60,7 @@ public sealed class NodeNetworkTests
         Assert.Empty(await hosts.AskFromAsync(0, "web", await hosts.AddressAsync(0, "safe", "vault")));
         Assert.Empty(await hosts.FindAsync(0, "web", "safe"));
         Assert.Empty(await hosts.AskFromAsync(0, "safe", NetworkSwitch.AddressOf(2), port: 8081));
-        Assert.Empty(await hosts.AskFromAsync(0, "web", await hosts.AddressAsync(1, "open", "000-ingress")));
+        Assert.Empty(await hosts.AskFromAsync(0, "web", await hosts.IngressAddressAsync(1, "open")));
         Assert.NotEmpty(await hosts.AskFromAsync(0, "web", NetworkSwitch.AddressOf(2), port: 8081));
     }
 
@@ -79,7 +79,7 @@ public sealed class NodeNetworkTests
         Assert.DoesNotContain("", answers);
     }
 
-    // Without the devices of their networks the engine could start no container.
+    // Without the network daemon the engine could start no container.
     private static async Task RebootLosesNoNetworkAsync(ContainerHosts hosts)
     {
         await hosts.RebootAsync(1, "restore-networks");

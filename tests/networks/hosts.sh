@@ -1,5 +1,7 @@
-# Three machines on one switch, each with an engine and an agent of its own, and a fourth one for users: network namespaces of this machine, whose own network stays as it is.
-# For scripts to source, as root. Needs Debian's packages docker.io, busybox-static, conntrack, dnsmasq-base, iproute2, iptables and nftables.
+# shellcheck shell=bash
+# Three test hosts on one switch, each with its own engine, agent, /run and resolv.conf, and a fourth for clients, which is also their gateway and DNS server.
+# They are namespaces of this machine, whose own network is not changed. The first dockerd on PATH is used.
+# Source it as root. Needs the Debian packages docker.io, busybox-static, curl, dnsmasq-base, iproute2, iptables and nftables.
 build=${BUILD:-debug}
 programs=${BUILT:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/artifacts/bin}
 lab=${LAB:-/tmp/swarm-networks}
@@ -11,7 +13,8 @@ user=3
 address() { echo "10.232.0.$(($1 + 1))"; }
 # Where its name says that the image is, nobody listens: every engine has it already.
 image=$(address 0):5000/lab:1
-on() { local host=$1; shift; nsenter --net="/run/netns/$machines-$host" "$@"; }
+on() { local host=$1; shift; nsenter -t "$(cat "$lab/host$host.pid")" -m -n -u "$@"; }
+api() { local host=$1; shift; docker -H "unix://$lab/swarm$host.socket" "$@"; }
 engine() { local host=$1; shift; docker -H "unix://$lab/engine$host/socket" "$@"; }
 swarm() { "$programs/Cli/$build/swarmctl" --socket "$lab/node0/swarmd.sock" "$@"; }
 router() { local host=$1; shift; on "$host" nsenter --net="/run/netns/swarm-$(on "$host" readlink /proc/self/ns/net | tr -dc 0-9)" "$@"; }
@@ -28,27 +31,58 @@ until_true() {
 
 is() { if [[ "$2" == $3 ]]; then echo "  $1"; else echo "FAILED: $1: expected $3, got \"$2\""; return 1; fi; }
 
+# detach HOST PID-FILE LOG COMMAND...
+detach() {
+  setsid nsenter -t "$(cat "$lab/host$1.pid")" -m -n -u "${@:4}" >> "$3" 2>&1 < /dev/null &
+  echo $! > "$2"
+  disown
+}
+
+# A sleeping process holds the host's mount namespace.
+start_host() {
+  echo "nameserver $(address $user)" > "$lab/resolv$1.conf"
+  setsid nsenter --net="/run/netns/$machines-$1" unshare --mount --uts --propagation slave sh -e > /dev/null 2>&1 <<HOST &
+hostname h$1
+mount -t tmpfs run /run
+file=\$(readlink -m /etc/resolv.conf)
+[ -e "\$file" ] || install -D /dev/null "\$file"
+mount --bind "$lab/resolv$1.conf" "\$file"
+echo \$\$ > "$lab/host$1.pid"
+exec sleep 10800
+HOST
+  disown
+  until_true 20 "host $1 is up" test -s "$lab/host$1.pid"
+}
+
+# Kills every process of the host. Its /run and its router go with them.
+stop_host() {
+  ip netns pids "$machines-$1" 2> /dev/null | xargs -r kill -KILL 2> /dev/null || true
+  rm -f "$lab/host$1.pid"
+}
+
+# start_engine HOST [FLAGS...]
 start_engine() {
   local directory=$lab/engine$1
   mkdir -p "$directory"
   echo '{}' > "$directory/none.json"
-  setsid nsenter --net="/run/netns/$machines-$1" dockerd --data-root "$directory/data" --exec-root "$directory/exec" --pidfile "$directory/dockerd.pid" --config-file "$directory/none.json" \
-    -H "unix://$directory/socket" --cgroup-parent "/$machines-$1" --userland-proxy=false --storage-driver vfs >> "$directory/log" 2>&1 < /dev/null &
-  echo $! > "$directory/pid"
-  until_true 60 "engine $1 answers" engine "$1" version
+  detach "$1" "$directory/pid" "$directory/log" dockerd --data-root "$directory/data" --config-file "$directory/none.json" \
+    -H "unix://$directory/socket" -H unix:///var/run/docker.sock --cgroup-parent "/$machines-$1" "${@:2}"
+  until_true 120 "engine $1 answers" engine "$1" version
 }
 
-# The agent's name server is the users' machine: nobody else sees this file in the place of the machine's own. The program LACKING is missing to it.
+# start_agent HOST [FLAGS...]. SWARMD names another build.
 start_agent() {
-  local host=$1; shift
-  echo "nameserver $(address $user)" > "$lab/resolv.conf"
-  LACKING=${LACKING:-} setsid nsenter --net="/run/netns/$machines-$host" unshare --mount --propagation unchanged sh -c '
-    file=$(readlink -f /etc/resolv.conf); mount --make-private "$(stat -c %m "$file")"; mount --bind "$0" "$file"
-    [ -z "$LACKING" ] || { mount --make-private "$(stat -c %m "$LACKING")"; mount --bind /dev/null "$LACKING"; }
-    exec "$@"' "$lab/resolv.conf" \
-    "$programs/Node/$build/swarmd" -d "$lab/node$host" --hostname "h$host" --executor docker --engine-addr "unix://$lab/engine$host/socket" \
-    --listen-remote-api "$(address "$host"):4242" --listen-docker-api "unix://$lab/swarm$host.socket" "$@" >> "$lab/agent$host.log" 2>&1 < /dev/null &
-  echo $! > "$lab/agent$host.pid"
+  detach "$1" "$lab/agent$1.pid" "$lab/agent$1.log" "${SWARMD:-$programs/Node/$build/swarmd}" -d "$lab/node$1" --executor docker \
+    --listen-remote-api "${LISTEN:-$(address "$1")}:4242" --listen-docker-api "unix://$lab/swarm$1.socket" --docker-socket unix:///var/run/docker.sock "${@:2}"
+}
+
+network_daemon() { pgrep -f "network-daemon --state-dir $lab/node$1"; }
+
+# name_server ADDRESS FLAGS...: a DNS server on the clients' host.
+name_server() {
+  end "$lab/dns.$1.pid"
+  ip -n "$machines-$user" addr replace "$1/24" dev eth0
+  on $user dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --address=/#/ --bind-interfaces --user=root --pid-file="$lab/dns.$1.pid" --listen-address "$@"
 }
 
 # end FILE-WITH-PID [SIGNAL]
@@ -64,8 +98,9 @@ make_image() {
   local root=$lab/image
   mkdir -p "$root"/{bin,etc,tmp,www/cgi-bin}
   cp /bin/busybox "$root/bin/"
+  echo root:x:0:0::/:/bin/sh > "$root/etc/passwd"
   for applet in $("$root/bin/busybox" --list); do [ "$applet" = busybox ] || ln -sf busybox "$root/bin/$applet"; done
-  for program in /bin/bash /usr/bin/perl $(command -v iperf3); do cp --parents -L "$program" $(ldd "$program" | grep -o '/[^ ]*') "$root/"; done
+  for program in /bin/bash /usr/bin/perl $(command -v iperf3 dnsmasq); do cp --parents -L "$program" $(ldd "$program" | grep -o '/[^ ]*') "$root/"; done
   cp -r --parents /usr/lib/*/perl-base "$root/"
   printf '#!/bin/sh\necho; echo "$(hostname) $REMOTE_ADDR"\n' > "$root/www/cgi-bin/who"
   printf '#!/bin/sh\necho; head -c 3000000 /dev/zero\n' > "$root/www/cgi-bin/large"
@@ -129,7 +164,10 @@ lab_up() {
     ip -n "$machines-$host" addr add "$(address "$host")/24" dev eth0
     ip -n "$machines-$host" link set eth0 up
     ip -n "$machines-$host" link set lo up
+    [ "$host" = $user ] || ip -n "$machines-$host" route add default via "$(address $user)"
+    start_host "$host"
   done
+  name_server "$(address $user)" --host-record=outside.test,192.0.2.7
   make_image
   for host in 0 1 2; do
     start_engine "$host"
@@ -146,14 +184,12 @@ lab_up() {
 ready() { [ "$(swarm node ls | grep -c ' READY ')" -ge "$1" ]; }
 
 lab_down() {
-  ip netns pids "$machines-$user" 2> /dev/null | xargs -r kill || true
   for host in 0 1 2; do end "$lab/agent$host.pid" KILL; done
   for host in 0 1 2; do
     engine "$host" ps -aq 2> /dev/null | xargs -r docker -H "unix://$lab/engine$host/socket" rm -f > /dev/null 2>&1 || true
     end "$lab/engine$host/pid"
-    ip netns del "swarm-$(on "$host" readlink /proc/self/ns/net | tr -dc 0-9)" 2> /dev/null || true
   done
-  for each in 0 1 2 $user switch; do ip netns del "$machines-$each" 2> /dev/null || true; done
+  for each in 0 1 2 $user switch; do stop_host "$each"; ip netns del "$machines-$each" 2> /dev/null || true; done
   awk -v lab="$lab/" 'index($2, lab) == 1 { print $2 }' /proc/self/mounts | sort -r | xargs -r umount 2> /dev/null || true
   find /sys/fs/cgroup -depth -type d -path "*/$machines-[012]*" -exec rmdir {} \; 2> /dev/null || true
   rm -rf "$lab"
@@ -179,4 +215,31 @@ serve() {
   until_true 60 "$name runs" runs "$name"
 }
 
-runs() { swarm service ls | awk -v name="$1" '$2 == name { for (i = 3; i <= NF; i++) if ($i ~ /^[0-9]+\/[0-9]+$/) { split($i, n, "/"); exit n[1] != n[2] } exit 1 }'; }
+runs() { swarm service ls | awk -v name="$1" '$2 == name { for (i = 3; i <= NF; i++) if ($i ~ /^[0-9]+\/[0-9]+$/) { split($i, n, "/"); ok = n[1] == n[2] } } END { exit !ok }'; }
+
+# answers HOST PORT: a task responds there and sees the client's own address.
+answers() { [[ $(ask $user "$(address "$1")" "$2") == *" $(address $user)" ]]; }
+
+# asks HOST SERVICE NAME: a task of the service gets a response from there.
+asks() { [ -n "$(inside "$1" "$2" "timeout 2 wget -qO- http://$3/cgi-bin/who")" ]; }
+
+# found HOST SERVICE NAME ADDRESS...: a task of the service resolves the name to exactly these addresses.
+found() {
+  local host=$1 service=$2 name=$3; shift 3
+  [ "$(inside "$host" "$service" "nslookup -type=a $name" | sed -n '/^Name:/,$s/^Address: //p' | sort | xargs)" = "$(printf '%s\n' "$@" | sort | xargs)" ]
+}
+
+# prints PATTERN COMMAND...
+prints() { grep -Eq "$1" <<< "$("${@:2}" 2>&1)"; }
+fails() { ! "$@"; }
+
+# Starts the hosts unless they are up, and removes them at exit unless KEEP is set. After a failure, shows the end of the logs.
+use_lab() {
+  trap 'leave_lab $?' EXIT
+  [ -e "/run/netns/$machines-switch" ] || lab_up
+}
+
+leave_lab() {
+  [ "$1" = 0 ] || { swarm task ls; tail -n 12 "$lab"/agent?.log "$lab"/node?/worker/network-daemon.log; } 2> /dev/null || true
+  [ -n "${KEEP:-}" ] || lab_down
+}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Uses networks that span nodes as users do, on three machines that it plays (hosts.sh): each part is a function below, and without an argument all run.
+# Tests overlay networks on three test hosts (hosts.sh): each part is a function below, and without an argument all run.
 #   tests/networks/run.sh [PART...]
 # The parts speed and crowd measure, need iperf3, and run only when they are named.
 # KEEP=1 leaves the machines for the next run; "run.sh down" takes them away. LAB=FOLDER keeps another set of them beside the first.
@@ -18,8 +18,6 @@ services() {
 }
 
 virtual() { inside 2 visitor "nslookup -type=a $1" | awk '/^Address: /{ print $2 }'; }
-
-answers() { [[ $(ask $user "$(address "$1")" "$2") == *" $(address $user)" ]]; }
 
 # Who sends datagrams all the time from one socket reaches the task that replaces another.
 udp() {
@@ -116,9 +114,8 @@ recovery() {
 reboot() {
   end "$lab/agent1.pid"
   end "$lab/engine1/pid"
-  local own; own=$(on 1 readlink /proc/self/ns/net | tr -dc 0-9)
-  ip netns del "swarm-$own"
-  for device in $(ip -n "$machines-1" -o link show type veth | sed -n 's/^[0-9]*: \(so-[a-z0-9]*\)[@:].*/\1/p'); do ip -n "$machines-1" link del "$device" 2> /dev/null || true; done
+  stop_host 1
+  start_host 1
   on 1 nft flush ruleset
   start_engine 1
   start_agent 1
@@ -159,7 +156,8 @@ lacks_network() { ! engine "$1" network inspect "$2" > /dev/null 2>&1; }
 # What an encrypted network carries is not seen between the nodes, and a node without WireGuard gets no task of it.
 encrypted() {
   end "$lab/agent2.pid"
-  LACKING=$(command -v wg) start_agent 2
+  on 2 mount --bind /dev/null "$(command -v wg)"
+  start_agent 2
   swarm network create --name secret --opt encrypted --attachable > /dev/null
   listen
   serve hidden --network secret --constraint node.hostname==h0 --publish 8083:80
@@ -177,6 +175,7 @@ encrypted() {
   until_true 30 "no task on a node without WireGuard" explains nowhere 'WireGuard is unavailable'
   is "its engine has no such network" "$(engine 2 network ls -q --filter name=secret)" ''
   end "$lab/agent2.pid"
+  on 2 umount "$(command -v wg)"
   start_agent 2
   until_true 60 "it gets the task when it has WireGuard" runs nowhere
 
@@ -329,6 +328,5 @@ more_nodes() {
 
 parts=(stacks outside connections udp ports apart guests encrypted names update recovery firewall mtu)
 [ "${1:-}" != down ] || { lab_down; exit; }
-[ -n "${KEEP:-}" ] || trap lab_down EXIT
-[ -e /run/netns/$machines-switch ] || lab_up
+use_lab
 for part in "${@:-${parts[@]}}"; do echo "== $part"; [ "$part" = stacks ] || services; $part; done

@@ -8,8 +8,9 @@ using SwarmOrleans.Contracts;
 
 const int Tasks = 1000, Nodes = 10, AtOnce = 20;
 Run("ip", "link set lo up");
-await using var carrier = new NetworkCarrier(new CarrierOptions { NodeId = "n1", Address = "127.0.0.1" });
-_ = carrier.Offer() ?? throw new InvalidOperationException("this process cannot carry networks: it needs root, and the programs that docs/networks.md names");
+var directory = Directory.CreateTempSubdirectory();
+await using var overlay = new OverlayNetworking(new OverlayOptions { NodeId = "n1", Address = "127.0.0.1", StateDirectory = directory.FullName });
+_ = await overlay.OfferAsync(CancellationToken.None) ?? throw new InvalidOperationException("overlay networking is unavailable: it needs root, and the programs that docs/networks.md names");
 
 var service = new NetworkService { Id = "s", Name = "web", Addresses = { new NetworkAddress { NetworkId = "shop", Address = "10.1.255.200" } } };
 service.Ports.Add(new PortConfig { TargetPort = 80, PublishedPort = 8080 });
@@ -29,7 +30,8 @@ await Task.Delay(2000);
 var (own, commands) = (Cost().Own - before.Own, Cost().Commands - before.Commands);
 var routes = Run("ip", $"-n {Directory.GetFiles("/run/netns", "swarm-*").Select(Path.GetFileName).First(n => Run("ip", $"-n {n} route").Contains("10.1.3.", StringComparison.Ordinal))} route").Split('\n').Count(l => l.StartsWith("10.1.", StringComparison.Ordinal));
 Console.WriteLine($"{routes} routes: {own.TotalSeconds:0.00} s of CPU in the agent, {commands.TotalSeconds:0.00} s in its commands");
-await carrier.RemoveAsync();
+await overlay.RemoveAsync();
+directory.Delete(recursive: true);
 
 static NetworkItem TaskItem(int i) => new()
 {
@@ -40,7 +42,7 @@ void Tell(AssignmentsMessage.Types.Type type, NetworkItem[] items)
 {
     var message = new AssignmentsMessage { Type = type };
     message.Changes.AddRange(items.Select(i => new AssignmentChange { Assignment = new Assignment { NetworkItem = i } }));
-    carrier.Apply(message);
+    overlay.Apply(message);
 }
 
 // Of children that have ended: fields 16 and 17, in hundredths of a second.

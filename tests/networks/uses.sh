@@ -36,11 +36,9 @@ stack() (
 # Tasks of an internal network reach each other on two nodes, and nothing of all that.
 outside() {
   local own=10.232.0.9 there; there=$(address $user)
-  ip netns pids "$machines-$user" | xargs -r kill
-  ip -n "$machines-$user" addr replace "$own/24" dev eth0
   for server in "$there" "$own"; do
     { echo "$server one.example"; for number in $(seq 200); do echo "192.0.2.$number many.example"; done; } > "$lab/names.$server"
-    on $user dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --addn-hosts="$lab/names.$server" --bind-interfaces --listen-address="$server" --user=root --pid-file
+    name_server "$server" --addn-hosts="$lab/names.$server" --host-record=outside.test,192.0.2.7
   done
   swarm network create --name cellar --internal > /dev/null
   serve asker --network shop --constraint node.hostname==h1 --dns "$own"
@@ -59,7 +57,6 @@ outside() {
   is "internal: no way to a published port" "$(inside 1 inner1 "timeout 2 wget -qO- http://$(address 0):8083/cgi-bin/who")" ''
   for service in asker lone inner1 inner2; do swarm service rm "$service" > /dev/null; done
   until_true 30 "the internal network is gone" swarm network rm cellar
-  ip netns pids "$machines-$user" | xargs -r kill
 }
 
 # A service on two networks with its port published, and one with DNS round robin, an alias and ports of its tasks' nodes.
@@ -85,15 +82,6 @@ connections() {
   is "none where no task is" "$(ask $user "$(address 1)" 8085)" ''
   for service in both above turns; do swarm service rm "$service" > /dev/null; done
   until_true 30 "the network is gone" swarm network rm attic
-}
-
-# asks HOST SERVICE NAME: a task of the service has an answer from there.
-asks() { [ -n "$(inside "$1" "$2" "timeout 2 wget -qO- http://$3/cgi-bin/who")" ]; }
-
-# found HOST SERVICE NAME ADDRESS...: a task of the service finds these addresses for the name, and no others.
-found() {
-  local host=$1 service=$2 name=$3; shift 3
-  [ "$(inside "$host" "$service" "nslookup -type=a $name" | sed -n '/^Name:/,$s/^Address: //p' | sort | xargs)" = "$(printf '%s\n' "$@" | sort | xargs)" ]
 }
 
 # Where another table drops packets for containers, of containers, or of other nodes, the node's log names its chain; and it names nobody who lets them pass.

@@ -25,6 +25,7 @@ internal sealed class NodeFindings(FindingList findings, IReadOnlyList<Examinati
             }
 
             AddSession(node);
+            AddOverlay(node);
             foreach (var way in node.Managers.Where(w => w.Problem.Length > 0 && !_unreachable.Contains(w.NodeId)))
             {
                 findings.Add(
@@ -61,6 +62,29 @@ internal sealed class NodeFindings(FindingList findings, IReadOnlyList<Examinati
         else if (node.Outcome == Outcome.OlderVersion)
         {
             findings.Add(node.NodeId, node.Hostname, "it is not examined: older version", "finish the upgrade: the node's version of swarmd cannot examine itself");
+        }
+    }
+
+    private void AddOverlay(NodeExamination node)
+    {
+        if (node.OverlayProblem.Length > 0)
+        {
+            findings.Add(node.NodeId, node.Hostname, $"overlay networking does not work: {node.OverlayProblem}", "fix the cause on the node; swarmd keeps retrying");
+        }
+
+        if (node.UsesMacvlan)
+        {
+            findings.Add(node.NodeId, node.Hostname, "not converted: its containers still use the macvlan networks of an earlier release", "drain the node, stop its standalone containers on overlay networks, then activate it again");
+        }
+
+        foreach (var check in node.TaskChecks.Where(c => c.DnsProblem.Length > 0))
+        {
+            findings.Add(node.NodeId, node.Hostname, $"DNS fails in task {check.TaskId} on network {check.Network}: {check.DnsProblem}", "check the log of the network daemon on the node, or replace the task with service update --force");
+        }
+
+        foreach (var check in node.TaskChecks.Where(c => c.PeerProblem.Length > 0))
+        {
+            findings.Add(node.NodeId, node.Hostname, $"task {check.TaskId} cannot reach its peers on network {check.Network}: {check.PeerProblem}", "allow the data path port between the nodes, and the next port for an encrypted network; or replace the task with service update --force");
         }
     }
 

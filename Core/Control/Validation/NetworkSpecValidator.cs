@@ -45,6 +45,11 @@ internal static class NetworkSpecValidator
             throw UseCaseException.Invalid($"driver name: network driver {driver} is not known, only {string.Join(", ", Drivers)}");
         }
 
+        if (driver == Overlay && spec.DriverConfig?.Options.GetValueOrDefault(NetworkMtu.Option) is { } mtu && !NetworkMtu.IsValid(mtu))
+        {
+            throw UseCaseException.Invalid($"{NetworkMtu.Rule}, not \"{mtu}\"");
+        }
+
         if (spec.Ingress && driver != Overlay)
         {
             throw UseCaseException.Unimplemented("only overlay driver is currently supported for ingress network");

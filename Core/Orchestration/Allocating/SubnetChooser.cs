@@ -19,6 +19,10 @@ internal sealed class SubnetChooser
 
     private static readonly Subnet DefaultPool = new(10 << 24, 8);
 
+    // Where the search begins in the default pool. LANs are often in 10.0.0.0/16, so that block is used last, and the ingress subnet, which must not contain
+    // clients' addresses, is a rarely used one.
+    private const long DefaultStart = (10 << 24) | (1 << 16), DefaultIngressStart = (10 << 24) | (239 << 16);
+
     private const long BeforeAll = -1;
 
     private readonly Dictionary<long, Subnet> _used = [];
@@ -75,15 +79,18 @@ internal sealed class SubnetChooser
     /// <param name="isIngress">True for the network that published ports go through.</param>
     public Subnet? TakeNext(bool isIngress)
     {
+        var isDefault = _pools.AsSpan().SequenceEqual([DefaultPool]);
+        var start = !isDefault ? _cursor.Address : isIngress ? DefaultIngressStart : Math.Max(_cursor.Address, DefaultStart);
+
         // Once around, and the rest of the first pool again.
         for (var i = 0; i <= _pools.Length; i++)
         {
             var number = (_cursor.Pool + i) % _pools.Length;
-            var (pool, from) = (_pools[number], i == 0 ? _cursor.Address : 0);
+            var (pool, from) = (_pools[number], i == 0 ? start : 0);
             var prefix = Math.Max(pool.Prefix, isIngress ? Math.Clamp(pool.Prefix + PoolBits, Math.Max(0, _prefix - IngressBits), _prefix) : _prefix);
             if (NextIn(pool, Math.Max(from, pool.First), prefix) is { } found)
             {
-                _cursor = (number, found.Last + 1L);
+                _cursor = isDefault && isIngress ? _cursor : (number, found.Last + 1L);
                 Take(found);
                 return found;
             }

@@ -45,12 +45,6 @@ public sealed class StateDirectory : IDisposable
     /// <summary>Directory of the files of secrets and configs where there is none in memory.</summary>
     public string FilesDirectory => System.IO.Path.Combine(WorkerDirectory, "files");
 
-    /// <summary>File of the network devices that a worker's engine needs.</summary>
-    public string DevicesFile => DevicesOf(Path);
-
-    /// <summary>File of a worker's private key for encrypted networks.</summary>
-    public string NetworkKeyFile => System.IO.Path.Combine(WorkerDirectory, "network-key");
-
     /// <summary>File of what the node knows of managers.</summary>
     public string ManagersFile => ManagersFileOf(Path);
 
@@ -103,9 +97,6 @@ public sealed class StateDirectory : IDisposable
             throw new IOException($"state directory {full} is in use by another process: stop the node first", e);
         }
     }
-
-    /// <summary>File of the network devices that the engine of a node needs, which runs or not.</summary>
-    public static string DevicesOf(string path) => System.IO.Path.Combine(path, "worker", "network-devices");
 
     /// <summary>True when the directory holds a node's identity.</summary>
     public bool HasIdentity =>

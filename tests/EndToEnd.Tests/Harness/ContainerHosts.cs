@@ -67,6 +67,10 @@ internal sealed class ContainerHosts : IAsyncDisposable
     public async Task<string> AddressAsync(int host, string service, string network) =>
         (await _engines[host].DoAsync("inspect", "--format", $"{{{{(index .NetworkSettings.Networks \"{network}\").IPAddress}}}}", await ContainerAsync(host, service))).Trim();
 
+    /// <summary>The task's address in the ingress network, which the engine does not know.</summary>
+    public async Task<string> IngressAddressAsync(int host, string service) =>
+        (await _engines[host].DoAsync("exec", await ContainerAsync(host, service), "/bin/busybox", "ip", "-4", "addr", "show", "ingress0")).Split("inet ")[1].Split('/')[0];
+
     /// <summary>The addresses that a task of the service on that host finds for a name.</summary>
     public async Task<List<string>> FindAsync(int host, string service, string name)
     {
@@ -85,6 +89,7 @@ internal sealed class ContainerHosts : IAsyncDisposable
         var containers = (await engine.DoAsync("ps", "-q")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         await engine.DoAsync(["kill", .. containers]);
         await engine.StopAsync();
+        await Cli.Wrap("sh").WithArguments(["-c", "ip netns pids \"$0\" | xargs -r kill -KILL", _network.NameOf(host)]).WithValidation(CommandResultValidation.None).ExecuteAsync();
         await ForgetRouterAsync(host);
         var boot = NetworkNamespace.Start(_network.NameOf(host), BuiltPrograms.Swarmd, [beforeEngine, "-d", Swarm.DirectoryOf(name)]);
         Assert.True(await boot.WaitAsync(TimeSpan.FromMinutes(1)) == 0, boot.Log);

@@ -8,21 +8,21 @@ namespace SwarmOrleans.Tests.Simulation.World;
 /// A node's part in the swarm's networks, less the kernel: the real account of what managers say, and the real questions that routers ask each other before a task
 /// stops, on simulated links.
 /// </summary>
-internal sealed class SimRouter : IRouterMail
+internal sealed class SimRouter : IPeerSocket
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Channel<(byte[] Message, string Node)> _received = Channel.CreateUnbounded<(byte[] Message, string Node)>();
     private readonly SimWorld _world;
     private readonly SimAgent _agent;
-    private readonly CarrierState _state;
-    private readonly ClosedTasks _closed;
+    private readonly OverlayState _state;
+    private readonly BackendRemoval _closed;
 
     public SimRouter(SimWorld world, SimAgent agent)
     {
         (_world, _agent) = (world, agent);
-        _state = new CarrierState(agent.NodeId, Follow);
-        _closed = new ClosedTasks(this, world.Time);
+        _state = new OverlayState(agent.NodeId, Follow);
+        _closed = new BackendRemoval(this, world.Time, _state.Withdraw);
     }
 
     /// <summary>Called when a task is about to get its stop signal, with how long that was put off.</summary>
@@ -43,7 +43,7 @@ internal sealed class SimRouter : IRouterMail
 
     public void Leave(string taskId) => _state.Leave(taskId);
 
-    /// <summary>As <see cref="NetworkCarrier"/> does it, whose rules are in force at once here.</summary>
+    /// <summary>As <see cref="OverlayNetworking"/> does it, whose rules are in force at once here.</summary>
     public async Task CloseAsync(string taskId, CancellationToken cancellationToken)
     {
         var begin = _world.Time.Elapsed;
@@ -52,7 +52,7 @@ internal sealed class SimRouter : IRouterMail
             await Task.Delay(TimeSpan.FromMilliseconds(50), _world.Time, cancellationToken);
         }
 
-        await _closed.WaitAsync(taskId, _state.ChoosersOf(taskId), cancellationToken);
+        await _closed.WaitAsync(taskId, _state.LoadBalancersOf(taskId), cancellationToken);
         OnStop(taskId, _world.Time.Elapsed - begin);
     }
 
@@ -73,7 +73,7 @@ internal sealed class SimRouter : IRouterMail
         // The world goes as a whole.
     }
 
-    private void Follow() => _closed.Open = Open = _state.Plan(_ => 1500)?.Open ?? Open;
+    private void Follow() => _closed.Open = Open = _state.Plan(HostLink.Ethernet)?.Open ?? Open;
 
     private string HopOf(SimAgent agent) => Mesh.Hop(_world.Observer.Current.Find<Node>(agent.NodeId)!.NetworkNumber);
 }

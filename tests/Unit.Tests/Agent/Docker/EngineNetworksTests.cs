@@ -1,6 +1,8 @@
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Contracts;
+using static SwarmOrleans.Tests.Unit.Agent.Networks.NetworkWorld;
+using CreateContainerParameters = Docker.DotNet.Models.CreateContainerParameters;
 
 namespace SwarmOrleans.Tests.Unit.Agent;
 
@@ -10,13 +12,13 @@ public sealed class EngineNetworksTests
     [Fact]
     public void PredefinedNetworks_AreModesOfTheContainer_OthersHaveNames()
     {
-        Assert.Null(EngineNetworks.ModeOf(TaskOn()));
+        Assert.Empty(ContainerNetworks.EndpointsOf(TaskOn()));
         var onHost = TaskOn(Network("host", "host", isPredefined: true));
-        Assert.Equal(("host", true), (EngineNetworks.ModeOf(onHost), EngineNetworks.NamesOf(onHost) is null));
+        Assert.Equal(("host", true), (Container(onHost).HostConfig!.NetworkMode, Container(onHost).NetworkingConfig is null));
         var onOwn = TaskOn(Network("lan", "macvlan"), Network("bridge", "bridge", isPredefined: true));
         onOwn.Networks[0].Aliases.Add("db");
-        Assert.Equal("lan", EngineNetworks.ModeOf(onOwn));
-        var (name, settings) = Assert.Single(EngineNetworks.NamesOf(onOwn)!.EndpointsConfig);
+        Assert.Equal("lan", Container(onOwn).HostConfig!.NetworkMode);
+        var (name, settings) = Assert.Single(Container(onOwn).NetworkingConfig!.EndpointsConfig);
         Assert.Equal("lan", name);
         Assert.Equal(["db", "web"], settings.Aliases);
     }
@@ -26,20 +28,51 @@ public sealed class EngineNetworksTests
     {
         var task = TaskOn(Network("bridge", "bridge", isPredefined: true));
         task.Networks[0].Aliases.Add("db");
-        Assert.Null(EngineNetworks.NamesOf(task));
+        Assert.Null(Container(task).NetworkingConfig);
         task.Networks[0].DriverAttachmentOpts["x"] = "y";
-        var settings = Assert.Single(EngineNetworks.NamesOf(task)!.EndpointsConfig).Value;
+        var settings = Assert.Single(Container(task).NetworkingConfig!.EndpointsConfig).Value;
         Assert.Empty(settings.Aliases);
         Assert.Equal("y", settings.DriverOpts["x"]);
     }
 
     [Fact]
-    public void NetworksThatSpanNodes_AreRefused()
+    public void OverlayNetworks_AreRefusedWithoutOverlayNetworking()
     {
-        EngineNetworks.Require(TaskOn(Network("lan", "macvlan")));
+        TaskOverlay.RequireNone(TaskOn(Network("lan", "macvlan")));
         var task = TaskOn(Network("wide", "overlay"));
         task.Networks[0].Addresses.Add("10.0.0.2/24");
-        Assert.StartsWith("network wide spans nodes", Assert.Throws<TaskException>(() => EngineNetworks.Require(task)).Message, StringComparison.Ordinal);
+        Assert.StartsWith("network wide is an overlay network", Assert.Throws<TaskException>(() => TaskOverlay.RequireNone(task)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void IngressNetwork_IsNotTheEngines_SoATaskWithOnlyPortsUsesTheGatewayBridge()
+    {
+        var task = new SwarmTask { Networks = { Attachment("ingress", 4096, "10.0.0", "10.0.0.5") } };
+        Assert.Equal("docker_gwbridge", Container(task).HostConfig!.NetworkMode);
+        task.Networks.Add(Attachment("shop", 4097, "10.1.0", "10.1.0.5"));
+        Assert.Equal(["shop 10.1.0.5"], ContainerNetworks.EndpointsOf(task).Select(e => $"{e.Name} {e.Settings.IPAMConfig!.IPv4Address}"));
+        task.Networks.Add(new NetworkAttachment { Network = Network("host", "host", isPredefined: true) });
+        Assert.Contains("mode=host", Assert.Throws<TaskException>(() => Container(task)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, 41, "192.0.2.1")]
+    [InlineData(true, 46, "")]
+    [InlineData(false, 41, "")]
+    public void InternalTask_OnAnOldEngine_GetsNoUpstreamDns(bool isInternal, int api, string expected) => Assert.Equal(
+        expected, string.Concat(Container(new SwarmTask { Networks = { Attachment("shop", 4097, "10.1.0", "10.1.0.5", isInternal) } }, api).HostConfig!.DNS ?? []));
+
+    [Theory]
+    [InlineData("127.0.0.1\tlocalhost\n10.9.9.9\textra\n10.2.0.5\tme\n10.1.0.5\tme\n", "10.2.0.5")]
+    [InlineData("$(reboot)\tme", "10.1.0.5")]
+    public void OwnAddress_IsTheFirstOfTheContainersInItsHostsFile(string hosts, string expected) =>
+        Assert.Equal(Subnet.TryParseAddress(expected), ContainerNetworks.OwnAddress(hosts, ["10.1.0.5", "10.2.0.5"]));
+
+    private static CreateContainerParameters Container(SwarmTask task, int api = 46)
+    {
+        var container = new CreateContainerParameters { HostConfig = new() };
+        ContainerNetworks.Apply(container, ContainerNetworks.EndpointsOf(task), new System.Version(1, api));
+        return container;
     }
 
     private static SwarmTask TaskOn(params Network[] networks) => new()

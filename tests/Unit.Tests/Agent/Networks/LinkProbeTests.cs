@@ -6,13 +6,13 @@ namespace SwarmOrleans.Tests.Unit.Agent.Networks;
 public sealed class LinkProbeTests : IDisposable
 {
     private readonly VirtualThread _thread = new();
-    private readonly MailLinks _links;
+    private readonly PeerLinks _links;
     private readonly LinkProbe _probe;
     private readonly LinkProbe _other;
 
     public LinkProbeTests()
     {
-        _links = new MailLinks(_thread.Time);
+        _links = new PeerLinks(_thread.Time);
         (_probe, _other) = (new LinkProbe(_links.Join(1), _thread.Time), new LinkProbe(_links.Join(2), _thread.Time));
     }
 

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Tests.Unit.Agent.Networks;
 /// <summary>What a node's router is told, word for word. That kernels do what it says: <c>NodeNetworkTests</c>.</summary>
 public sealed class RouterPlanTests
 {
-    private static readonly RouterPicture Quiet = Plan(State(), Local("t1", "10.1.0.5"))!;
+    private static readonly RouterConfig Quiet = Plan(State(), Local("t1", "10.1.0.5"))!;
 
     [Fact]
     public void NodeWithoutTasksOnNetworks_WhereNobodyPublishesAPort_NeedsNoRouter()
@@ -22,20 +22,11 @@ public sealed class RouterPlanTests
     public void NothingChanged_NothingIsDone() => Assert.Equal("", RouterScript.Change(Quiet, Plan(State(), Local("t1", "10.1.0.5"))!));
 
     [Fact]
-    public void FirstTaskOnANetwork_GetsACable_AndMaySendWithItsOwnAddressAlone() => Assert.Equal(
+    public void FirstTaskOnANetwork_MaySendOnlyFromItsAddressIntoItsNetwork() => Assert.Equal(
         """
-        ip -batch - <<E
-        link add so-n4097 mtu 1450 type veth peer name n4097 mtu 1450 netns $so
-        link set so-n4097 mtu 1450 addrgenmode none up
-        E
-        ip -n $so -batch - <<E
-        addr replace 10.1.0.1/24 dev n4097
-        link set n4097 mtu 1450 up
-        E
-        nsenter --net=/run/netns/$so sh -ec 'for d in n4097; do echo 0 >/proc/sys/net/ipv4/neigh/$d/proxy_delay; done'
         nsenter --net=/run/netns/$so nft -f - <<'E'
-        add element ip swarmorleans own { "n4097" . 02:42:0a:01:00:05 . 10.1.0.5 }
-        add element ip swarmorleans reach { "n4097" . 10.1.0.0/24 }
+        add element ip swarmorleans own { "n0a010005" . 10.1.0.5 }
+        add element ip swarmorleans reach { "n0a010005" . 10.1.0.0/24 }
         add element ip swarmorleans self { 10.1.0.5 . 10.1.0.5 }
         E
 
@@ -55,11 +46,12 @@ public sealed class RouterPlanTests
             nsenter --net=/run/netns/$so nft -f - <<'E'
             add chain ip swarmorleans p_tcp_8080
             flush chain ip swarmorleans p_tcp_8080
-            add rule ip swarmorleans p_tcp_8080 meta l4proto tcp dnat ip addr . port to numgen random mod 1 map { 0 : 10.0.0.6 . 80 }
+            add rule ip swarmorleans p_tcp_8080 meta l4proto tcp dnat ip to numgen random mod 1 map { 0 : 10.0.0.6 } : tcp dport map @tcp_targets
             add chain ip swarmorleans v_10_1_0_200
             flush chain ip swarmorleans v_10_1_0_200
             add rule ip swarmorleans v_10_1_0_200 dnat ip to numgen random mod 1 map { 0 : 10.1.0.6 }
             add element ip swarmorleans published { tcp . 8080 : jump p_tcp_8080 }
+            add element ip swarmorleans tcp_targets { 8080 : 80 }
             add element ip swarmorleans virtual { 10.1.0.200 : jump v_10_1_0_200 }
             E
             nft -f - <<'E'
@@ -74,6 +66,7 @@ public sealed class RouterPlanTests
             """
             nsenter --net=/run/netns/$so nft -f - <<'E'
             delete element ip swarmorleans published { tcp . 8080 : jump p_tcp_8080 }
+            delete element ip swarmorleans tcp_targets { 8080 : 80 }
             delete element ip swarmorleans virtual { 10.1.0.200 : jump v_10_1_0_200 }
             flush chain ip swarmorleans p_tcp_8080
             delete chain ip swarmorleans p_tcp_8080
@@ -83,8 +76,6 @@ public sealed class RouterPlanTests
             nft -f - <<'E'
             delete element ip swarmorleans ports { tcp . 8080 }
             E
-            nsenter --net=/run/netns/$so conntrack -D -p udp -r 10.0.0.6 >/dev/null 2>&1 || :
-            nsenter --net=/run/netns/$so conntrack -D -p udp -r 10.1.0.6 >/dev/null 2>&1 || :
             ip -n $so -force -batch - <<E 2>/dev/null || :
             route del 10.0.0.6/32 via 240.0.0.2 dev vx0
             route del 10.1.0.6/32 via 240.0.0.2 dev vx0
@@ -109,24 +100,65 @@ public sealed class RouterPlanTests
     }
 
     [Fact]
-    public void TaskOnInternalNetworksAlone_HasNoWayOut()
+    public void UnconvertedNode_GivesInternalTasksNoExternalAccess()
     {
-        Assert.Equal(["10.1.0.5"], Plan(State(), Local("t1", "10.1.0.5", isInternal: true))!.Inside.Elements["confined"]);
-        Assert.DoesNotContain("confined", Quiet.Inside.Elements.Keys);
+        Assert.Equal(["10.1.0.5"], Unconverted(Local("t1", "10.1.0.5", isInternal: true)).Inside.Elements["confined"]);
+        Assert.DoesNotContain("confined", Unconverted(Local("t1", "10.1.0.5")).Inside.Elements.Keys);
     }
 
     [Fact]
-    public void TaskOnTwoNetworks_MaySendFromBothAddressesByEither()
+    public void TaskOnTwoNetworks_MaySendFromBothAddressesByEither_OnlyOnAnUnconvertedNode()
     {
         var task = LocalTask.Of(new SwarmTask { Id = "t", Networks = { Attachment("ingress", 4096, "10.0.0", "10.0.0.5"), Attachment("shop", 4097, "10.1.0", "10.1.0.5") } })!;
-        var plan = Plan(State(), task)!;
+        var plan = Unconverted(task);
         Assert.Equal(
             [
                 "\"n4096\" . 02:42:0a:00:00:05 . 10.0.0.5", "\"n4096\" . 02:42:0a:00:00:05 . 10.1.0.5",
                 "\"n4097\" . 02:42:0a:01:00:05 . 10.0.0.5", "\"n4097\" . 02:42:0a:01:00:05 . 10.1.0.5",
             ],
-            plan.Inside.Elements["own"]);
-        Assert.Equal(["\"n4097\" . 10.1.0.0/24"], plan.Inside.Elements["reach"]);
+            plan.Inside.Elements["macvlan_own"]);
+        Assert.Equal(["\"n0a010005\" . 10.1.0.0/24", "\"n4097\" . 10.1.0.0/24"], plan.Inside.Elements["reach"]);
+        Assert.Equal(["\"n0a000005\" . 10.0.0.5", "\"n0a010005\" . 10.1.0.5"], Plan(State(), task)!.Inside.Elements["own"]);
+    }
+
+    [Fact]
+    public void ChangeOfBackends_CostsTheSameForThousandsOfPorts() => Assert.Equal(
+        RouterScript.Change(UdpPlan("10.1.0.6", 1), UdpPlan("10.1.0.7", 1)), RouterScript.Change(UdpPlan("10.1.0.6", 2000), UdpPlan("10.1.0.7", 2000)));
+
+    [Fact]
+    public void UdpFlows_AreStale_ForRemovedBackendsAndChangedPortsOnly()
+    {
+        const uint Host = 0xc0a80701, Old = 0x0a010006, New = 0x0a010007;
+        var (before, after) = (UdpPlan("10.1.0.6", 1), UdpPlan("10.1.0.7", 2));
+        var (stale, router) = (StaleFlows.Between(before, after)!, after.Self.RouterEnd);
+        Assert.Null(StaleFlows.Between(before, before));
+        Assert.True(stale.InRouter(new UdpFlow(router, 10000, Old)));
+        Assert.False(stale.InRouter(new UdpFlow(router, 10000, New)));
+        Assert.False(stale.InRouter(new UdpFlow(Old, 53, Old)));
+        Assert.True(stale.OnHost(new UdpFlow(Host, 10001, Host)));
+        Assert.False(stale.OnHost(new UdpFlow(Host, 10000, router)));
+        Assert.True(StaleFlows.Between(after, before)!.OnHost(new UdpFlow(Host, 10001, router)));
+    }
+
+    [Theory]
+    [InlineData("www", true)]
+    [InlineData("other", false)]
+    public void StartingTask_IsABackend_OnlyIfItsHostNameIsTheVip_AndNoneIsHealthy(string hostname, bool isBackend)
+    {
+        var starting = TaskItem("t2", "n2", "10.1.0.6", isOpen: false);
+        starting.Task.IsStarting = true;
+        starting.Task.Names.Add(hostname);
+        Assert.Equal(isBackend, Plan(State(WebService(true), starting))!.Backends.Contains("10.1.0.6"));
+        Assert.Equal(["10.1.0.7"], Plan(State(WebService(true), starting, TaskItem("t3", "n2", "10.1.0.7")))!.Backends);
+    }
+
+    [Fact]
+    public void StoredNetworkWithATinyMtu_RejectsItsOwnTasks()
+    {
+        var network = Attachment("shop", 4097, "10.1.0", "10.1.0.5").Network;
+        network.DriverState.Options[NetworkMtu.Option] = "10";
+        var error = Assert.Throws<SwarmOrleans.Agent.TaskException>(() => LocalNetwork.Of(network));
+        Assert.Equal((false, $"network shop: {NetworkMtu.Rule}, not 10; recreate the network"), (error.IsTemporary, error.Message));
     }
 
     [Theory]
@@ -135,5 +167,14 @@ public sealed class RouterPlanTests
     [InlineData("192.168.7.9\nE")]
     public void NodeThatSaysNoPlainAddress_IsLeftOut(string address) => Assert.Equal(["n1", "n2"], State(Node("n9", 9, address)).Nodes.Keys);
 
-    private static RouterPicture? Plan(NetworkState state, params LocalTask[] tasks) => RouterPlan.Of(state, tasks, "n1", _ => 1500);
+    private static RouterConfig? Plan(NetworkState state, params LocalTask[] tasks) => RouterPlan.Of(state, tasks, "n1", HostLink.Ethernet);
+
+    private static RouterConfig Unconverted(params LocalTask[] tasks) => RouterPlan.Of(State(), tasks, "n1", HostLink.Ethernet, new MacvlanDevices("", 'n'))!;
+
+    private static RouterConfig UdpPlan(string backend, int ports)
+    {
+        var service = WebService(isPublished: false, hasAddress: false);
+        service.Service.Ports.AddRange(Enumerable.Range(10000, ports).Select(p => new PortConfig { Protocol = PortConfig.Types.Protocol.Udp, PublishedPort = (uint)p, TargetPort = 53 }));
+        return Plan(State(service, TaskItem("t2", "n2", backend)))!;
+    }
 }

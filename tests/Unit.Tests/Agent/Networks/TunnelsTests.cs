@@ -9,7 +9,7 @@ namespace SwarmOrleans.Tests.Unit.Agent.Networks;
 public sealed class TunnelsTests
 {
     private static readonly NetworkItem Able1 = Node("n1", 1, canEncrypt: true), Able2 = Node("n2", 2, canEncrypt: true);
-    private static readonly RouterPicture Alone = Plan(State(Able1, Able2));
+    private static readonly RouterConfig Alone = Plan(State(Able1, Able2));
 
     [Fact]
     public void NodeWithATask_HasADevice_ThatSendsThroughWireGuardAlone() => Assert.Equal(
@@ -20,7 +20,7 @@ public sealed class TunnelsTests
         *)
         ip -n $so link del $wg 2>/dev/null || :
         ip link del $wg 2>/dev/null || :
-        ip link add $wg type wireguard 2>/dev/null || setsid wireguard-go $wg >/dev/null 2>&1 || { echo "WireGuard is neither in the kernel nor in a program wireguard-go that works" >&2; exit 1; }
+        ip link add $wg type wireguard 2>/dev/null || setsid wireguard-go $wg >/dev/null 2>&1 || { echo "the kernel has no WireGuard, and wireguard-go is missing or failed" >&2; exit 1; }
         wg show $wg >/dev/null
         ip link set $wg netns $so
         ip -n $so link set $wg mtu 1440 up
@@ -83,14 +83,14 @@ public sealed class TunnelsTests
     }
 
     [Fact]
-    public void Packets_AreShorter() => Assert.Contains("network 4097 10.1.0.1/24 1390", Alone.Parts.Keys);
+    public void Mtu_LeavesRoomForWireGuard() => Assert.Equal(1390, DaemonPlan.Of(State(), [Local("t1", "10.1.0.5", isEncrypted: true)], Alone.Self).Networks[0].Mtu);
 
     [Fact]
-    public void NetworkOfPublishedPorts_IsNotServed()
+    public void EncryptedIngressNetwork_IsNotSupported()
     {
         var attachment = Attachment("ingress", 4096, "10.0.0", "10.0.0.5", isEncrypted: true);
-        Assert.Contains("published ports", Assert.Throws<TaskException>(() => LocalNetwork.Of(attachment.Network)).Message, StringComparison.Ordinal);
+        Assert.Contains("encrypted ingress network", Assert.Throws<TaskException>(() => LocalNetwork.Of(attachment.Network)).Message, StringComparison.Ordinal);
     }
 
-    private static RouterPicture Plan(NetworkState state) => RouterPlan.Of(state, [Local("t1", "10.1.0.5", isEncrypted: true)], "n1", _ => 1500)!;
+    private static RouterConfig Plan(NetworkState state) => RouterPlan.Of(state, [Local("t1", "10.1.0.5", isEncrypted: true)], "n1", HostLink.Ethernet)!;
 }

@@ -40,6 +40,29 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
         Assert.Equal(["shop 10.1.0.6", "ingress 10.0.0.5, shop 10.1.0.5"], told.Select(i => i.Task).OfType<NetworkTask>().OrderBy(t => t.Id).Select(t => Spell(t.Addresses)));
     }
 
+    [Theory]
+    [InlineData(TaskState.Ready, "")]
+    [InlineData(TaskState.Starting, "web.3.t2 0123456789ab member-3")]
+    public async Task TaskNames_AreSentFromItsStartOn(TaskState state, string expected)
+    {
+        var task = TaskOf("t2", "n2", (Shop, "10.1.0.5/24"));
+        (task.Slot, task.ServiceAnnotations, task.Spec.Container) = (3, new Annotations { Name = "web" }, new ContainerSpec { Hostname = "member-{{.Task.Slot}}" });
+        task.Status = new SwarmTaskStatus { State = state, Container = new ContainerStatus { ContainerId = "0123456789abcdef" } };
+        await WorldAsync(task, TaskOf("t1", "n1", (Shop, "10.1.0.6/24")));
+        Assert.Equal(expected, string.Join(' ', Tell("n1").Single(i => i.Task?.Id == "t2").Task.Names));
+    }
+
+    [Theory]
+    [InlineData(true, 7789, 7789)]
+    [InlineData(true, 0, 4789)]
+    [InlineData(false, 7789, 4789)]
+    public void DataPathPort_IsTheClusters_UnlessTheNodeHasItsOwn(bool usesClusterPort, uint clusterPort, uint expected)
+    {
+        var node = NodeOf("n1", 1);
+        node.Description.NetworkOffer.UsesClusterPort = usesClusterPort;
+        Assert.Equal(expected, NetworkItems.Of(node, clusterPort)!.Node.Port);
+    }
+
     [Fact]
     public async Task NodeWhoseAgentCarriesNone_SuchAsADockerEngine_HearsNothing()
     {

@@ -1,0 +1,104 @@
+using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Contracts;
+using ContainerStatus = SwarmOrleans.Contracts.ContainerStatus;
+using Network = SwarmOrleans.Contracts.Network;
+
+namespace SwarmOrleans.Agent.Docker;
+
+/// <summary>
+/// Runs the task that holds this node's address range in an attachable network (NET-12). It keeps the network on the engine, and reports the standalone
+/// containers on it in the task's status, from which other nodes get their names.
+/// </summary>
+internal sealed class AttachableNetworkController : ITaskController, IProgress<Message>
+{
+    // The engine has no network event for a renamed container.
+    private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10), BatchInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly AsyncSignal _changed = new();
+    private readonly SwarmTask _task;
+    private readonly Engine _engine;
+    private readonly OverlayNetworking _overlay;
+    private readonly Network _network;
+    private readonly Subnet _range;
+
+    public AttachableNetworkController(SwarmTask task, Engine engine, OverlayNetworking overlay)
+    {
+        (_task, _engine, _overlay, _network) = (task, engine, overlay, task.Networks[0].Network);
+        _range = GuestRanges.Of([.. task.Networks[0].Addresses.Select(Subnet.TryParseAddress).OfType<uint>()]);
+        overlay.Join(task);
+        engine.Networks.SetRange(_network, _range);
+    }
+
+    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // The managers do not replace this task, so every error is retried.
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _overlay.ReadyAsync(_task.Id, cancellationToken);
+            await Errors.TranslateAsync(() => _engine.Networks.EnsureAttachableAsync(_network));
+        }
+        catch (TaskException e) when (!e.IsTemporary)
+        {
+            throw new TaskException(e.Message, isTemporary: true, inner: e);
+        }
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task WaitAsync(CancellationToken cancellationToken) => WaitAsync(_ => { }, cancellationToken);
+
+    public async Task WaitAsync(Action<ContainerStatus> report, CancellationToken cancellationToken)
+    {
+        var name = _network.Spec.Annotations.Name;
+        using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var (events, reported) = (Task.CompletedTask, default(StandaloneContainers));
+        try
+        {
+            while (true)
+            {
+                events = events.IsCompleted ? WatchAsync(name, watching.Token) : events;
+                await PrepareAsync(cancellationToken);
+                var containers = await Errors.TranslateAsync(() => _engine.Client.ListStandaloneAsync(name, _range), isRepeated: true);
+                if (!containers.Equals(reported))
+                {
+                    _overlay.SetStandalone(_task.Id, reported = containers);
+                    report(new ContainerStatus { Standalone = containers });
+                }
+
+                await _changed.WaitAsync(ResyncInterval, _overlay.Time, cancellationToken);
+                await Task.Delay(BatchInterval, _overlay.Time, cancellationToken);
+            }
+        }
+        finally
+        {
+            await watching.CancelAsync();
+        }
+    }
+
+    public void Report(Message value) => _changed.Set();
+
+    public Task ShutdownAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task RemoveAsync(CancellationToken cancellationToken)
+    {
+        _engine.Networks.SetRange(_network, null);
+        await Errors.TranslateAsync(() => _engine.Networks.RemoveAsync(_task));
+        _overlay.Leave(_task.Id);
+    }
+
+    public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult<ContainerStatus?>(null);
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    // However the stream ends, the next pass finds out whether the engine is down.
+    private async Task WatchAsync(string network, CancellationToken cancellationToken)
+    {
+        var filters = EngineNetworkCalls.Filter("type", "network").Concat(EngineNetworkCalls.Filter("network", network)).ToDictionary();
+        await Task.WhenAny(_engine.Client.System.MonitorEventsAsync(new ContainerEventsParameters { Filters = filters }, this, cancellationToken));
+        await Task.Delay(TimeSpan.FromSeconds(1), _overlay.Time, cancellationToken);
+        _changed.Set();
+    }
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics;
+
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>Starts the network daemon so that it outlives the agent.</summary>
+internal interface IDaemonLauncher
+{
+    /// <summary>Where the operator finds the daemon's log.</summary>
+    string Log { get; }
+
+    Task StartAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>Starts the systemd unit that <c>SWARMD_NETWORK_UNIT</c> names, or else a detached copy of this program.</summary>
+internal sealed class DaemonLauncher(NetworkFiles files, IShell shell) : IDaemonLauncher
+{
+    /// <summary>Runtime settings for a small heap and few threads. The systemd unit has the same.</summary>
+    public static readonly string[] Variables = ["DOTNET_GCgen0size=100000", "DOTNET_gcConcurrent=0", "DOTNET_EnableDiagnostics=0", "DOTNET_TieredCompilation=0"];
+
+    private readonly string? _unit = Environment.GetEnvironmentVariable("SWARMD_NETWORK_UNIT");
+
+    // Read at once: the program's path is lost when an upgrade replaces the file.
+    private readonly string[] _commandLine = CommandLineOf(files);
+
+    public string Log => string.IsNullOrEmpty(_unit) ? files.DaemonLog : $"journalctl -u {_unit}";
+
+    public static string[] CommandLineOf(NetworkFiles files) =>
+    [
+        Environment.ProcessPath!, .. Environment.GetCommandLineArgs().Take(Path.GetFileName(Environment.ProcessPath) == "dotnet" ? 1 : 0),
+        NetworkDaemon.Command, NetworkDaemon.StateOption, files.StateDirectory, NetworkDaemon.ExitOption,
+    ];
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!string.IsNullOrEmpty(_unit))
+        {
+            return shell.RunAsync("systemctl start -- \"$SWARMD_NETWORK_UNIT\"\n", cancellationToken);
+        }
+
+        // In a session of its own it does not get the terminal's Ctrl-C.
+        const string Detach = """exec setsid env -u NOTIFY_SOCKET "$@" </dev/null >>"$0" 2>&1""";
+        Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Detach, files.DaemonLog, .. Variables, .. _commandLine]) { WorkingDirectory = "/" })!.Dispose();
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,64 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Networks;
+
+/// <content>Whether the node provides overlay networking, as it reports to its managers.</content>
+public sealed partial class OverlayNetworking
+{
+    private readonly Lock _openingLock = new();
+    private Task _opening = Task.CompletedTask;
+    private FileStream? _hostLock;
+    private ByteString _key = ByteString.Empty;
+    private string _hostProblem = "";
+
+    /// <summary>Why the node has no overlay networking; empty if it has.</summary>
+    internal string Refusal { get; private set; } = "it has not started yet";
+
+    /// <summary>Starts overlay networking if the host allows it. Call it again later: a program may have been installed, or another agent stopped.</summary>
+    /// <returns>What the node reports to its managers; null if it has no overlay networking, which the log explains.</returns>
+    public async Task<NetworkOffer?> OfferAsync(CancellationToken cancellationToken)
+    {
+        lock (_openingLock)
+        {
+            _opening = Refusal.Length > 0 && _opening.IsCompleted ? Task.Run(OpenAsync, CancellationToken.None) : _opening;
+        }
+
+        await _opening.WaitAsync(cancellationToken);
+        return Refusal.Length > 0 ? null : new NetworkOffer
+        {
+            Address = _options.Address,
+            Port = _options.Port > 0 ? _options.Port : DefaultPort,
+
+            // An unconverted node keeps the port that its running tasks use.
+            UsesClusterPort = _options.Port == 0 && Macvlan is null,
+            TakesGuests = true,
+            EncryptionKey = _key,
+        };
+    }
+
+    /// <summary>Takes the host's overlay networking, which only one agent can hold.</summary>
+    internal bool TryHoldHost() => Environment.IsPrivilegedProcess && (_hostLock ??= HostNetwork.TryLock(HostNames.AgentLock)) is not null;
+
+    private async Task OpenAsync()
+    {
+        var refusal = !Environment.IsPrivilegedProcess ? "swarmd does not run as root"
+            : !TryHoldHost() ? "another agent on this host provides it"
+            : _hostProblem = await HostNetwork.ProbeAsync(_shell, _life.Token);
+        if (refusal.Length == 0)
+        {
+            _key = await EncryptionKey.FindAsync(Files.Key, _shell, _options.Logger);
+            _running = RunAsync(_life.Token);
+        }
+        else if (refusal != Refusal)
+        {
+            LogRefusal(_options.Logger, refusal);
+        }
+
+        Refusal = refusal;
+    }
+
+    [LoggerMessage(6302, LogLevel.Information, "overlay networking is unavailable on this node: {Reason}")]
+    private static partial void LogRefusal(ILogger logger, string reason);
+}

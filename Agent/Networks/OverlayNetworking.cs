@@ -1,0 +1,247 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>
+/// Provides overlay networking for the containers of this host: keeps the router and the network daemon as the managers and the local tasks need them. Both keep
+/// working while the agent is down.
+/// </summary>
+public sealed partial class OverlayNetworking : IAsyncDisposable
+{
+    /// <summary>The default UDP port for VXLAN traffic between nodes.</summary>
+    public const uint DefaultPort = 4789;
+
+    private static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(50), CheckInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromSeconds(1), MaxBackoff = TimeSpan.FromSeconds(16);
+
+    private readonly AsyncSignal _changed = new();
+    private readonly CancellationTokenSource _life = new();
+    private readonly OverlayOptions _options;
+    private readonly OverlayState _state;
+    private readonly OverlayStorage _storage;
+    private readonly Shell _shell;
+    private readonly Router _router;
+    private Task _running = Task.CompletedTask;
+    private Attempt _last = new(0, "");
+
+    /// <summary>Loads the last known state. Nothing on the host changes before <see cref="OfferAsync"/>.</summary>
+    public OverlayNetworking(OverlayOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        (_options, Files) = (options, new NetworkFiles(options.StateDirectory));
+        _state = new OverlayState(options.NodeId, _changed.Set);
+        _storage = new OverlayStorage(Files, options.Logger);
+        _shell = new Shell(Files.Key);
+        _router = new Router(_shell, Time, _state.Withdraw);
+        Daemon = new DaemonSupervisor(new DaemonLauncher(Files, _shell), Time);
+        Macvlan = MacvlanDevices.Load(Files.MacvlanDevices);
+        if (_storage.LoadSnapshot() is { } snapshot)
+        {
+            _state.Apply(snapshot);
+        }
+    }
+
+    internal TimeProvider Time => _options.TimeProvider;
+
+    internal CancellationToken Stopping => _life.Token;
+
+    internal NetworkFiles Files { get; }
+
+    internal DaemonSupervisor Daemon { get; set; }
+
+    /// <summary>Null once the node uses the overlay driver.</summary>
+    internal MacvlanDevices? Macvlan { get; private set; }
+
+    internal HostLink Link { get; private set; } = HostLink.Ethernet;
+
+    /// <summary>Starts the network daemon if the engine may have overlay networks, which it cannot use or remove without the driver.</summary>
+    /// <exception cref="IOException">The daemon does not start.</exception>
+    public static Task RestoreAsync(string stateDirectory, TimeProvider time) => new NetworkFiles(stateDirectory) is var files && HasNetworks(files)
+        ? new DaemonSupervisor(new DaemonLauncher(files, new Shell()), time).EnsureAsync()
+        : Task.CompletedTask;
+
+    /// <summary>The same at the agent's start, when the engine may be waiting for the driver. A failure is logged, and the agent retries later.</summary>
+    public static async Task ResumeAsync(string stateDirectory, TimeProvider time, ILogger logger)
+    {
+        try
+        {
+            // If swarmd runs in a container, the engine is up and starts the daemon.
+            await (Docker.OwnContainer.ReadId() is null ? RestoreAsync(stateDirectory, time) : Task.CompletedTask);
+        }
+        catch (NetworkException e)
+        {
+            LogDaemonFailure(logger, e.Message);
+        }
+    }
+
+    /// <summary>Applies one message of the assignment stream.</summary>
+    public void Apply(AssignmentsMessage message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        _state.Apply(message);
+    }
+
+    /// <summary>Stops the network daemon and removes the router, if this process holds the host's overlay networking.</summary>
+    /// <param name="keepsRouter">Containers are still attached, and keep their connectivity.</param>
+    public async Task RemoveAsync(bool keepsRouter = false)
+    {
+        await StopAsync();
+        if (_hostLock is null)
+        {
+            return;
+        }
+
+        await Daemon.StopAsync();
+        if (!keepsRouter)
+        {
+            await _router.RemoveAsync();
+            _storage.Delete();
+        }
+    }
+
+    /// <summary>Stops following changes. The router and the network daemon keep running.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _hostLock?.Dispose();
+    }
+
+    /// <summary>The engine's macvlan networks are gone: from now on the node uses the overlay driver.</summary>
+    internal void CompleteConversion()
+    {
+        Macvlan?.Delete();
+        Macvlan = null;
+        _state.Invalidate();
+        LogConverted(_options.Logger);
+    }
+
+    private static bool HasNetworks(NetworkFiles files) => File.Exists(files.BootConfig) || MacvlanDevices.AreListedIn(files.MacvlanDevices);
+
+    private async Task StopAsync()
+    {
+        await _life.CancelAsync();
+        await Task.WhenAny(_opening);
+        await Task.WhenAny(_running);
+        _router.Dispose();
+    }
+
+    private Task RunAsync(CancellationToken cancellationToken)
+    {
+        _ = new DropWatch(_shell, () => _router.Applied?.Self.Port ?? DefaultPort, _options).RunAsync(cancellationToken);
+        return Task.WhenAll(ReconcileAsync(cancellationToken), SuperviseAsync(cancellationToken));
+    }
+
+    private async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        var (backoff, lastCheck) = (MinBackoff, Time.GetTimestamp());
+        while (true)
+        {
+            var hasChanged = await _changed.WaitAsync(CheckInterval, Time, cancellationToken);
+            var version = _state.Version;
+            try
+            {
+                if (!hasChanged || Time.GetElapsedTime(lastCheck) > CheckInterval)
+                {
+                    lastCheck = Time.GetTimestamp();
+                    hasChanged |= await CheckAsync(isQuiet: !hasChanged, cancellationToken);
+                }
+
+                await (hasChanged ? ApplyAsync(cancellationToken) : Task.CompletedTask);
+                backoff = MinBackoff;
+            }
+#pragma warning disable CA1031 // Every failure is reported to the waiting tasks and retried.
+            catch (Exception e) when (e is not OperationCanceledException)
+#pragma warning restore CA1031
+            {
+                LogFailure(_options.Logger, e.Message);
+                _router.Invalidate();
+                _changed.Set();
+                Publish(new Attempt(version, e.Message));
+                await Task.Delay(backoff, Time, cancellationToken);
+                backoff = backoff < MaxBackoff ? backoff * 2 : backoff;
+            }
+
+            await Task.Delay(BatchInterval, Time, cancellationToken);
+        }
+    }
+
+    // True if the desired state has to be applied again.
+    private async Task<bool> CheckAsync(bool isQuiet, CancellationToken cancellationToken)
+    {
+        if (_router.Applied is not { } applied)
+        {
+            return false;
+        }
+
+        if (!applied.IsNeeded && isQuiet)
+        {
+            await _router.RemoveAsync();
+            return true;
+        }
+
+        try
+        {
+            await _shell.RunAsync(RouterScript.Check(applied.Self), cancellationToken);
+            return HostNetwork.LinkOf(applied.Self.Address) != Link;
+        }
+        catch (NetworkException e)
+        {
+            LogFailure(_options.Logger, e.Message);
+            _router.Invalidate();
+            return true;
+        }
+    }
+
+    private async Task ApplyAsync(CancellationToken cancellationToken)
+    {
+        Link = _state.Self is { } self ? HostNetwork.LinkOf(self.Address) : Link;
+        if (_state.Plan(Link, Macvlan) is not { } plan)
+        {
+            return;
+        }
+
+        await _router.ApplyAsync(plan.Router, cancellationToken);
+        plan.Daemon.RouterEpoch = _router.Epoch;
+        _storage.Save(plan);
+        Macvlan?.Save(_router.Applied);
+        _router.Peers?.Removal.Open = plan.Open;
+        Publish(new Attempt(plan.Version, ""));
+    }
+
+    private async Task SuperviseAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                await (Daemon.IsWanted || HasNetworks(Files) ? Daemon.EnsureAsync().WaitAsync(cancellationToken) : Task.CompletedTask);
+                _daemonProblem = "";
+            }
+            catch (Exception e) when (e is NetworkException or System.ComponentModel.Win32Exception)
+            {
+                LogDaemonFailure(_options.Logger, _daemonProblem = e.Message);
+                await Task.Delay(MaxBackoff, Time, cancellationToken);
+            }
+
+            await Task.Delay(MinBackoff, Time, cancellationToken);
+        }
+    }
+
+    private void Publish(Attempt attempt) => Interlocked.Exchange(ref _last, attempt).Next.TrySetResult();
+
+    [LoggerMessage(6301, LogLevel.Warning, "reconfiguring the node's router: {Reason}")]
+    private static partial void LogFailure(ILogger logger, string reason);
+
+    [LoggerMessage(6307, LogLevel.Error, "containers on overlay networks cannot start or resolve names: {Reason}")]
+    private static partial void LogDaemonFailure(ILogger logger, string reason);
+
+    [LoggerMessage(6308, LogLevel.Information, "converted this node's overlay networks from macvlan to the overlay driver")]
+    private static partial void LogConverted(ILogger logger);
+
+    // The result of applying one version of the state.
+    private sealed record Attempt(long Version, string Failure)
+    {
+        public TaskCompletionSource Next { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Text;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>
+/// A task's node confirms with other nodes that their load balancers have dropped the task. The datagrams go from router to router, where only nodes can send,
+/// and need no manager.
+/// </summary>
+internal sealed class BackendRemoval : IDisposable
+{
+    /// <summary>UDP port in each router.</summary>
+    public const int Port = 4790;
+
+    private const byte Query = (byte)'?', Failed = (byte)'!', Removed = (byte)'=';
+
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2), RetryInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly IPeerSocket _socket;
+    private readonly TimeProvider _time;
+    private readonly Action<string, string> _withdraw;
+    private readonly ConcurrentDictionary<string, Exchange> _exchanges = [];
+    private IReadOnlySet<string> _open = new HashSet<string>();
+
+    /// <param name="socket">At <see cref="Port"/>.</param>
+    /// <param name="time">Clock.</param>
+    /// <param name="withdraw">Called with the id of a failed task and the address of the router that reports it.</param>
+    public BackendRemoval(IPeerSocket socket, TimeProvider time, Action<string, string> withdraw)
+    {
+        (_socket, _time, _withdraw) = (socket, time, withdraw);
+        _ = ReceiveAsync();
+    }
+
+    /// <summary>The tasks that are backends in this node's router.</summary>
+    public IReadOnlySet<string> Open
+    {
+        set => Volatile.Write(ref _open, value);
+    }
+
+    /// <summary>Waits until the nodes, given by number, have dropped a task that the managers are stopping, or until the timeout.</summary>
+    public Task WaitAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) => RepeatAsync(Query, taskId, nodes, cancellationToken);
+
+    /// <summary>Tells the nodes to drop a task that has failed, until they confirm or until the timeout.</summary>
+    public Task AnnounceAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) => RepeatAsync(Failed, taskId, nodes, cancellationToken);
+
+    public void Dispose() => _socket.Dispose();
+
+    private async Task RepeatAsync(byte kind, string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken)
+    {
+        var exchange = _exchanges[taskId] = new Exchange(nodes.Select(Mesh.Hop));
+        try
+        {
+            byte[] message = [kind, .. Encoding.ASCII.GetBytes(taskId)];
+            var begin = _time.GetTimestamp();
+            while (!exchange.Waiting.IsEmpty && _time.GetElapsedTime(begin) < ResponseTimeout)
+            {
+                foreach (var node in exchange.Waiting.Keys)
+                {
+                    await _socket.SendAsync(message, node);
+                }
+
+                await exchange.Done.Task.WithinAsync(RetryInterval, _time, cancellationToken);
+            }
+        }
+        finally
+        {
+            _exchanges.TryRemove(KeyValuePair.Create(taskId, exchange));
+        }
+    }
+
+    private async Task ReceiveAsync()
+    {
+        while (await _socket.ReceiveAsync() is { } received)
+        {
+            if (received.Message.Length > 1)
+            {
+                await HandleAsync(received.Message[0], Encoding.ASCII.GetString(received.Message, 1, received.Message.Length - 1), received.Node);
+            }
+        }
+    }
+
+    private async Task HandleAsync(byte kind, string taskId, string from)
+    {
+        if (kind == Failed)
+        {
+            _withdraw(taskId, from);
+        }
+
+        if (kind is Query or Failed && !Volatile.Read(ref _open).Contains(taskId))
+        {
+            await _socket.SendAsync([Removed, .. Encoding.ASCII.GetBytes(taskId)], from);
+        }
+        else if (kind == Removed && _exchanges.TryGetValue(taskId, out var exchange))
+        {
+            exchange.Waiting.TryRemove(from, out _);
+            if (exchange.Waiting.IsEmpty)
+            {
+                exchange.Done.TrySetResult();
+            }
+        }
+    }
+
+    private sealed class Exchange(IEnumerable<string> nodes)
+    {
+        public ConcurrentDictionary<string, bool> Waiting { get; } = new(nodes.Select(n => KeyValuePair.Create(n, true)));
+
+        public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

@@ -1,0 +1,72 @@
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>The node's router, a network namespace: applies desired states to the kernel. For one caller at a time.</summary>
+/// <param name="shell">Runs scripts.</param>
+/// <param name="time">Clock.</param>
+/// <param name="withdraw">Called when another node reports a failed task.</param>
+internal sealed class Router(IShell shell, TimeProvider time, Action<string, string> withdraw) : IDisposable
+{
+    // False while the kernel's state may differ from Applied.
+    private bool _isKnown;
+
+    /// <summary>Null while there is no router.</summary>
+    public RouterConfig? Applied { get; private set; }
+
+    public PeerProtocols? Peers { get; private set; }
+
+    /// <inheritdoc cref="DaemonConfig.RouterEpoch"/>
+    public string Epoch { get; private set; } = "";
+
+    /// <summary>A router that is no longer needed stays until <see cref="RemoveAsync"/>, since the next task often follows at once.</summary>
+    public async Task ApplyAsync(RouterConfig? desired, CancellationToken cancellationToken)
+    {
+        if (desired is null || (Applied is null && !desired.IsNeeded))
+        {
+            await (_isKnown && Applied is null ? Task.CompletedTask : RemoveAsync());
+            return;
+        }
+
+        var old = _isKnown ? Applied : null;
+        if ((old is null ? RouterScript.Restore(desired) : RouterScript.Change(old, desired)) is { Length: > 0 } script)
+        {
+            await shell.RunAsync(script, cancellationToken);
+        }
+
+        if (StaleFlows.Between(old, desired) is { } stale)
+        {
+            using var router = NetworkNamespace.Open(HostNames.RouterPath);
+            Conntrack.DeleteUdp(router, stale.InRouter);
+            if (stale.HavePortsChanged)
+            {
+                Conntrack.DeleteUdp(NetworkNamespace.Host, stale.OnHost);
+            }
+        }
+
+        (Applied, _isKnown) = (desired, true);
+        if (Peers is null)
+        {
+            (Peers, Epoch) = (new PeerProtocols(time, withdraw), $"{time.GetTimestamp()}");
+        }
+    }
+
+    /// <summary>Makes the next <see cref="ApplyAsync"/> write everything.</summary>
+    public void Invalidate()
+    {
+        _isKnown = false;
+        Dispose();
+    }
+
+    public async Task RemoveAsync()
+    {
+        Invalidate();
+        await shell.RunAsync(RouterScript.Remove, CancellationToken.None);
+        (Applied, _isKnown) = (null, true);
+    }
+
+    /// <summary>Closes the agent's sockets and leaves the router running.</summary>
+    public void Dispose()
+    {
+        Peers?.Dispose();
+        (Peers, Epoch) = (null, "");
+    }
+}

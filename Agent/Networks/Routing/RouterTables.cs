@@ -1,0 +1,142 @@
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>The fixed nftables rules. The router sees every overlay packet, also between two containers of one node.</summary>
+internal static class RouterTables
+{
+    /// <summary>Name of each of our tables.</summary>
+    public const string Name = "swarmorleans";
+
+    /// <summary>Marks replies that return through the node that the request came from; the lower half is that node's number.</summary>
+    public const uint MarkBit = 0x10000;
+
+    /// <summary>Marks replies to clients that came in through this host. They return there even if an overlay subnet contains the client's address.</summary>
+    public const uint HostBit = 0x20000;
+
+    /// <summary>The VXLAN id between nodes. The ids of networks begin at 4096.</summary>
+    public const int MeshId = 77;
+
+    /// <summary>
+    /// In the router. A container's packet passes only with the source address of its interface (<c>own</c>), and only into that interface's network
+    /// (<c>reach</c>). Addresses of an <c>encrypted</c> network never cross <c>vx0</c>, except those of routing mesh clients, which may overlap. Only replies
+    /// to such clients go to the host.
+    /// </summary>
+    public const string Inside = """
+        table ip swarmorleans {
+          set own { type ifname . ipv4_addr; }
+          set reach { type ifname . ipv4_addr; flags interval; }
+          set idle { type ipv4_addr; }
+          set encrypted { type ipv4_addr; flags interval; }
+          set self { type ipv4_addr . ipv4_addr; }
+          map marks { type ether_addr : mark; }
+          map virtual { type ipv4_addr : verdict; }
+          map published { type inet_proto . inet_service : verdict; }
+          map tcp_targets { type inet_service : inet_service; }
+          map udp_targets { type inet_service : inet_service; }
+          map sctp_targets { type inet_service : inet_service; }
+          chain zones { }
+          chain senders {
+            type filter hook prerouting priority raw - 10;
+            iifname "vx0" goto zones
+            iifname . ip saddr @own accept
+            iifname "n*" drop
+            iifname "wg-*" notrack
+          }
+          chain nodes {
+            type filter hook prerouting priority mangle;
+            ct state established ct direction original accept
+            ct state established ct mark 0 accept
+            iifname "vx0" ct state new ct mark set ether saddr map @marks
+            iifname != "vx0" ct direction reply ct mark != 0 meta mark set ct mark
+            iifname "ext0" ct state new ct mark set 0x20000
+            iifname "vx0" ct direction reply ct mark 0x20000 meta mark set ct mark
+          }
+          chain targets {
+            type nat hook prerouting priority dstnat;
+            iifname "ext0" fib daddr type local meta l4proto . th dport vmap @published
+            iifname "n*" ip daddr vmap @virtual
+          }
+          chain sources {
+            type nat hook postrouting priority srcnat;
+            ip saddr . ip daddr @self masquerade
+          }
+          chain own_packets {
+            type filter hook output priority raw;
+            oifname "wg-*" notrack
+          }
+          chain leaving {
+            type filter hook postrouting priority srcnat + 10;
+            ip saddr @encrypted oifname { "vx0", "ret0" } ct mark != 0x20000 drop
+            ip daddr @encrypted oifname { "vx0", "ret0" } ct mark & 0x10000 == 0 drop
+          }
+          chain to_host {
+            ct state new reject
+            drop
+          }
+          chain transit {
+            type filter hook forward priority filter; policy drop;
+            tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu
+            oifname "ext0" ct direction original goto to_host
+            oifname "ext0" ct mark != 0x20000 goto to_host
+            ip daddr @encrypted iifname "vx0" ct mark != 0x20000 drop
+            ct state established,related accept
+            iifname "ext0" ct status dnat accept
+            iifname { "vx0", "vx1" } oifname "n*" accept
+            ip daddr @idle reject
+            iifname . ip daddr @reach oifname != "ext0" accept
+          }
+          chain own_services {
+            type filter hook input priority filter; policy drop;
+            ct state established,related accept
+            iifname "n*" icmp type echo-request accept
+            iifname { "vx0", "vx1" } udp dport { 4790, 4791, 4792 } accept
+            iifname "wg-*" udp dport 4789 accept
+          }
+        }
+        table netdev swarmorleans {
+          map nodes { type mark : ether_addr; }
+          chain answers {
+            type filter hook ingress device "ret1" priority 0;
+            meta mark != 0 ether daddr set meta mark map @nodes meta mark set 0 fwd to "vx0"
+          }
+        }
+
+        """;
+
+    /// <summary>
+    /// On the host. Published ports lead into the router. The VXLAN port accepts packets from nodes only: never forwarded ones, and never from a container,
+    /// which can forge a node's address.
+    /// </summary>
+    /// <param name="router">The router's address on the uplink.</param>
+    public static string Outside(string router) => $$"""
+        table ip swarmorleans {
+          set ports { type inet_proto . inet_service; }
+          set nodes { type ipv4_addr; }
+          set port { type inet_service; }
+          chain targets {
+            type nat hook prerouting priority dstnat - 10;
+            fib daddr type local meta l4proto . th dport @ports dnat to {{router}}
+          }
+          chain own_targets {
+            type nat hook output priority -110;
+            fib daddr type local meta l4proto . th dport @ports dnat to {{router}}
+          }
+          chain sources {
+            type nat hook postrouting priority srcnat - 10;
+            ip saddr 127.0.0.0/8 oifname "so-up" masquerade
+          }
+          chain from_containers {
+            type filter hook prerouting priority filter - 10;
+            udp dport @port @th,96,24 77 iifname { "docker_gwbridge", "docker0" } drop
+          }
+          chain passed_on {
+            type filter hook forward priority filter - 10;
+            udp dport @port @th,96,24 77 ip daddr @nodes drop
+          }
+          chain taken_in {
+            type filter hook input priority filter - 10;
+            udp dport @port @th,96,24 77 ip saddr != @nodes drop
+          }
+        }
+
+        """;
+}

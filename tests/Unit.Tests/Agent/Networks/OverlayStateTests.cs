@@ -1,0 +1,78 @@
+using Google.Protobuf;
+using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Contracts;
+using static SwarmOrleans.Tests.Unit.Agent.Networks.NetworkWorld;
+
+namespace SwarmOrleans.Tests.Unit.Agent.Networks;
+
+/// <summary>Load balancers and DNS follow events that no manager has confirmed (NET-15).</summary>
+public sealed class OverlayStateTests
+{
+    private static readonly AssignmentsMessage Managers = State(WebService(isPublished: false), TaskItem("t1", "n1", "10.1.0.5"), TaskItem("t2", "n2", "10.1.0.6")).ToMessage();
+
+    private readonly OverlayState _state = Start(Managers);
+
+    [Fact]
+    public void EndedTask_StaysOut_WhileManagersStillListIt_AndItsAddressCanBeReused()
+    {
+        _state.Leave("t1");
+        _state.Apply(Managers);
+        AssertBackends(_state, "10.1.0.6");
+        Assert.DoesNotContain("10.1.0.5", RouterScript.Restore(_state.Plan(HostLink.Ethernet)!.Router!), StringComparison.Ordinal);
+        _state.Apply(State(WebService(isPublished: false), TaskItem("t3", "n2", "10.1.0.5")).ToMessage());
+        AssertBackends(_state, "10.1.0.5");
+    }
+
+    [Fact]
+    public void UnhealthyTask_IsNoBackend_ButKeepsItsConnectivity()
+    {
+        _state.Withdraw("t1");
+        AssertBackends(_state, "10.1.0.6");
+        Assert.Contains("\"n0a010005\" . 10.1.0.5", _state.Plan(HostLink.Ethernet)!.Router!.Inside.Elements["own"]);
+    }
+
+    [Theory]
+    [InlineData(2, "10.1.0.5")]
+    [InlineData(3, "10.1.0.5", "10.1.0.6")]
+    public void FailureOnAnotherNode_CountsOnlyFromThatNode(uint sender, params string[] expected)
+    {
+        using var thread = new VirtualThread();
+        var links = new PeerLinks(thread.Time);
+        using var here = new BackendRemoval(links.Join(1), thread.Time, _state.Withdraw);
+        using var there = new BackendRemoval(links.Join(sender), thread.Time, (_, _) => { });
+        var announced = there.AnnounceAsync("t2", [1], TestContext.Current.CancellationToken);
+        thread.Advance(2 * links.Latency);
+        thread.Finish(announced);
+        AssertBackends(_state, expected);
+    }
+
+    [Fact]
+    public void Snapshot_RestoresBackendsAndRecords()
+    {
+        _state.Withdraw("t2", Mesh.Hop(2));
+        AssertBackends(Start(AssignmentsMessage.Parser.ParseFrom(_state.Plan(HostLink.Ethernet)!.Snapshot.ToByteArray())), "10.1.0.5");
+    }
+
+    [Fact]
+    public void Doctor_ProbesFromARunningTask_ToAnotherNode()
+    {
+        var probe = Assert.Single(_state.Read((state, tasks) => TaskProbe.Choose(state, tasks, new Dictionary<string, long> { ["t1"] = 42 }, seed: 7)));
+        Assert.Equal((42, "shop", "tasks.web", "10.1.0.6"), (probe.ProcessId, probe.Network, probe.Name, Assert.Single(probe.Peers)));
+    }
+
+    private static OverlayState Start(AssignmentsMessage message)
+    {
+        var state = new OverlayState("n1", () => { });
+        state.Apply(message);
+        state.Join(Local("t1", "10.1.0.5"));
+        state.Join(Local("client", "10.1.0.9"));
+        return state;
+    }
+
+    private static void AssertBackends(OverlayState state, params string[] expected)
+    {
+        var plan = state.Plan(HostLink.Ethernet)!;
+        Assert.Equal(expected, plan.Router!.Backends.Order());
+        Assert.Equal(expected, plan.Daemon.Networks[0].Names["tasks.web"]);
+    }
+}

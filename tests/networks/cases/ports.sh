@@ -1,0 +1,60 @@
+# shellcheck shell=bash disable=SC2154 # hosts.sh sets the variables.
+# Published ports, and the addresses that a container sees.
+
+responds() { on "$user" curl -gsf -m 3 "http://$1/cgi-bin/who"; }
+
+case_own_address() {
+  local own
+  # shellcheck disable=SC2016 # The container's shell expands it.
+  place 0 broker --network front --network back --publish 8080:80 --command sh --args -c --args 'set -- $(hostname -i); httpd -f -p $1:80 -h /www'
+  place 1 peer --network front --network back
+  own=$(inside 0 broker 'hostname -i' | cut -d' ' -f1)
+  until_true 20 "peers reach the address of its host name" asks 1 peer "$own"
+  until_true 20 "the routing mesh reaches a server bound to it" answers 2 8080
+  until_true 20 "a task with a published port reaches other services" asks 0 broker peer
+
+  detach 1 "$lab/httpd.pid" /dev/null busybox httpd -f -p 9323 -h "$lab/image/www"
+  until_true 20 "the host is the default gateway" asks 1 peer "$(inside 1 peer 'ip route' | awk '/^default/ { print $3 }'):9323"
+  end "$lab/httpd.pid"
+}
+
+case_host_ports() {
+  local round
+  ip -n "$machines-0" addr replace fd99::1/64 dev eth0 nodad
+  ip -n "$machines-$user" addr replace fd99::100/64 dev eth0 nodad
+  place 0 proxy --network front --publish mode=host,published=80,target=80
+  until_true 20 "over IPv6" responds '[fd99::1]'
+  for round in 1 2 3 4 5 6; do
+    swarm service update proxy --env "ROUND=$round" > /dev/null
+    until_true 60 "update $round" prints "ROUND=$round" inside 0 proxy env
+    until_true 20 "the port leads to the new task" prints "$(container 0 proxy)" responds "$(address 0)"
+  done
+  place 1 any --network front --publish mode=host,target=80
+  until_true 20 "a port that the engine chose" answers 1 "$(api 0 service ps any --format '{{.Ports}}' | sed 's/^\*:\([0-9]*\).*/\1/')"
+}
+
+case_standalone_ports() {
+  engine 0 run -d --network front -p 8081:80 "$image" > /dev/null
+  until_true 20 "run --network -p" answers 0 8081
+  engine 0 network connect back "$(engine 0 run -d -p 8082:80 "$image")"
+  until_true 20 "run -p, then network connect" answers 0 8082
+}
+
+# The rule is that of common ufw recipes, which close private destinations.
+case_docker_user_chain() {
+  local host rule=(DOCKER-USER -i eth0 -p tcp -d 172.16.0.0/12 -j DROP)
+  place 1 admin --publish 8080:80
+  for host in 1 2; do
+    until_true 30 "open on h$host" answers $host 8080
+    on $host iptables -I "${rule[@]}"
+    is "closed on h$host" "$(ask "$user" "$(address $host)" 8080)" ''
+    is "but not for the host itself" "$(ask $host 127.0.0.1 8080)" '?*'
+    on $host iptables -D "${rule[@]}"
+  done
+}
+
+case_udp_port_range() {
+  place 0 rtp --publish 10000-11999:52000-53999/udp
+  place 0 web --network back
+  until_true 30 "one of 2,000 ports, through another node" prints " $(address "$user")" on "$user" "$lab/image/bin/talk" "$(address 1)" 11530 1
+}

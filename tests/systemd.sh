@@ -1,0 +1,123 @@
+#!/usr/bin/env bash
+# Runs the Debian package under real systemd, in a systemd-nspawn machine with Docker and systemd-resolved: install, deploy, upgrade, reboot, ufw, firewalld, purge.
+# As root, on Debian with busybox-static, curl, debootstrap, dnsmasq-base and systemd-container.
+# Usage: tests/systemd.sh [NEW.deb [OLD.deb]]. Without NEW it is built; without OLD the upgrade reinstalls NEW. DEBIAN names a folder that keeps the machine's files.
+# shellcheck source-path=SCRIPTDIR
+set -euo pipefail
+LAB=$(mktemp -d /tmp/systemd-XXXX)
+. "$(dirname "$0")/networks/hosts.sh"
+repository=$(cd "$(dirname "$0")/.." && pwd)
+[ $# -gt 0 ] || { "$repository/package" linux-x64 > /dev/null; set -- "$(find "$repository/artifacts/packages" -name '*_amd64.deb' | sort -V | tail -n 1)"; }
+new=$1 old=${2:-$1} debian=${DEBIAN:-$lab/debian} root=$lab/root
+
+guest() { nsenter -t "$(pgrep -P "$(cat "$lab/nspawn.pid")" -x systemd)" -a env -i PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"; }
+engine() { guest docker "${@:2}"; }
+swarm() { guest swarmctl "$@"; }
+daemon() { guest systemctl show -P MainPID swarmd-net; }
+works() { answers 0 8080 && asks 0 app web && found 0 app outside.test 192.0.2.7 && engine 0 exec tool timeout 3 wget -qO- http://web/cgi-bin/who; }
+install_package() { cp "$1" "$root/root/package.deb"; guest dpkg -i /root/package.deb > /dev/null; }
+
+# Each boot gets a new network namespace, so no device or rule survives.
+boot() {
+  ip netns add "$machines-0"
+  ip -n "$machines-0" link add eth0 type veth peer name eth0 netns "$machines-$user"
+  for host in 0 $user; do printf 'addr add %s/24 dev eth0\nlink set eth0 up\nlink set lo up\n' "$(address "$host")" | ip -n "$machines-$host" -batch -; done
+  ip -n "$machines-0" route add default via "$(address $user)"
+  name_server "$(address $user)" --host-record=outside.test,192.0.2.7
+  SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --boot --directory "$root" --register=no --keep-unit --capability=all --resolv-conf=off \
+    --console=passive --network-namespace-path="/run/netns/$machines-0" >> "$lab/console" 2>&1 &
+  echo $! > "$lab/nspawn.pid"
+  until_true 120 "the machine has booted" guest systemctl is-active docker
+}
+
+halt() {
+  end "$lab/nspawn.pid"
+  ip -n "$machines-0" link del eth0
+  ip netns del "$machines-0"
+}
+
+cleanup() {
+  set +e
+  [ "$1" = 0 ] || { tail "$lab/console"; guest journalctl -n 40 -u swarmd -u swarmd-net -u docker; }
+  halt
+  stop_host $user
+  ip netns del "$machines-$user"
+  rm -rf --one-file-system "$lab"
+}
+
+trap 'cleanup $?' EXIT
+if [ ! -d "$debian" ]; then
+  debootstrap --variant=minbase bookworm "$debian" > /dev/null
+  printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$debian/usr/sbin/policy-rc.d"
+  DEBIAN_FRONTEND=noninteractive chroot "$debian" apt-get install -y -qq --no-install-recommends \
+    conntrack dbus docker.io firewalld iproute2 nftables systemd-resolved systemd-sysv ufw > /dev/null
+  chroot "$debian" systemctl disable --quiet firewalld
+  rm "$debian/usr/sbin/policy-rc.d"
+fi
+cp -a "$debian" "$root"
+echo "DNS=$(address $user)" >> "$root/etc/systemd/resolved.conf"
+ln -sf /run/systemd/resolve/stub-resolv.conf "$root/etc/resolv.conf"
+ip netns add "$machines-$user"
+start_host $user
+make_image
+boot
+
+echo '== install and deploy'
+install_package "$old"
+is "nothing is started" "$(guest systemctl is-active swarmd swarmd-net | xargs)" 'inactive inactive'
+guest systemctl enable --quiet --now swarmd
+until_true 120 "the node is ready" ready 1
+engine 0 import --change 'CMD ["/bin/serve"]' - "$image" < "$lab/image.tar" > /dev/null
+swarm network create --name shop --attachable > /dev/null
+serve web --network shop --publish 8080:80
+serve app --network shop
+engine 0 run -d --name tool --restart always --network shop "$image" > /dev/null
+until_true 60 "ports and DNS work" works
+
+echo '== upgrade'
+before=$(engine 0 ps -q) previous=$(daemon)
+install_package "$new"
+until_true 120 "the node is ready" ready 1
+until_true 60 "ports and DNS work" works
+is "no container has restarted" "$(engine 0 ps -q)" "$before"
+until_true 10 "the network daemon is a new process" fails prints "^(0|$previous)\$" daemon
+is "the Docker API socket is private" "$(guest stat -c '%a %U' /run/swarm-docker.sock)" '600 root'
+is "and serves the swarm" "$(guest docker -H unix:///run/swarm-docker.sock service ls)" '*web*'
+
+echo '== reboot'
+engine 0 update --restart no tool > /dev/null
+halt
+boot
+until_true 120 "the node uses the overlay driver" prints '^swarm-overlay$' engine 0 network inspect shop -f '{{.Driver}}'
+until_true 30 "a stopped standalone container starts" engine 0 start tool
+until_true 120 "ports and DNS work" works
+engine 0 update --restart always tool > /dev/null
+halt
+boot
+until_true 120 "after another reboot too, with --restart always" works
+
+echo '== supervision'
+guest systemctl stop swarmd
+guest kill -KILL "$(daemon)"
+until_true 30 "systemd restarts the network daemon while swarmd is down" works
+guest systemctl start swarmd
+until_true 120 "the node is ready" ready 1
+echo "  network daemon: $(guest grep -E '^(Rss|Pss):' "/proc/$(daemon)/smaps_rollup" | xargs)"
+
+echo '== firewalls'
+guest ufw --force enable > /dev/null
+until_true 60 "with ufw" works
+guest ufw disable > /dev/null
+guest systemctl start firewalld
+guest systemctl restart docker
+until_true 120 "with firewalld" works
+guest firewall-cmd --reload > /dev/null
+until_true 60 "after its reload" works
+
+echo '== purge'
+engine 0 rm -f tool > /dev/null
+swarm service rm web app > /dev/null
+until_true 60 "the tasks are gone" fails prints . engine 0 ps -q
+echo swarmorleans swarmorleans/remove-state boolean true | guest debconf-set-selections
+guest dpkg --purge swarmorleans > /dev/null
+is "nothing is left" "$(guest sh -c 'docker network ls; ip link; nft list tables; iptables -S; cat /proc/[0-9]*/comm; find /run /var/lib /var/cache /etc/systemd -maxdepth 3' | grep -E 'swarm[a-z-]|so-up')" ''
