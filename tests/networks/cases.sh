@@ -21,6 +21,7 @@ no_containers() { [ -z "$(for host in 0 1 2; do engine $host ps -aq; done)" ]; }
 reset() {
   local name host
   for host in 0 1 2; do [ -e "$lab/agent$host.pid" ] || start_agent $host; done
+  until_true 90 "the manager is the leader" api 0 service ls
   until_true 90 "three nodes are ready" ready 3
   for name in $(api 0 service ls -q); do api 0 service rm "$name"; done
   for host in 0 1 2; do engine $host ps -aq | xargs -r docker -H "unix://$lab/engine$host/socket" rm -f 2>&1 || true; done

@@ -2,7 +2,7 @@
 # Three test hosts on one switch, each with its own engine, agent, /run and resolv.conf, and a fourth for clients, which is also their gateway and DNS server.
 # They are namespaces of this machine, whose own network is not changed. The first dockerd on PATH is used.
 # Source it as root. Needs the Debian packages docker.io, busybox-static, curl, dnsmasq-base, iproute2, iptables and nftables.
-build=${BUILD:-debug}
+build=${BUILD:-release}
 programs=${BUILT:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/artifacts/bin}
 lab=${LAB:-/tmp/swarm-networks}
 # Namespaces are named after the folder, so that several such sets may stand side by side.

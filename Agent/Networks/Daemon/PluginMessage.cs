@@ -5,8 +5,8 @@ using System.Text;
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>
-/// An HTTP/1.1 request or response of Docker's plugin protocol: a JSON body with a Content-Length, one exchange per connection. A web server would double the
-/// daemon's memory.
+/// An HTTP/1.1 request or response of Docker's plugin protocol: a JSON body with a Content-Length, one exchange per connection. A web server would exceed the
+/// daemon's memory budget.
 /// </summary>
 internal sealed record PluginMessage(string StartLine, byte[] Body)
 {
