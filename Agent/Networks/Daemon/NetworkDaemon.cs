@@ -67,6 +67,12 @@ public sealed class NetworkDaemon
         NotifySystemd();
         while (!ended.IsCompleted && !(exitsWithState && _driver.IsIdle && !Directory.Exists(files.Directory)))
         {
+            if (!File.Exists(HostNames.DriverSocket))
+            {
+                // The next daemon creates it again.
+                throw new NetworkException($"{HostNames.DriverSocket} was deleted");
+            }
+
             await LogFailureAsync(() => Task.WhenAll(Task.Run(_macvlan.FollowRouter), _driver.MaintainAsync()));
             await Task.WhenAny(ended, Task.Delay(MaintenanceInterval, _time));
         }
@@ -76,7 +82,6 @@ public sealed class NetworkDaemon
             await ended;
         }
 
-        File.Delete(HostNames.DaemonLock);
         if (_endpoints.All.Count == 0)
         {
             File.Delete(HostNames.EndpointsFile);

@@ -47,7 +47,7 @@ case_address_reuse() {
   place 0 app --network small --endpoint-mode dnsrr
   serve web --network small --endpoint-mode dnsrr --constraint 'node.hostname != h2'
   for round in 1 2 3 4 5 6; do
-    swarm service update web --env "ROUND=$round" --constraint "node.hostname==h$((round % 3 % 2))" > /dev/null
+    until_true 30 "the update is accepted" swarm service update web --env "ROUND=$round" --constraint "node.hostname==h$((round % 3 % 2))"
     until_true 60 "update $round" prints "ROUND=$round" inside $((round % 3 % 2)) web env
     until_true 20 "the new task is reached" asks 0 app web
   done

@@ -25,7 +25,7 @@ case_host_ports() {
   place 0 proxy --network front --publish mode=host,published=80,target=80
   until_true 20 "over IPv6" responds '[fd99::1]'
   for round in 1 2 3 4 5 6; do
-    swarm service update proxy --env "ROUND=$round" > /dev/null
+    until_true 30 "the update is accepted" swarm service update proxy --env "ROUND=$round"
     until_true 60 "update $round" prints "ROUND=$round" inside 0 proxy env
     until_true 20 "the port leads to the new task" prints "$(container 0 proxy)" responds "$(address 0)"
   done

@@ -21,7 +21,7 @@ done
 ln -s busybox "$root/bin/sh"
 
 postgres=(/usr/lib/postgresql/15/{bin/{initdb,pg_isready,postgres,psql},lib/{dict_snowball,plpgsql}.so})
-cp -a --parents "${postgres[@]}" /usr/share/{postgresql/15,zoneinfo} "$root"
+cp -r --parents "${postgres[@]}" /usr/share/{postgresql/15,zoneinfo} "$root"
 libraries "${postgres[@]}"
 
 # Debian's Node loads some built-in modules from files.

@@ -37,7 +37,7 @@ public sealed class LinkProbeTests : IDisposable
     public void NodeThatIsNotThere_IsAskedAFewTimes()
     {
         var way = Measure(node: 3, TimeSpan.FromSeconds(3));
-        Assert.Equal(("no answer within 2.4 s", null, 6), (way.Problem, way.RoundTrip, _links.Sent));
+        Assert.Equal(("no response within 2.4 s", null, 6), (way.Problem, way.RoundTrip, _links.Sent));
     }
 
     public void Dispose()

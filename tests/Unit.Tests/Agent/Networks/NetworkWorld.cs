@@ -59,7 +59,7 @@ internal static class NetworkWorld
     }
 
     public static LocalTask Local(string id, string address, bool isInternal = false, bool isEncrypted = false) =>
-        LocalTask.Of(new SwarmTask { Id = id, Networks = { Attachment("shop", 4097, "10.1.0", address, isInternal, isEncrypted) } })!;
+        LocalTask.Of(new SwarmTask { Id = id, ServiceId = "s", Networks = { Attachment("shop", 4097, "10.1.0", address, isInternal, isEncrypted) } })!;
 
     public static NetworkAttachment Attachment(string name, uint number, string prefix, string address, bool isInternal = false, bool isEncrypted = false) => new()
     {

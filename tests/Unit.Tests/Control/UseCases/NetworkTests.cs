@@ -39,6 +39,17 @@ public sealed class NetworkTests : IAsyncDisposable
     public async Task GoodAddressSettings_AreAccepted(string subnet, string range, string gateway) => await CreateAsync(
         change: s => s.Ipam = new IPAMOptions { Configs = { new IPAMConfig { Subnet = subnet, Range = range, Gateway = gateway } } });
 
+    [Theory]
+    [InlineData("10")]
+    [InlineData("-1")]
+    [InlineData("65536")]
+    [InlineData("1.4k")]
+    public async Task InvalidMtu_IsRefused(string mtu)
+    {
+        await InvalidAsync(NetworkMtu.Rule, () => CreateAsync(change: s => s.DriverConfig = new Driver { Name = "overlay", Options = { [NetworkMtu.Option] = mtu } }));
+        await CreateAsync(change: s => s.DriverConfig = new Driver { Name = "overlay", Options = { [NetworkMtu.Option] = "68" } });
+    }
+
     [Fact]
     [Covers("AT-API-28", "TestCreateNetwork")]
     public async Task InvalidNetworks_AreRefused()
@@ -85,10 +96,10 @@ public sealed class NetworkTests : IAsyncDisposable
         var allocated = new NetworkAllocator().Allocate(network).Network!;
         await _world.CommitAsync(new StoreTransaction().Update(allocated));
         var task = TaskOf(await _world.CreateServiceAsync(), "t1", TaskState.Running);
-        task.Networks.Add(new NetworkAttachment { Network = network, Addresses = { "10.0.0.7/24" } });
-        await _world.CreateAsync(task, new Node { Id = "n1", Attachments = { new NetworkAttachment { Network = network, Addresses = { "10.0.0.9/24" } } } });
+        task.Networks.Add(new NetworkAttachment { Network = network, Addresses = { "10.1.0.7/24" } });
+        await _world.CreateAsync(task, new Node { Id = "n1", Attachments = { new NetworkAttachment { Network = network, Addresses = { "10.1.0.9/24" } } } });
         var usage = (await _world.Networks.GetWithUsageAsync(network.Id, Stop)).Extra.Unpack<AddressUsage>();
-        Assert.Equal([new SubnetUsage { Subnet = "10.0.0.0/24", Capacity = 253, InUse = 2 }], usage.Subnets);
+        Assert.Equal([new SubnetUsage { Subnet = "10.1.0.0/24", Capacity = 253, InUse = 2 }], usage.Subnets);
         Assert.Null((await _world.Networks.GetAsync(network.Id, Stop)).Extra);
     }
 

@@ -147,7 +147,7 @@ public sealed class AllocatorTests : IAsyncDisposable
         await _world.CreateAsync([.. Enumerable.Range(0, 20).Select(i => NetworkOf($"n{i}"))]);
         _world.Start();
         await _world.UntilAsync(v => v.All<Network>().All(n => n.Ipam is not null));
-        Assert.Equal("10.0.0.0/24", _world.Network("z").Ipam.Configs[0].Subnet);
+        Assert.Equal("10.1.0.0/24", _world.Network("z").Ipam.Configs[0].Subnet);
         Assert.Equal(21, _world.View.All<Network>().Select(n => n.Ipam.Configs[0].Subnet).Distinct().Count());
     }
 
@@ -302,12 +302,12 @@ public sealed class AllocatorTests : IAsyncDisposable
     public async Task WantedAddress_IsGivenOnce_AndTheOtherTaskSaysSo()
     {
         _world.Start();
-        var service = ServiceOf("s", ["a"], s => s.Spec.Task.Networks[0].Addresses.Add("10.0.0.77"));
+        var service = ServiceOf("s", ["a"], s => s.Spec.Task.Networks[0].Addresses.Add("10.1.0.77"));
         await _world.CreateAsync(NetworkOf("a"), NodeOf("node"), service, TaskOf("t1", service), TaskOf("t2", service));
-        const string Reason = "waiting for a network: 10.0.0.77 is in use in network a, or not one of its addresses";
+        const string Reason = "waiting for a network: 10.1.0.77 is in use in network a, or not one of its addresses";
         await _world.UntilAsync(v => v.All<SwarmTask>().Any(t => t.Status.State == TaskState.Assigned) && v.All<SwarmTask>().Any(t => t.Status.Err == Reason));
         var placed = _world.View.All<SwarmTask>().Single(t => t.Status.State == TaskState.Assigned);
-        Assert.Equal(["10.0.0.77/24"], placed.Networks[0].Addresses);
+        Assert.Equal(["10.1.0.77/24"], placed.Networks[0].Addresses);
         await _world.ChangeAsync<SwarmTask>(placed.Id, t => t.Status.State = TaskState.Failed);
         await PlacedAsync(placed.Id == "t1" ? "t2" : "t1");
     }

@@ -39,8 +39,8 @@ public sealed class NetworkAllocatorTests
     public void WithoutSettings_SubnetAndGatewayAreChosen_AndAnotherAllocatorTakesThemOver()
     {
         var (a, b) = (Given(NetworkOf("a")), Given(NetworkOf("b")));
-        Assert.Equal(("10.0.0.0/24", "10.0.0.1"), SubnetOf(a));
-        Assert.Equal(("10.0.1.0/24", "10.0.1.1"), SubnetOf(b));
+        Assert.Equal(("10.1.0.0/24", "10.1.0.1"), SubnetOf(a));
+        Assert.Equal(("10.1.1.0/24", "10.1.1.1"), SubnetOf(b));
         Assert.Equal(("overlay", "4096"), (a.DriverState.Name, a.DriverState.Options[Ids]));
         Assert.Equal("4097", b.DriverState.Options[Ids]);
         Assert.Equal(IPAMConfig.Types.AddressFamily.Ipv4, a.Ipam.Configs[0].Family);
@@ -50,7 +50,7 @@ public sealed class NetworkAllocatorTests
         Assert.True(other.Restore(a));
         Assert.False(other.Restore(a));
         var c = other.Allocate(NetworkOf("c")).Network!;
-        Assert.Equal(("10.0.2.0/24", "10.0.2.1"), SubnetOf(c));
+        Assert.Equal(("10.1.2.0/24", "10.1.2.1"), SubnetOf(c));
         Assert.Equal("4098", c.DriverState.Options[Ids]);
     }
 
@@ -134,9 +134,9 @@ public sealed class NetworkAllocatorTests
         var network = Given(NetworkOf("a", n => n.Spec.Ipam = new IPAMOptions { Driver = new Driver { Name = "default", Options = { ["foo"] = "bar" } } }));
         Assert.Equal(("default", "bar"), (network.Ipam.Driver.Name, network.Ipam.Driver.Options["foo"]));
         var addresses = NetworkAddresses.Of(network)!;
-        Assert.Equal("10.0.0.2/24", addresses.TakeNext(AddressEnd.Low));
-        Assert.True(addresses.Release("10.0.0.2/24"));
-        Assert.Equal("10.0.0.3/24", addresses.TakeNext(AddressEnd.Low));
+        Assert.Equal("10.1.0.2/24", addresses.TakeNext(AddressEnd.Low));
+        Assert.True(addresses.Release("10.1.0.2/24"));
+        Assert.Equal("10.1.0.3/24", addresses.TakeNext(AddressEnd.Low));
     }
 
     [Theory]
@@ -172,16 +172,16 @@ public sealed class NetworkAllocatorTests
     [Covers("NET-2")]
     public void ChosenSubnets_StepOverThoseOfUsers_AndAreNotReusedAtOnce()
     {
-        Given(NetworkOf("a", Subnets("10.0.0.128/25", "10.0.1.0/24")));
-        Assert.Equal("10.0.2.0/24", SubnetOf(Given(NetworkOf("b"))).Subnet);
+        Given(NetworkOf("a", Subnets("10.1.0.128/25", "10.1.1.0/24")));
+        Assert.Equal("10.1.2.0/24", SubnetOf(Given(NetworkOf("b"))).Subnet);
         _allocator.Release("b");
-        Assert.Equal("10.0.3.0/24", SubnetOf(Given(NetworkOf("b"))).Subnet);
+        Assert.Equal("10.1.3.0/24", SubnetOf(Given(NetworkOf("b"))).Subnet);
     }
 
     [Fact]
     [Covers("NET-2")]
     public void IngressNetwork_HasRoomForEveryNode() =>
-        Assert.Equal("10.0.0.0/16", SubnetOf(Given(NetworkOf("a", n => n.Spec.Ingress = true))).Subnet);
+        Assert.Equal("10.239.0.0/16", SubnetOf(Given(NetworkOf("a", n => n.Spec.Ingress = true))).Subnet);
 
     [Fact]
     [Covers("NET-2")]
@@ -197,7 +197,7 @@ public sealed class NetworkAllocatorTests
     public void Ipv6Settings_AreHandedOn_BesideAnIpv4Subnet()
     {
         var network = Given(NetworkOf("a", Config("fd00::/64", "fd00::1")));
-        Assert.Equal(["10.0.0.0/24", "fd00::/64"], network.Ipam.Configs.Select(c => c.Subnet));
+        Assert.Equal(["10.1.0.0/24", "fd00::/64"], network.Ipam.Configs.Select(c => c.Subnet));
         Assert.Equal("4096", network.DriverState.Options[Ids]);
     }
 
