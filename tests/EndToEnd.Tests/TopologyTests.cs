@@ -70,7 +70,7 @@ public sealed class TopologyTests
         await swarm.StartAsync(managers: 3, workers: 0);
         await swarm.KillAsync("m3");
         Directory.Delete(Path.Combine(swarm.DirectoryOf("m3"), "raft"), recursive: true);
-        await swarm.TryWithInputAsync("hidden", "secret", "create", "meanwhile");
+        Assert.Equal("", (await swarm.TryWithInputAsync("hidden", "secret", "create", "meanwhile")).StandardError);
         swarm.Restart("m3");
         await AreManagersAsync(swarm, "m1", "m2", "m3");
         await swarm.KillAsync("m1");

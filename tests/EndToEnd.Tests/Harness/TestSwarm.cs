@@ -85,6 +85,9 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
         }
 
         await UntilAsync("all nodes ready", async () => Count(await RunAsync("node", "ls"), " READY ") == managers + workers);
+
+        // On a slow machine, a manager's node is READY before it has joined the Raft group.
+        await UntilAsync("all managers have joined", () => Task.FromResult(Enumerable.Range(1, managers).All(i => this[$"m{i}"].Log.Contains(" is ready at ", StringComparison.Ordinal))));
     }
 
     /// <summary>Starts a node again with the arguments it had, but without joining anew.</summary>
