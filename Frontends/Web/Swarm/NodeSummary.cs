@@ -29,7 +29,7 @@ public sealed class NodeSummary(Node node, Manager? manager, string? leader)
         (true, _, _) => "down",
         (_, NodeSpec.Types.Availability.Drain, _) => "drained",
         (_, NodeSpec.Types.Availability.Pause, _) => "paused",
-        (_, _, { } m) when m.Addr == leader => "leads",
+        (_, _, { } m) when m.Addr == leader => "leader",
         (_, _, not null) => "manager",
         _ => "",
     };

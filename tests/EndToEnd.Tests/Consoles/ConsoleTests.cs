@@ -58,6 +58,7 @@ public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSw
         Assert.Equal("web · SwarmOrleans", await visit.Page.GetTitleAsync());
 
         // What the machine uses is asked of its agent.
+        await visit.FollowAsync("Swarm");
         await visit.FollowAsync("m1");
         await visit.ShowsAsync("in use");
         await visit.PictureAsync("console-node.png");
