@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Docker;
-using SwarmOrleans.Agent.Examining;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon.DockerApi;
@@ -123,7 +123,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
             OnSessionMessage = renewer.Observe,
             OnAssignments = overlay is null ? null : overlay.Apply,
-            Examiner = new NodeExaminer(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeExaminer>()),
+            Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
             Security = security,
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),

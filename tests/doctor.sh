@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lets swarmctl doctor find clocks that are some seconds off, and a certificate that expires tomorrow: nodes run on clocks of Debian's faketime. DoctorTests has the rest.
+# Checks that swarmctl doctor finds clock skew and a certificate that expires tomorrow. Nodes run under faketime. DoctorTests has the rest.
 # As root, on Debian. Usage: tests/doctor.sh [PROGRAMS], a folder with swarmd and swarmctl; by default the Release builds.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -25,13 +25,13 @@ start +5s m2 4252 --join-addr 127.0.0.1:4251 --join-token "$token"
 token=$("$control" cluster inspect default | sed -n 's/.*Worker: *\(SWMTKN[^ ]*\).*/\1/p')
 start -7s w1 4253 --join-addr 127.0.0.1:4251 --join-token "$token"
 await 'all nodes' ready 3
-await 'a finding about the clock' finds 'm2: its clock is [45]\.[0-9]* s ahead of that of m1'
-await 'a finding about the clock of a worker' finds 'w1: its clock is [67]\.[0-9]* s behind that of m1|w1: its clock is 1[12]\.[0-9]* s behind that of m2'
+await 'a finding about the clock' finds 'm2: clock is [45]\.[0-9]* s ahead of m1'
+await 'a finding about the clock of a worker' finds 'w1: clock is [67]\.[0-9]* s behind m1|w1: clock is 1[12]\.[0-9]* s behind m2'
 
-# The other one was away for 89 days, and has not renewed its certificate.
+# m2 was down for 89 days, and has not renewed its certificate.
 kill -KILL $(jobs -p)
 wait || true
 start +89d m1 4251 --force-new-cluster
 await 'the first manager' ready 1
-await 'a finding about the certificate' finds 'm2: its certificate expires at .* and has not been renewed'
+await 'a finding about the certificate' finds 'm2: certificate expires at .* and has not been renewed'
 echo 'both were found'

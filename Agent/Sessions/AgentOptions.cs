@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using SwarmOrleans.Agent.Examining;
+using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
 
@@ -42,7 +42,7 @@ public sealed class AgentOptions
     public SecurityConfig? Security { get; init; }
 
     /// <summary>Examines the node when a manager asks for it; null for a node that never does.</summary>
-    public NodeExaminer? Examiner { get; init; }
+    public NodeDiagnostics? Diagnostics { get; init; }
 
     /// <summary>Clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

@@ -115,7 +115,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var description = await DescribeAsync(cancellationToken);
-        var request = new SessionRequest { Description = description, SessionId = _sessionId, TakesExaminations = options.Examiner is not null && link.Invoker is not null };
+        var request = new SessionRequest { Description = description, SessionId = _sessionId, TakesExaminations = options.Diagnostics is not null && link.Invoker is not null };
         await using var messages = link.Dispatcher.SessionAsync(request, ending.Token).GetAsyncEnumerator(ending.Token);
         var first = messages.MoveNextAsync().AsTask();
         try
@@ -146,7 +146,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             AssignAsync(worker, link.Dispatcher, ending.Token),
             _reporter.RunAsync(_sessionId, link.Dispatcher, ending.Token),
             new LogPublisher(worker, options.TimeProvider).RunAsync(link.Logs, ending.Token),
-            ExamineAsync(link.Invoker, ending.Token),
+            RunDiagnosticsAsync(link.Invoker, ending.Token),
             WatchDescriptionAsync(description, ending.Token),
             WatchIdentityAsync(identity, ending.Token));
     }
@@ -205,7 +205,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
     {
         options.Managers.Observe(message.Managers);
         options.OnSessionMessage?.Invoke(message);
-        options.Examiner?.Observe(message);
+        options.Diagnostics?.Observe(message);
         if (message.Node is null)
         {
             return;
@@ -269,8 +269,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
     }
 
     // It awaits the delay itself: a cancelled delay tells whoever holds it from another thread.
-    private async Task ExamineAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Examiner is { } examiner && manager is not null
-        ? examiner.RunAsync(manager, cancellationToken)
+    private async Task RunDiagnosticsAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Diagnostics is { } diagnostics && manager is not null
+        ? diagnostics.RunAsync(manager, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
 
     // The machine may change while the agent runs: a new description needs a new session.

@@ -16,7 +16,7 @@ internal static class DoctorCommand
 
     public static Command Create(GlobalOptions globals)
     {
-        var command = new Command("doctor", "Look for what keeps nodes from working together: ports, MTU, clocks, disks, engines, certificates, versions. Nodes have ten seconds to answer. Ends with 1 when it finds something");
+        var command = new Command("doctor", "Check ports, MTU, DNS, clocks, disks, engines, certificates and versions on all nodes. Nodes have ten seconds to respond. Exits with status 1 if it finds a problem");
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = new Doctor.DoctorClient(globals.Connect(result));
@@ -38,8 +38,8 @@ internal static class DoctorCommand
     /// <summary>The measurements as tables, and the findings.</summary>
     public static void Write(Diagnosis diagnosis, TextWriter output)
     {
-        var managers = new TextTable("Manager", "Version", "Disk", "MTU", "Certificate until");
-        var ways = new TextTable("From", "To", "Round trip", "Clock");
+        var managers = new TextTable("Manager", "Version", "Disk fsync", "MTU", "Certificate expiry");
+        var paths = new TextTable("From", "To", "Round trip", "Clock offset");
         foreach (var manager in diagnosis.Managers)
         {
             managers.Add(
@@ -48,9 +48,9 @@ internal static class DoctorCommand
                 Milliseconds(manager.DiskFlush),
                 manager.Mtu > 0 ? manager.Mtu.ToString(CultureInfo.InvariantCulture) : "",
                 manager.CertificateExpiry.ToDateTimeOffset().ToString("u", CultureInfo.InvariantCulture));
-            foreach (var way in manager.Ways)
+            foreach (var path in manager.Ways)
             {
-                ways.Add(manager.Hostname, way.Hostname, way.Problem.Length > 0 ? "no answer" : Milliseconds(way.RoundTrip), Milliseconds(way.ClockAhead, "+0.0;-0.0;0.0"));
+                paths.Add(manager.Hostname, path.Hostname, path.Problem.Length > 0 ? "no response" : Milliseconds(path.RoundTrip), Milliseconds(path.ClockAhead, "+0.0;-0.0;0.0"));
             }
         }
 
@@ -58,7 +58,7 @@ internal static class DoctorCommand
         output.WriteLine();
         if (diagnosis.Managers.Any(m => m.Ways.Count > 0))
         {
-            ways.WriteTo(output);
+            paths.WriteTo(output);
             output.WriteLine();
         }
 
@@ -77,7 +77,7 @@ internal static class DoctorCommand
 
         if (diagnosis.Findings.Count == 0)
         {
-            output.WriteLine("Nothing is wrong.");
+            output.WriteLine("No problems found.");
         }
     }
 
@@ -85,27 +85,27 @@ internal static class DoctorCommand
     {
         if (nodes.Count > MaxRows)
         {
-            output.WriteLine($"{nodes.Count(n => n.Outcome == Outcome.Examined)} of {nodes.Count} nodes were examined.");
+            output.WriteLine($"{nodes.Count(n => n.Outcome == Outcome.Examined)} of {nodes.Count} nodes were checked.");
             output.WriteLine();
             return;
         }
 
-        var (table, links) = (new TextTable("Node", "Version", "Disk", "MTU", "Engine", "Manager", "Round trip", "Clock", "Certificate until"), new TextTable("Networks of", "Reach", "Round trip", "Full packets"));
+        var (table, links) = (new TextTable("Node", "Version", "Disk fsync", "MTU", "Engine", "Manager", "Round trip", "Clock offset", "Certificate expiry"), new TextTable("Overlay from", "To", "Round trip", "Full-size packets"));
         foreach (var node in nodes.OrderBy(n => n.Hostname, StringComparer.Ordinal))
         {
             table.Add(
                 node.Hostname,
-                node.Outcome == Outcome.Examined ? node.Version : WordOf(node.Outcome),
+                node.Outcome == Outcome.Examined ? node.Version : Describe(node.Outcome),
                 Milliseconds(node.DiskFlush),
                 node.Mtu > 0 ? node.Mtu.ToString(CultureInfo.InvariantCulture) : "",
-                node.EngineProblem.Length > 0 ? "no answer" : node.Engine,
+                node.EngineProblem.Length > 0 ? "no response" : node.Engine,
                 node.Session?.Hostname ?? "",
                 Milliseconds(node.Session?.RoundTrip),
                 Milliseconds(node.Session?.ClockAhead is { } ahead ? Duration.FromTimeSpan(-ahead.ToTimeSpan()) : null, "+0.0;-0.0;0.0"),
                 node.CertificateExpiry?.ToDateTimeOffset().ToString("u", CultureInfo.InvariantCulture) ?? "");
             foreach (var link in node.Links)
             {
-                links.Add(node.Hostname, link.Hostname, link.Problem.Length > 0 ? "no answer" : Milliseconds(link.RoundTrip), link.Problem.Length > 0 ? "" : link.LosesLongRequests ? "lost" : "pass");
+                links.Add(node.Hostname, link.Hostname, link.Problem.Length > 0 ? "no response" : Milliseconds(link.RoundTrip), link.Problem.Length > 0 ? "" : link.LosesLongRequests ? "dropped" : "ok");
             }
         }
 
@@ -140,12 +140,12 @@ internal static class DoctorCommand
         output.WriteLine();
     }
 
-    private static string WordOf(Outcome outcome) => outcome switch
+    private static string Describe(Outcome outcome) => outcome switch
     {
-        Outcome.Silent => "silent",
-        Outcome.OlderVersion => "older",
-        Outcome.Engine => "an engine itself",
-        _ => "not asked",
+        Outcome.Silent => "timed out",
+        Outcome.OlderVersion => "older version",
+        Outcome.Engine => "Docker Engine",
+        _ => "not checked",
     };
 
     private static string Milliseconds(Duration? time, string format = "0.0") =>

@@ -16,7 +16,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     private readonly SessionTable _sessions = new(options);
     private readonly SessionMessages _messages = new();
     private readonly NetworkAudience _networks = new();
-    private readonly AgentExaminations _examinations = new(ids, options.TimeProvider);
+    private readonly AgentDiagnostics _diagnostics = new(ids, options.TimeProvider);
 
     private TimeSpan Period => store.Current.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() is { } period && period > TimeSpan.Zero
         ? period
@@ -47,7 +47,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
                 throw new DispatcherException(DispatcherError.NotFound, "node not registered");
             }
 
-            var news = (node.Meta.Version.Index, _messages.CommonTo(view), (session.TakesExaminations ? _examinations.Order : null) ?? told.Order);
+            var news = (node.Meta.Version.Index, _messages.CommonTo(view), (session.TakesExaminations ? _diagnostics.Order : null) ?? told.Order);
             if (news != told)
             {
                 var order = news.Item3 == told.Order ? null : news.Item3;
@@ -101,11 +101,11 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     /// <summary>Lets the nodes of this manager examine themselves, and waits until they have answered or their time is over.</summary>
     /// <param name="seed">They choose by it whom they try to reach.</param>
     /// <param name="cancellationToken">Waits no longer.</param>
-    public Task<IReadOnlyList<NodeExamination>> ExamineNodesAsync(ulong seed, CancellationToken cancellationToken) =>
-        _examinations.AskAsync(_sessions.All(), seed, cancellationToken);
+    public Task<IReadOnlyList<NodeExamination>> DiagnoseNodesAsync(ulong seed, CancellationToken cancellationToken) =>
+        _diagnostics.CollectAsync(_sessions.All(), seed, cancellationToken);
 
     /// <summary>A node has examined itself. What nobody waits for any more is forgotten.</summary>
-    public void ReportExamination(string nodeId, string orderId, NodeExamination examination) => _examinations.Report(nodeId, orderId, examination);
+    public void ReportDiagnostics(string nodeId, string orderId, NodeExamination examination) => _diagnostics.Report(nodeId, orderId, examination);
 
     /// <summary>Cancelled when the node's present session is over.</summary>
     /// <exception cref="DispatcherException">It has none.</exception>

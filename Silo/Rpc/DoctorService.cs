@@ -23,16 +23,16 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
     {
         var view = store.Current;
         var order = new ExamineRequest { Seed = (ulong)_time.GetUtcNow().Ticks };
-        var examinations = await Task.WhenAll(
-            view.All<Manager>().OrderBy(m => m.Id, StringComparer.Ordinal).Select(m => ExamineAsync(m, order, context.CancellationToken)));
-        var diagnosis = new Diagnosis { Managers = { examinations.OfType<Examination>() } };
-        diagnosis.Nodes.AddRange(ExaminedNodes.Of(view, diagnosis.Managers));
+        var reports = await Task.WhenAll(
+            view.All<Manager>().OrderBy(m => m.Id, StringComparer.Ordinal).Select(m => DiagnoseManagerAsync(m, order, context.CancellationToken)));
+        var diagnosis = new Diagnosis { Managers = { reports.OfType<Examination>() } };
+        diagnosis.Nodes.AddRange(NodeReports.Of(view, diagnosis.Managers));
         diagnosis.Findings.AddRange(Findings.Of(diagnosis.Managers, diagnosis.Nodes, view.All<Node>(), _time.GetUtcNow()));
         return diagnosis;
     }
 
     /// <inheritdoc />
-    public override Task<Examination> Examine(ExamineRequest request, ServerCallContext context) => ExamineSelfAsync(request, context.CancellationToken);
+    public override Task<Examination> Examine(ExamineRequest request, ServerCallContext context) => DiagnoseSelfAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
     public override Task<ProbeResponse> Probe(ProbeRequest request, ServerCallContext context) =>
@@ -41,23 +41,23 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
     /// <inheritdoc />
     public override Task<ReportResponse> Report(ReportRequest request, ServerCallContext context) => AgentCalls.AnswerAsync(() =>
     {
-        var examination = AgentInput.Clean(request.Examination);
-        examination.Session = new Way(examination.Session ?? new Way()) { NodeId = store.ManagerId, Hostname = options.Hostname, Addr = options.AdvertiseRemoteApi.ToString() };
-        agents.ReportExamination(CallerContext.NodeIdOf(context, options.Security), request.OrderId, examination);
+        var report = AgentInput.Clean(request.Examination);
+        report.Session = new Way(report.Session ?? new Way()) { NodeId = store.ManagerId, Hostname = options.Hostname, Addr = options.AdvertiseRemoteApi.ToString() };
+        agents.ReportDiagnostics(CallerContext.NodeIdOf(context, options.Security), request.OrderId, report);
         return Task.FromResult(new ReportResponse());
     });
 
-    // Null for one that does not answer: the others say so.
-    private async Task<Examination?> ExamineAsync(Manager manager, ExamineRequest request, CancellationToken cancellationToken)
+    // Returns null for an unreachable manager, which the other managers report.
+    private async Task<Examination?> DiagnoseManagerAsync(Manager manager, ExamineRequest request, CancellationToken cancellationToken)
     {
         if (manager.Id == store.ManagerId)
         {
-            return await ExamineSelfAsync(request, cancellationToken);
+            return await DiagnoseSelfAsync(request, cancellationToken);
         }
 
         try
         {
-            var timeout = AgentExaminations.TimeoutFor(store.Current.Count<Node>()) + CallTimeout;
+            var timeout = AgentDiagnostics.TimeoutFor(store.Current.Count<Node>()) + CallTimeout;
             return await new Doctor.DoctorClient(peers.To(manager.Addr)).ExamineAsync(
                 request, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + timeout, cancellationToken: cancellationToken);
         }
@@ -67,34 +67,34 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
         }
     }
 
-    private async Task<Examination> ExamineSelfAsync(ExamineRequest request, CancellationToken cancellationToken)
+    private async Task<Examination> DiagnoseSelfAsync(ExamineRequest request, CancellationToken cancellationToken)
     {
-        var (view, flush, nodes) = (store.Current, _disk.MeasureAsync(DiskTimeout, cancellationToken), agents.ExamineNodesAsync(request.Seed, cancellationToken));
-        var ways = await Task.WhenAll(view.All<Manager>().Where(m => m.Id != store.ManagerId).OrderBy(m => m.Id, StringComparer.Ordinal).Select(async manager =>
+        var (view, flush, nodes) = (store.Current, _disk.MeasureAsync(DiskTimeout, cancellationToken), agents.DiagnoseNodesAsync(request.Seed, cancellationToken));
+        var paths = await Task.WhenAll(view.All<Manager>().Where(m => m.Id != store.ManagerId).OrderBy(m => m.Id, StringComparer.Ordinal).Select(async manager =>
         {
-            var way = new Way { NodeId = manager.Id, Hostname = view.Find<Node>(manager.Id)?.Description?.Hostname ?? "", Addr = manager.Addr };
-            await new WayProbe(_time).MeasureAsync(peers.To(manager.Addr), way, cancellationToken);
-            return way;
+            var path = new Way { NodeId = manager.Id, Hostname = view.Find<Node>(manager.Id)?.Description?.Hostname ?? "", Addr = manager.Addr };
+            await new WayProbe(_time).MeasureAsync(peers.To(manager.Addr), path, cancellationToken);
+            return path;
         }));
-        var examination = new Examination
+        var report = new Examination
         {
             NodeId = store.ManagerId,
             Hostname = options.Hostname,
             Version = BuildVersion.Text,
             Mtu = (uint)NetworkCards.MtuOf(options.AdvertiseRemoteApi.Address),
             CertificateExpiry = Timestamp.FromDateTime(options.Security.Current.Certificate.NotAfter.ToUniversalTime()),
-            Ways = { ways },
+            Ways = { paths },
         };
         try
         {
-            examination.DiskFlush = Duration.FromTimeSpan(await flush);
+            report.DiskFlush = Duration.FromTimeSpan(await flush);
         }
         catch (IOException e)
         {
-            examination.DiskProblem = e.Message;
+            report.DiskProblem = e.Message;
         }
 
-        examination.Nodes.AddRange(await nodes);
-        return examination;
+        report.Nodes.AddRange(await nodes);
+        return report;
     }
 }

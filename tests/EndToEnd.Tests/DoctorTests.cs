@@ -26,27 +26,27 @@ public sealed class DoctorTests
         var archive = await SupportAsync(swarm);
         Assert.Contains("m2", archive["cluster-status.txt"], StringComparison.Ordinal);
         Assert.Contains("web", archive["service-ls.txt"], StringComparison.Ordinal);
-        Assert.Contains("Certificate until", archive["doctor.txt"], StringComparison.Ordinal);
+        Assert.Contains("Certificate expiry", archive["doctor.txt"], StringComparison.Ordinal);
         Assert.All(archive, file => Assert.DoesNotMatch("hunter2|SWMTKN|PRIVATE", file.Value));
 
         // Times depend on this machine; nothing else does.
         var healthy = await swarm.TryAsync("doctor");
         Assert.DoesNotContain("MTU 1", healthy.StandardOutput, StringComparison.Ordinal);
-        Assert.DoesNotContain("does not reach", healthy.StandardOutput, StringComparison.Ordinal);
+        Assert.DoesNotMatch("unreachable from|cannot reach", healthy.StandardOutput);
 
         await NetworkNamespace.IpAsync($"-n {network.NameOf(1)} link set eth0 mtu 1400");
         using var slowness = NodeProcess.Start(
             "strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fsync", "-e", "inject=fsync:delay_exit=400000", "-p", IdOf(swarm["m2"]), "-p", IdOf(swarm["w1"]));
-        var sick = await UntilFoundAsync(swarm, "m2: its disk takes", "w1: its disk takes");
+        var sick = await UntilFoundAsync(swarm, "m2: slow disk: fsync takes", "w1: slow disk: fsync takes");
         slowness.Signal(2);
         await slowness.WaitAsync(TimeSpan.FromSeconds(10));
         Assert.Equal(1, sick.ExitCode);
-        Assert.Contains("m2: its network card has MTU 1400, and m1 1500", sick.StandardOutput, StringComparison.Ordinal);
+        Assert.Contains("m2: network interface has MTU 1400, but m1 has 1500", sick.StandardOutput, StringComparison.Ordinal);
 
         await NetworkNamespace.IpAsync($"-n {network.NameOf(2)} route add blackhole {NetworkSwitch.AddressOf(1)}/32");
-        await UntilFoundAsync(swarm, "w1: it does not reach manager m2 at");
+        await UntilFoundAsync(swarm, "w1: cannot reach manager m2 at");
         await NetworkNamespace.IpAsync($"-n {network.NameOf(0)} route add blackhole {NetworkSwitch.AddressOf(1)}/32");
-        await UntilFoundAsync(swarm, "m2: m1 does not reach it at");
+        await UntilFoundAsync(swarm, "m2: unreachable from m1 at");
     }
 
     private static string IdOf(NodeProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);

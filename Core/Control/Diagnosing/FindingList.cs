@@ -3,34 +3,34 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Collects findings. What many nodes have in common becomes one.</summary>
+/// <summary>Collects findings. A finding that many nodes share is reported once.</summary>
 internal sealed class FindingList
 {
-    // So many may say the same on their own.
+    // Up to this many identical findings are listed separately.
     private const int MaxAlike = 5;
 
     private readonly List<Finding> _all = [];
 
-    /// <summary>All of them, in the order in which they came.</summary>
+    /// <summary>The findings in insertion order.</summary>
     public IReadOnlyList<Finding> All
     {
         get
         {
             var alike = _all.GroupBy(f => (f.Text, f.Remedy)).Where(g => g.Count() > MaxAlike).ToDictionary(g => g.Key, g => g.ToList());
-            var told = new List<Finding>();
+            var merged = new List<Finding>();
             foreach (var finding in _all)
             {
                 if (!alike.TryGetValue((finding.Text, finding.Remedy), out var group))
                 {
-                    told.Add(finding);
+                    merged.Add(finding);
                 }
                 else if (group[0] == finding)
                 {
-                    told.Add(new Finding(finding) { Text = $"{finding.Text}; the same on {group.Count - 1} other nodes" });
+                    merged.Add(new Finding(finding) { Text = $"{finding.Text}; also on {group.Count - 1} other nodes" });
                 }
             }
 
-            return told;
+            return merged;
         }
     }
 

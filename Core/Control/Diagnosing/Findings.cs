@@ -5,20 +5,20 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>What is wrong with a swarm, from what its managers and nodes have measured. Pure.</summary>
+/// <summary>Derives findings from the diagnostic reports of managers and nodes. Pure.</summary>
 public sealed class Findings
 {
-    /// <summary>Clocks that are further apart make times in logs and of certificates useless.</summary>
+    /// <summary>More clock skew makes log timestamps and certificate validity periods unreliable.</summary>
     internal static readonly TimeSpan MaxClockDifference = TimeSpan.FromSeconds(1);
 
-    /// <summary>Every write waits for the disks of a majority.</summary>
+    /// <summary>Every write waits for the disks of a quorum.</summary>
     internal static readonly TimeSpan MaxDiskFlush = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A certificate is renewed when half of its time is left; with less than this part something keeps it from that.</summary>
-    private const double MinPartOfCertificate = 0.1;
+    /// <summary>A certificate is renewed at half of its lifetime; if less than this fraction remains, renewal is failing.</summary>
+    private const double MinRemainingLifetime = 0.1;
 
-    internal const string MtuRemedy = "give the network cards of both the MTU that the network between them carries, or let ICMP through so that they find it out";
-    internal const string ClockRemedy = "let both follow a time server: timedatectl set-ntp true";
+    internal const string MtuRemedy = "set both interfaces to the path MTU, or allow ICMP so that path MTU discovery works";
+    internal const string ClockRemedy = "enable NTP on both nodes: timedatectl set-ntp true";
 
     private readonly FindingList _all = new();
 
@@ -27,25 +27,25 @@ public sealed class Findings
     }
 
     /// <summary>All findings, those about managers first.</summary>
-    /// <param name="managers">The examinations of those that have answered.</param>
-    /// <param name="examined">What nodes have found themselves.</param>
+    /// <param name="managers">Reports of the managers that responded.</param>
+    /// <param name="reports">Reports of the nodes.</param>
     /// <param name="nodes">All nodes of the swarm.</param>
     /// <param name="now">The time.</param>
-    public static IReadOnlyList<Finding> Of(IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> examined, IEnumerable<Node> nodes, DateTimeOffset now)
+    public static IReadOnlyList<Finding> Of(IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> reports, IEnumerable<Node> nodes, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(managers);
-        ArgumentNullException.ThrowIfNull(examined);
+        ArgumentNullException.ThrowIfNull(reports);
         ArgumentNullException.ThrowIfNull(nodes);
         var findings = new Findings();
         foreach (var manager in managers)
         {
-            findings.AddWays(manager);
-            NodeFindings.AddDisk(findings._all, manager.NodeId, manager.Hostname, manager.DiskFlush?.ToTimeSpan(), manager.DiskProblem, "writes wait for that");
+            findings.AddConnectivity(manager);
+            NodeFindings.AddDisk(findings._all, manager.NodeId, manager.Hostname, manager.DiskFlush?.ToTimeSpan(), manager.DiskProblem, "Raft writes");
         }
 
-        new NodeFindings(findings._all, managers).Add(examined);
-        findings.AddDifferences(managers, examined);
-        var expiries = examined.Where(e => e.CertificateExpiry is not null).ToDictionary(e => e.NodeId, e => e.CertificateExpiry.ToDateTimeOffset());
+        new NodeFindings(findings._all, managers).Add(reports);
+        findings.AddDifferences(managers, reports);
+        var expiries = reports.Where(e => e.CertificateExpiry is not null).ToDictionary(e => e.NodeId, e => e.CertificateExpiry.ToDateTimeOffset());
         foreach (var manager in managers.Where(m => m.CertificateExpiry is not null))
         {
             expiries[manager.NodeId] = manager.CertificateExpiry.ToDateTimeOffset();
@@ -59,13 +59,13 @@ public sealed class Findings
         return findings._all.All;
     }
 
-    private void AddWays(Examination from)
+    private void AddConnectivity(Examination from)
     {
         foreach (var to in from.Ways)
         {
             if (to.Problem.Length > 0)
             {
-                Add(to.NodeId, to.Hostname, $"{from.Hostname} does not reach it at {to.Addr}: {to.Problem}", $"start swarmd there, and let TCP port {NodeFindings.PortOf(to)} through the firewalls between both");
+                Add(to.NodeId, to.Hostname, $"unreachable from {from.Hostname} at {to.Addr}: {to.Problem}", $"check that swarmd is running on the node, and allow TCP port {NodeFindings.PortOf(to)} between the managers");
                 continue;
             }
 
@@ -74,7 +74,7 @@ public sealed class Findings
                 Add(
                     to.NodeId,
                     to.Hostname,
-                    $"short requests of {from.Hostname} reach it, and long ones are lost on the way",
+                    $"large requests from {from.Hostname} are dropped, but small ones arrive",
                     MtuRemedy);
             }
 
@@ -87,31 +87,31 @@ public sealed class Findings
     }
 
     internal static string ClockText(TimeSpan ahead, string other) =>
-        $"its clock is {FindingList.Seconds(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} that of {other}";
+        $"clock is {FindingList.Seconds(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} {other}";
 
-    private void AddDifferences(IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> examined)
+    private void AddDifferences(IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> reports)
     {
         var ids = managers.Select(m => m.NodeId).ToHashSet();
-        var others = examined.Where(e => !ids.Contains(e.NodeId)).ToList();
-        AddOdd(
+        var others = reports.Where(e => !ids.Contains(e.NodeId)).ToList();
+        AddOutliers(
             [.. managers.Where(m => m.Mtu > 0).Select(m => (m.NodeId, m.Hostname, Mtu(m.Mtu))), .. others.Where(n => n.Mtu > 0).Select(n => (n.NodeId, n.Hostname, Mtu(n.Mtu)))],
-            "its network card has MTU",
-            "give all machines the same MTU: packets of overlay networks are lost between different ones");
-        AddOdd(
+            "network interface has MTU",
+            "set the same MTU on all nodes: a mismatch drops overlay packets");
+        AddOutliers(
             [.. managers.Where(m => m.Version.Length > 0).Select(m => (m.NodeId, m.Hostname, m.Version)), .. others.Where(n => n.Version.Length > 0).Select(n => (n.NodeId, n.Hostname, n.Version))],
-            "it runs version",
-            "finish the upgrade: what only the newer version knows works when all managers have it");
+            "swarmd has version",
+            "finish the upgrade: new features are available once all managers run the new version");
 
         static string Mtu(uint mtu) => mtu.ToString(CultureInfo.InvariantCulture);
     }
 
-    // Whoever is not like most.
-    private void AddOdd(IEnumerable<(string NodeId, string Hostname, string Value)> nodes, string text, string remedy)
+    // Reports nodes that differ from the most common value.
+    private void AddOutliers(IEnumerable<(string NodeId, string Hostname, string Value)> nodes, string text, string remedy)
     {
         var groups = nodes.GroupBy(n => n.Value).OrderByDescending(g => g.Count()).ThenBy(g => g.Key, StringComparer.Ordinal).ToList();
         foreach (var node in groups.Skip(1).SelectMany(g => g))
         {
-            Add(node.NodeId, node.Hostname, $"{text} {node.Value}, and {groups[0].First().Hostname} {groups[0].Key}", remedy);
+            Add(node.NodeId, node.Hostname, $"{text} {node.Value}, but {groups[0].First().Hostname} has {groups[0].Key}", remedy);
         }
     }
 
@@ -120,7 +120,7 @@ public sealed class Findings
         var hostname = node.Description?.Hostname ?? "";
         if (node.Status?.State == NodeStatus.Types.State.Down)
         {
-            Add(node.Id, hostname, $"it is DOWN{(node.Status.Message.Length > 0 ? $": {node.Status.Message}" : "")}", "start swarmd there, or forget the node with swarmctl node remove");
+            Add(node.Id, hostname, $"node is DOWN{(node.Status.Message.Length > 0 ? $": {node.Status.Message}" : "")}", "start swarmd on the node, or remove the node with swarmctl node remove");
         }
 
         if (CertificateOf(node, expiry) is not { } certificate)
@@ -129,13 +129,13 @@ public sealed class Findings
         }
 
         var left = certificate.End - now;
-        if (left < (certificate.End - certificate.Begin) * MinPartOfCertificate)
+        if (left < (certificate.End - certificate.Begin) * MinRemainingLifetime)
         {
             Add(
                 node.Id,
                 hostname,
-                left > TimeSpan.Zero ? $"its certificate expires at {certificate.End:u} and has not been renewed" : $"its certificate expired at {certificate.End:u}",
-                "see in the log of swarmd there why the renewal fails; a node whose certificate has expired must leave and join anew");
+                left > TimeSpan.Zero ? $"certificate expires at {certificate.End:u} and has not been renewed" : $"certificate expired at {certificate.End:u}",
+                "check the node's swarmd log for renewal errors; a node with an expired certificate must leave and rejoin");
         }
     }
 
@@ -151,7 +151,7 @@ public sealed class Findings
             using var certificate = X509Certificate2.CreateFromPem(pem.ToStringUtf8());
             var (begin, end) = (new DateTimeOffset(certificate.NotBefore), new DateTimeOffset(certificate.NotAfter));
 
-            // Who was examined has said which one it uses.
+            // A node's report has the expiry of the certificate that it actually uses.
             return (begin, expiry ?? end);
         }
         catch (CryptographicException)

@@ -1,12 +1,12 @@
 namespace SwarmOrleans.Control;
 
 /// <summary>
-/// Finds the nodes that explain which ways are broken. One machine behind a closed port breaks its ways to and from all others: the fault is one, and it is that machine's.
+/// Attributes broken links to nodes. A blocked port on one node breaks its links to all peers, and is reported as a single fault of that node.
 /// </summary>
 internal static class LinkFaults
 {
-    /// <summary>Each node that is at fault, and the others that it has broken ways with; the one with most first.</summary>
-    /// <param name="broken">Both ends of each broken way.</param>
+    /// <summary>Each faulty node with its unreachable peers, ordered by descending number of peers.</summary>
+    /// <param name="broken">Both ends of each broken link.</param>
     public static IEnumerable<(string Node, IReadOnlyList<string> Others)> Of(IEnumerable<(string From, string To)> broken)
     {
         var others = new Dictionary<string, SortedSet<string>>();
@@ -16,10 +16,10 @@ internal static class LinkFaults
             Add(others, to, from);
         }
 
-        // A node waits under the number of its broken ways, some of which may have been explained since.
+        // A node's priority is its number of broken links, some of which may since have been attributed to a peer.
         var queue = new PriorityQueue<string, (int, string)>(
             others.Select(o => (o.Key, (-o.Value.Count, o.Key))), Comparer<(int Count, string Name)>.Create((a, b) => a.Count != b.Count ? a.Count.CompareTo(b.Count) : string.CompareOrdinal(a.Name, b.Name)));
-        while (queue.TryDequeue(out var node, out var place))
+        while (queue.TryDequeue(out var node, out var priority))
         {
             var left = others[node];
             if (left.Count == 0)
@@ -27,7 +27,7 @@ internal static class LinkFaults
                 continue;
             }
 
-            if (left.Count < -place.Item1)
+            if (left.Count < -priority.Item1)
             {
                 queue.Enqueue(node, (-left.Count, node));
                 continue;

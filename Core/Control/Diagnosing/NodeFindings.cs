@@ -3,65 +3,65 @@ using Outcome = SwarmOrleans.Contracts.NodeExamination.Types.Outcome;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>What is wrong with nodes, from what they have found when they examined themselves.</summary>
-/// <param name="findings">Takes it.</param>
-/// <param name="managers">The examinations of managers: what is wrong with them is no fault of nodes.</param>
+/// <summary>Derives findings from the nodes' diagnostic reports.</summary>
+/// <param name="findings">Receives the findings.</param>
+/// <param name="managers">Manager reports, so that a manager's fault is not attributed to its nodes.</param>
 internal sealed class NodeFindings(FindingList findings, IReadOnlyList<Examination> managers)
 {
     private const int MaxNamed = 3;
 
     private readonly HashSet<string> _unreachable = [.. managers.SelectMany(m => m.Ways).Where(w => w.Problem.Length > 0).Select(w => w.NodeId)];
 
-    /// <summary>Adds all of it.</summary>
+    /// <summary>Adds the findings for all nodes.</summary>
     public void Add(IReadOnlyList<NodeExamination> nodes)
     {
         foreach (var node in nodes)
         {
             AddOutcome(node);
-            AddDisk(findings, node.NodeId, node.Hostname, node.DiskFlush?.ToTimeSpan(), node.DiskProblem, "tasks wait for that");
+            AddDisk(findings, node.NodeId, node.Hostname, node.DiskFlush?.ToTimeSpan(), node.DiskProblem, "tasks");
             if (node.EngineProblem.Length > 0)
             {
-                findings.Add(node.NodeId, node.Hostname, $"its container engine does not answer: {node.EngineProblem}", "see the engine's own log there, and start it again: no task of the node can start or stop meanwhile");
+                findings.Add(node.NodeId, node.Hostname, $"container engine is not responding: {node.EngineProblem}", "check the engine's log and restart it: until then, no task on the node can start or stop");
             }
 
             AddSession(node);
             AddOverlay(node);
-            foreach (var way in node.Managers.Where(w => w.Problem.Length > 0 && !_unreachable.Contains(w.NodeId)))
+            foreach (var path in node.Managers.Where(w => w.Problem.Length > 0 && !_unreachable.Contains(w.NodeId)))
             {
                 findings.Add(
-                    node.NodeId, node.Hostname, $"it does not reach manager {way.Hostname} at {way.Addr}: {way.Problem}", $"let TCP port {PortOf(way)} through the firewalls between both: when its own manager fails, the node needs another");
+                    node.NodeId, node.Hostname, $"cannot reach manager {path.Hostname} at {path.Addr}: {path.Problem}", $"allow TCP port {PortOf(path)} from the node to every manager, so that it can fail over");
             }
         }
 
         AddLinks(nodes);
     }
 
-    /// <summary>Adds what is wrong with the disk of a manager or of another node.</summary>
-    public static void AddDisk(FindingList findings, string nodeId, string hostname, TimeSpan? flush, string problem, string consequence)
+    /// <summary>Adds the disk findings for a manager or worker.</summary>
+    public static void AddDisk(FindingList findings, string nodeId, string hostname, TimeSpan? flush, string problem, string delayedWork)
     {
         if (problem.Length > 0)
         {
-            findings.Add(nodeId, hostname, $"its disk stores nothing: {problem}", "make room on the disk of the state directory, or replace it");
+            findings.Add(nodeId, hostname, $"cannot write to the state directory: {problem}", "free disk space, or replace the disk");
         }
 
         if (flush > Findings.MaxDiskFlush)
         {
-            findings.Add(nodeId, hostname, $"its disk takes {FindingList.Seconds(flush.Value)} to store 4 KiB, and {consequence}", "put the state directory on a faster disk, or one that others use less");
+            findings.Add(nodeId, hostname, $"slow disk: fsync takes {FindingList.Seconds(flush.Value)} for 4 KiB, which delays {delayedWork}", "move the state directory to a faster or less busy disk");
         }
     }
 
-    /// <summary>The port of a way.</summary>
-    public static string PortOf(Way way) => way.Addr[(way.Addr.LastIndexOf(':') + 1)..];
+    /// <summary>The destination port of a path.</summary>
+    public static string PortOf(Way path) => path.Addr[(path.Addr.LastIndexOf(':') + 1)..];
 
     private void AddOutcome(NodeExamination node)
     {
         if (node.Outcome == Outcome.Silent)
         {
-            findings.Add(node.NodeId, node.Hostname, "it has a session, but has not examined itself in time", "see the log of swarmd there; its machine may have too much to do");
+            findings.Add(node.NodeId, node.Hostname, "node is connected, but its diagnostic checks timed out", "check the node's swarmd log; the host may be overloaded");
         }
         else if (node.Outcome == Outcome.OlderVersion)
         {
-            findings.Add(node.NodeId, node.Hostname, "it is not examined: older version", "finish the upgrade: the node's version of swarmd cannot examine itself");
+            findings.Add(node.NodeId, node.Hostname, "not checked: older version", "finish the upgrade: the node's version of swarmd does not support diagnostic checks");
         }
     }
 
@@ -90,50 +90,50 @@ internal sealed class NodeFindings(FindingList findings, IReadOnlyList<Examinati
 
     private void AddSession(NodeExamination node)
     {
-        if (node.Session is not { } way)
+        if (node.Session is not { } path)
         {
             return;
         }
 
-        if (way.LosesLongRequests)
+        if (path.LosesLongRequests)
         {
-            findings.Add(node.NodeId, node.Hostname, $"its short requests reach {way.Hostname}, and long ones are lost on the way", Findings.MtuRemedy);
+            findings.Add(node.NodeId, node.Hostname, $"large requests to {path.Hostname} are dropped, but small ones arrive", Findings.MtuRemedy);
         }
 
-        // If any manager has the node's time, its own manager's clock is wrong, which is that one's finding.
-        var behind = way.ClockAhead?.ToTimeSpan() ?? TimeSpan.Zero;
-        var others = managers.FirstOrDefault(m => m.NodeId == way.NodeId)?.Ways.Where(w => w.ClockAhead is not null).Select(w => behind + w.ClockAhead.ToTimeSpan()) ?? [];
+        // If the node's clock agrees with any manager, the skew is its session manager's and is reported there.
+        var behind = path.ClockAhead?.ToTimeSpan() ?? TimeSpan.Zero;
+        var others = managers.FirstOrDefault(m => m.NodeId == path.NodeId)?.Ways.Where(w => w.ClockAhead is not null).Select(w => behind + w.ClockAhead.ToTimeSpan()) ?? [];
         if (others.Append(behind).All(b => b.Duration() > Findings.MaxClockDifference))
         {
-            findings.Add(node.NodeId, node.Hostname, Findings.ClockText(-behind, way.Hostname), Findings.ClockRemedy);
+            findings.Add(node.NodeId, node.Hostname, Findings.ClockText(-behind, path.Hostname), Findings.ClockRemedy);
         }
     }
 
     // Only between nodes that both have a router: the others need none now.
     private void AddLinks(IReadOnlyList<NodeExamination> nodes)
     {
-        var carriers = nodes.Where(n => n.CarriesNetworks).ToDictionary(n => n.NodeId);
-        var links = carriers.Values.SelectMany(n => n.Links.Where(l => carriers.ContainsKey(l.NodeId)).Select(l => (From: n.NodeId, Way: l))).ToList();
+        var overlayNodes = nodes.Where(n => n.CarriesNetworks).ToDictionary(n => n.NodeId);
+        var links = overlayNodes.Values.SelectMany(n => n.Links.Where(l => overlayNodes.ContainsKey(l.NodeId)).Select(l => (From: n.NodeId, Path: l))).ToList();
         var ports = new Dictionary<string, string>();
-        foreach (var (from, way) in links)
+        foreach (var (from, path) in links)
         {
-            ports.TryAdd(way.NodeId, PortOf(way));
-            ports.TryAdd(from, PortOf(way));
+            ports.TryAdd(path.NodeId, PortOf(path));
+            ports.TryAdd(from, PortOf(path));
         }
 
-        foreach (var (id, others) in LinkFaults.Of(links.Where(l => l.Way.Problem.Length > 0).Select(l => (l.From, l.Way.NodeId))))
+        foreach (var (id, others) in LinkFaults.Of(links.Where(l => l.Path.Problem.Length > 0).Select(l => (l.From, l.Path.NodeId))))
         {
-            findings.Add(id, carriers[id].Hostname, $"packets of networks do not pass between it and {Names(others)}", $"let UDP port {ports[id]} through the firewalls between these nodes, and from nobody else");
+            findings.Add(id, overlayNodes[id].Hostname, $"overlay (VXLAN) traffic is blocked between this node and {Names(others)}", $"allow UDP port {ports[id]} between these nodes, but not from outside the swarm");
         }
 
-        foreach (var (id, others) in LinkFaults.Of(links.Where(l => l.Way.LosesLongRequests).Select(l => (l.From, l.Way.NodeId))))
+        foreach (var (id, others) in LinkFaults.Of(links.Where(l => l.Path.LosesLongRequests).Select(l => (l.From, l.Path.NodeId))))
         {
-            findings.Add(id, carriers[id].Hostname, $"packets of networks that have their full size are lost between it and {Names(others)}, and short ones pass", Findings.MtuRemedy);
+            findings.Add(id, overlayNodes[id].Hostname, $"full-size overlay (VXLAN) packets are dropped between this node and {Names(others)}, but small ones arrive", Findings.MtuRemedy);
         }
 
         string Names(IReadOnlyList<string> ids)
         {
-            var names = string.Join(", ", ids.Take(MaxNamed).Select(i => carriers[i].Hostname));
+            var names = string.Join(", ", ids.Take(MaxNamed).Select(i => overlayNodes[i].Hostname));
             return ids.Count > MaxNamed ? $"{names} and {ids.Count - MaxNamed} others" : names;
         }
     }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent;
-using SwarmOrleans.Agent.Examining;
+using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
@@ -23,12 +23,12 @@ internal sealed class AgentFleet : IAsyncDisposable
     /// <param name="count">How many.</param>
     /// <param name="directory">Where they keep their files.</param>
     /// <param name="renews">They follow the cluster's wishes for their certificates.</param>
-    /// <param name="examines">They examine themselves when they are asked to.</param>
-    public static async Task<AgentFleet> StartAsync(ManagerProcesses managers, int count, string directory, bool renews = false, bool examines = false)
+    /// <param name="runsDiagnostics">The agents run diagnostic checks on request.</param>
+    public static async Task<AgentFleet> StartAsync(ManagerProcesses managers, int count, string directory, bool renews = false, bool runsDiagnostics = false)
     {
         var fleet = new AgentFleet();
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = JoiningAtOnce }, async (i, cancellationToken) =>
-            await fleet.AddAsync(managers, i, directory, renews, examines, cancellationToken));
+            await fleet.AddAsync(managers, i, directory, renews, runsDiagnostics, cancellationToken));
         return fleet;
     }
 
@@ -69,7 +69,7 @@ internal sealed class AgentFleet : IAsyncDisposable
         _ending.Dispose();
     }
 
-    private async Task AddAsync(ManagerProcesses managers, int index, string directory, bool renews, bool examines, CancellationToken cancellationToken)
+    private async Task AddAsync(ManagerProcesses managers, int index, string directory, bool renews, bool runsDiagnostics, CancellationToken cancellationToken)
     {
         var addresses = managers.Addresses;
         var joined = await new JoinClient(TimeProvider.System).JoinAsync(
@@ -80,13 +80,13 @@ internal sealed class AgentFleet : IAsyncDisposable
         var known = new KnownManagers(security, random, [addresses[index % addresses.Count], .. addresses]);
         var renewer = renews ? Renew(Path.Combine(directory, $"agent-{index}", "state"), joined, security, known, index) : null;
         var executor = new InstantExecutor($"agent-{index}");
-        var examiner = examines
-            ? new NodeExaminer(executor, security, Path.Combine(directory, $"agent-{index}"), null, new Random(random.Next()), TimeProvider.System, NullLogger<NodeExaminer>.Instance)
+        var diagnostics = runsDiagnostics
+            ? new NodeDiagnostics(executor, security, Path.Combine(directory, $"agent-{index}"), null, new Random(random.Next()), TimeProvider.System, NullLogger<NodeDiagnostics>.Instance)
             : null;
         var agent = new SwarmAgent(new AgentOptions
         {
             Executor = executor,
-            Examiner = examiner,
+            Diagnostics = diagnostics,
             Database = database,
             Managers = known,
             OnSessionMessage = renewer is null ? null : renewer.Observe,

@@ -13,7 +13,7 @@ internal static class DoctorLoad
     {
         using var directories = new LoadDirectories(disk);
         await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk);
-        await using var fleet = await AgentFleet.StartAsync(managers, agents, directories.Memory, examines: true);
+        await using var fleet = await AgentFleet.StartAsync(managers, agents, directories.Memory, runsDiagnostics: true);
         using var channel = managers.Open(managers.Addresses[0]);
         var doctor = new Doctor.DoctorClient(channel);
 

@@ -19,24 +19,24 @@ public sealed class FindingsTests
         var manager = Manager("m1", "m2");
         manager.Ways[0].Problem = "Connection refused";
         var finding = Assert.Single(Findings.Of([manager], [], [], Now));
-        Assert.Equal(("m2", "m1 does not reach it at 10.0.0.2:4242: Connection refused"), (finding.Hostname, finding.Text));
+        Assert.Equal(("m2", "unreachable from m1 at 10.0.0.2:4242: Connection refused"), (finding.Hostname, finding.Text));
         Assert.Contains("TCP port 4242", finding.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Mtu_ThatOthersDoNotHave_OrThatTheNetworkDoesNotCarry_IsFound()
+    public void MtuMismatch_AndSmallerPathMtu_AreFound()
     {
         var (odd, lossy) = (Manager("m3", "m1"), Manager("m1", "m2"));
         odd.Mtu = 1400;
         lossy.Ways[0].LosesLongRequests = true;
         Assert.Equal(
-            ["m2: short requests of m1 reach it, and long ones are lost on the way", "m3: its network card has MTU 1400, and m1 1500"],
+            ["m2: large requests from m1 are dropped, but small ones arrive", "m3: network interface has MTU 1400, but m1 has 1500"],
             Findings.Of([lossy, Manager("m2", "m1"), odd], [], [], Now).Select(f => $"{f.Hostname}: {f.Text}"));
     }
 
     [Theory]
-    [InlineData(5, "its clock is 5.0 s ahead of that of m1")]
-    [InlineData(-1.5, "its clock is 1.5 s behind that of m1")]
+    [InlineData(5, "clock is 5.0 s ahead of m1")]
+    [InlineData(-1.5, "clock is 1.5 s behind m1")]
     public void Clock_ThatIsOff_IsFound(double seconds, string text)
     {
         var manager = Manager("m1", "m2");
@@ -51,7 +51,7 @@ public sealed class FindingsTests
         slow.DiskFlush = Duration.FromTimeSpan(TimeSpan.FromMilliseconds(250));
         full.DiskProblem = "No space left on device";
         Assert.Equal(
-            ["its disk takes 0.25 s to store 4 KiB, and writes wait for that", "its disk stores nothing: No space left on device"],
+            ["slow disk: fsync takes 0.25 s for 4 KiB, which delays Raft writes", "cannot write to the state directory: No space left on device"],
             Findings.Of([slow, full], [], [], Now).Select(f => f.Text));
     }
 
@@ -60,7 +60,7 @@ public sealed class FindingsTests
     {
         var findings = Findings.Of([], [], [Node("w1", daysLeft: 1), Node("w2", daysLeft: -1), Node("w3", daysLeft: 40)], Now);
         Assert.Equal(
-            ["w1: its certificate expires at 2030-06-02 00:00:00Z and has not been renewed", "w2: its certificate expired at 2030-05-31 00:00:00Z"],
+            ["w1: certificate expires at 2030-06-02 00:00:00Z and has not been renewed", "w2: certificate expired at 2030-05-31 00:00:00Z"],
             findings.Select(f => $"{f.Hostname}: {f.Text}"));
     }
 
@@ -71,7 +71,7 @@ public sealed class FindingsTests
         old.Version = "0.0.9";
         down.Status = new NodeStatus { State = NodeStatus.Types.State.Down, Message = "heartbeat failure" };
         Assert.Equal(
-            ["m2: it runs version 0.0.9, and m1 0.1.0", "w1: it is DOWN: heartbeat failure"],
+            ["m2: swarmd has version 0.0.9, but m1 has 0.1.0", "w1: node is DOWN: heartbeat failure"],
             Findings.Of([Manager("m1"), old, Manager("m3")], [], [down], Now).Select(f => $"{f.Hostname}: {f.Text}"));
     }
 

@@ -5,14 +5,14 @@ using Outcome = SwarmOrleans.Contracts.NodeExamination.Types.Outcome;
 
 namespace SwarmOrleans.Tests.Unit.Control;
 
-/// <summary>What nodes find when they examine themselves becomes findings with remedies.</summary>
+/// <summary>Node reports become findings with remedies.</summary>
 public sealed class NodeFindingsTests
 {
     [Fact]
     public void HealthyNodes_HaveNone() => Assert.Empty(Of(Node("w1", links: "w2"), Node("w2", links: "w1")));
 
     [Fact]
-    public void WhatIsWrongWithANode_IsFound()
+    public void NodeProblems_AreFound()
     {
         var node = Node("w1");
         node.DiskFlush = Duration.FromTimeSpan(TimeSpan.FromMilliseconds(250));
@@ -23,19 +23,19 @@ public sealed class NodeFindingsTests
         node.Mtu = 1400;
         Assert.Equal(
             [
-                "w1: its disk takes 0.25 s to store 4 KiB, and tasks wait for that",
-                "w1: its container engine does not answer: connection refused",
-                "w1: its short requests reach m1, and long ones are lost on the way",
-                "w1: its clock is 5.0 s ahead of that of m1",
-                "w1: it does not reach manager m2 at 10.0.0.2:4242: Connection refused",
-                "w1: its network card has MTU 1400, and w2 1500",
+                "w1: slow disk: fsync takes 0.25 s for 4 KiB, which delays tasks",
+                "w1: container engine is not responding: connection refused",
+                "w1: large requests to m1 are dropped, but small ones arrive",
+                "w1: clock is 5.0 s ahead of m1",
+                "w1: cannot reach manager m2 at 10.0.0.2:4242: Connection refused",
+                "w1: network interface has MTU 1400, but w2 has 1500",
             ],
             Of(node, Node("w2"), Node("w3")));
     }
 
     [Fact]
-    public void NodeThatSaysNothing_IsAFinding_AndOneThatNobodyCouldAskIsNone() => Assert.Equal(
-        ["w1: it has a session, but has not examined itself in time", "w2: it is not examined: older version"],
+    public void TimeoutAndOlderVersion_AreFindings_ButSkippedNodesAreNot() => Assert.Equal(
+        ["w1: node is connected, but its diagnostic checks timed out", "w2: not checked: older version"],
         Of(With("w1", Outcome.Silent), With("w2", Outcome.OlderVersion), With("w3", Outcome.Engine), With("w4", Outcome.NotAsked)));
 
     [Fact]
@@ -57,10 +57,10 @@ public sealed class NodeFindingsTests
         var nodes = new[] { Node("w1", links: ["w2", "w3", "w4", "w5", "w6"]), Node("w2", links: "w1"), Node("w3", links: ["w1", "w2"]), Node("w4"), Node("w5"), Node("w6") };
         foreach (var link in nodes.SelectMany(n => n.Links.Where(l => n.NodeId == "w1" || l.NodeId == "w1")))
         {
-            link.Problem = "no answer";
+            link.Problem = "no response";
         }
 
-        Assert.Equal(["w1: packets of networks do not pass between it and w2, w3, w4 and 2 others"], Of(nodes));
+        Assert.Equal(["w1: overlay (VXLAN) traffic is blocked between this node and w2, w3, w4 and 2 others"], Of(nodes));
     }
 
     [Fact]
@@ -68,14 +68,14 @@ public sealed class NodeFindingsTests
     {
         var (one, two, three) = (Node("w1", links: ["w2", "w3"]), Node("w2"), Node("w3"));
         one.Links[0].LosesLongRequests = true;
-        one.Links[1].Problem = "no answer";
+        one.Links[1].Problem = "no response";
         three.CarriesNetworks = false;
-        Assert.Equal(["w1: packets of networks that have their full size are lost between it and w2, and short ones pass"], Of(one, two, three));
+        Assert.Equal(["w1: full-size overlay (VXLAN) packets are dropped between this node and w2, but small ones arrive"], Of(one, two, three));
     }
 
     [Fact]
-    public void WhatManyHaveInCommon_IsToldOnce() => Assert.Equal(
-        ["w10: it is not examined: older version; the same on 9 other nodes"],
+    public void FindingOfManyNodes_IsReportedOnce() => Assert.Equal(
+        ["w10: not checked: older version; also on 9 other nodes"],
         Of([.. Enumerable.Range(10, 10).Select(i => With($"w{i}", Outcome.OlderVersion))]));
 
     private static IEnumerable<string> Of(params NodeExamination[] nodes) =>

@@ -3,8 +3,8 @@ using Outcome = SwarmOrleans.Contracts.NodeExamination.Types.Outcome;
 
 namespace SwarmOrleans.Tests.Unit.Silo.Dispatching;
 
-/// <summary>Nodes are asked over their sessions to examine themselves, and have some time for it.</summary>
-public sealed class AgentExaminationsTests : IDisposable
+/// <summary>Diagnostic requests reach nodes over their sessions, and time out.</summary>
+public sealed class AgentDiagnosticsTests : IDisposable
 {
     private readonly DispatcherWorld _world = new();
 
@@ -15,8 +15,8 @@ public sealed class AgentExaminationsTests : IDisposable
         var (session, old) = (_world.Register(takesExaminations: true), _world.Register(nodeId: "old"));
         Assert.All(session.Take().Concat(old.Take()), m => Assert.Null(m.Examination));
 
-        var asked = _world.Core.ExamineNodesAsync(7, CancellationToken.None);
-        var again = _world.Core.ExamineNodesAsync(8, CancellationToken.None);
+        var asked = _world.Core.DiagnoseNodesAsync(7, CancellationToken.None);
+        var again = _world.Core.DiagnoseNodesAsync(8, CancellationToken.None);
         _world.Pass(1);
         var message = Assert.Single(session.Take());
         Assert.Equal(7u, message.Examination.Seed);
@@ -26,8 +26,8 @@ public sealed class AgentExaminationsTests : IDisposable
         Assert.Equal(TimeSpan.FromMilliseconds(20), message.Examination.Spread.ToTimeSpan());
         Assert.Empty(old.Take());
 
-        _world.Core.ReportExamination(DispatcherWorld.NodeId, "another order", new NodeExamination { Version = "0" });
-        _world.Core.ReportExamination(DispatcherWorld.NodeId, message.Examination.Id, new NodeExamination { Version = "1" });
+        _world.Core.ReportDiagnostics(DispatcherWorld.NodeId, "another order", new NodeExamination { Version = "0" });
+        _world.Core.ReportDiagnostics(DispatcherWorld.NodeId, message.Examination.Id, new NodeExamination { Version = "1" });
         _world.Pass(0);
         Assert.Equal([(DispatcherWorld.NodeId, Outcome.Examined, "1"), ("old", Outcome.OlderVersion, "")], (await asked).Select(e => (e.NodeId, e.Outcome, e.Version)));
         Assert.Same(await asked, await again);
@@ -41,7 +41,7 @@ public sealed class AgentExaminationsTests : IDisposable
     public async Task SilentNode_IsWaitedForSomeSeconds()
     {
         _world.Register(takesExaminations: true);
-        var asked = _world.Core.ExamineNodesAsync(7, CancellationToken.None);
+        var asked = _world.Core.DiagnoseNodesAsync(7, CancellationToken.None);
         _world.Pass(9);
         Assert.False(asked.IsCompleted);
         _world.Pass(2);

@@ -3,10 +3,10 @@ using System.Net.NetworkInformation;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>The network cards of this machine, bridges and tunnels among them.</summary>
+/// <summary>The network interfaces of this host, including bridges and tunnels.</summary>
 public static class NetworkCards
 {
-    /// <summary>Largest packet of the one that has the address; 0 when none has it.</summary>
+    /// <summary>MTU of the interface that has the address; 0 when none has it.</summary>
     public static int MtuOf(IPAddress address)
     {
         ArgumentNullException.ThrowIfNull(address);

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>Runs diagnostic checks on the nodes connected to this manager. Concurrent callers share one round.</summary>
-internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
+internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
 {
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(10);
 
@@ -14,18 +14,18 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
     private readonly Lock _lock = new();
     private Round? _round;
 
-    /// <summary>What nodes are to do now; null most of the time.</summary>
+    /// <summary>The current diagnostic request; null between rounds.</summary>
     public ExaminationOrder? Order => Volatile.Read(ref _round)?.Order;
 
-    /// <summary>How long that many nodes have to answer.</summary>
+    /// <summary>The timeout of a round with this many nodes.</summary>
     public static TimeSpan TimeoutFor(int nodes) => ReportTimeout + (nodes * SpreadPerNode);
 
-    /// <summary>Asks all nodes, and waits until they have answered or their time is over.</summary>
+    /// <summary>Requests a report from every node, and waits until all have responded or the round times out.</summary>
     /// <param name="sessions">The nodes.</param>
-    /// <param name="seed">They choose by it whom they try to reach.</param>
-    /// <param name="cancellationToken">Waits no longer.</param>
-    /// <returns>One of each node, in the order of their ids.</returns>
-    public Task<IReadOnlyList<NodeExamination>> AskAsync(IEnumerable<AgentSession> sessions, ulong seed, CancellationToken cancellationToken)
+    /// <param name="seed">Selects the peers that each node probes.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>One report per node, ordered by node id.</returns>
+    public Task<IReadOnlyList<NodeExamination>> CollectAsync(IEnumerable<AgentSession> sessions, ulong seed, CancellationToken cancellationToken)
     {
         Round round;
         lock (_lock)
@@ -36,11 +36,11 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
         return round.Result.WaitAsync(cancellationToken);
     }
 
-    /// <summary>A node has examined itself. What nobody waits for any more is forgotten.</summary>
-    public void Report(string nodeId, string orderId, NodeExamination examination)
+    /// <summary>Records a node's report. Late reports are ignored.</summary>
+    public void Report(string nodeId, string orderId, NodeExamination report)
     {
-        ArgumentNullException.ThrowIfNull(examination);
-        examination.NodeId = nodeId;
+        ArgumentNullException.ThrowIfNull(report);
+        report.NodeId = nodeId;
         lock (_lock)
         {
             if (_round is not { } round || round.Order.Id != orderId || !round.Waiting.Remove(nodeId))
@@ -48,7 +48,7 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
                 return;
             }
 
-            round.Answers[nodeId] = examination;
+            round.Reports[nodeId] = report;
             if (round.Waiting.Count == 0)
             {
                 round.Complete.TrySetResult();
@@ -67,7 +67,7 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
             }
             else
             {
-                round.Answers[session.NodeId] = new NodeExamination { NodeId = session.NodeId, Outcome = NodeExamination.Types.Outcome.OlderVersion };
+                round.Reports[session.NodeId] = new NodeExamination { NodeId = session.NodeId, Outcome = NodeExamination.Types.Outcome.OlderVersion };
             }
         }
 
@@ -89,7 +89,7 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
         {
             Volatile.Write(ref _round, null);
             var silent = round.Waiting.Select(id => new NodeExamination { NodeId = id, Outcome = NodeExamination.Types.Outcome.Silent });
-            return [.. round.Answers.Values.Concat(silent).OrderBy(e => e.NodeId, StringComparer.Ordinal)];
+            return [.. round.Reports.Values.Concat(silent).OrderBy(e => e.NodeId, StringComparer.Ordinal)];
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class AgentExaminations(IIdSource ids, TimeProvider time)
 
         public HashSet<string> Waiting { get; } = [];
 
-        public Dictionary<string, NodeExamination> Answers { get; } = [];
+        public Dictionary<string, NodeExamination> Reports { get; } = [];
 
         public TaskCompletionSource Complete { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Contracts;
 
-/// <summary>Measures how long the disk of a directory takes to store 4 KiB.</summary>
+/// <summary>Measures the latency of writing and fsyncing 4 KiB in a directory.</summary>
 public sealed class DiskFlush(string directory, TimeProvider time)
 {
     private const int Bytes = 4096;
@@ -12,10 +12,10 @@ public sealed class DiskFlush(string directory, TimeProvider time)
     private readonly Lock _lock = new();
     private Task<TimeSpan>? _running;
 
-    /// <summary>The median of several times.</summary>
-    /// <param name="timeout">How long to wait for it. A disk that does not answer keeps one thread, however often it is asked.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="IOException">The disk stores nothing, or not in time.</exception>
+    /// <summary>Returns the median of several samples.</summary>
+    /// <param name="timeout">Maximum wait. A stalled disk blocks only one thread, however often this is called.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="IOException">The write failed or timed out.</exception>
     public async Task<TimeSpan> MeasureAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         Task<TimeSpan> running;
@@ -30,7 +30,7 @@ public sealed class DiskFlush(string directory, TimeProvider time)
         }
         catch (TimeoutException)
         {
-            throw new IOException($"4 KiB are not stored within {timeout.TotalSeconds:0} s");
+            throw new IOException($"a 4 KiB write timed out after {timeout.TotalSeconds:0} s");
         }
         catch (UnauthorizedAccessException e)
         {

@@ -4,17 +4,17 @@ using Grpc.Core;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>Measures the way to a manager by calls to it.</summary>
+/// <summary>Probes connectivity to a manager over gRPC.</summary>
 public sealed class WayProbe(TimeProvider time)
 {
     private const int Tries = 3;
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
 
-    // Some packets of the largest size that networks have.
-    private static readonly ByteString LongContent = ByteString.CopyFrom(new byte[32 << 10]);
+    // Fills several packets, even with jumbo frames.
+    private static readonly ByteString LargePayload = ByteString.CopyFrom(new byte[32 << 10]);
 
-    /// <summary>Says in <paramref name="way"/> how long an answer takes, how far the other clock is ahead, and whether long requests arrive.</summary>
+    /// <summary>Records in <paramref name="way"/> the round-trip time, the clock offset, and whether large requests arrive.</summary>
     public async Task MeasureAsync(CallInvoker manager, Way way, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(way);
@@ -22,12 +22,12 @@ public sealed class WayProbe(TimeProvider time)
         try
         {
             // The first call may have to connect.
-            await AskAsync(client, ByteString.Empty, cancellationToken);
+            await ProbeAsync(client, ByteString.Empty, cancellationToken);
             var best = TimeSpan.MaxValue;
             for (var i = 0; i < Tries; i++)
             {
                 var (begin, stamp) = (time.GetUtcNow(), time.GetTimestamp());
-                var answer = await AskAsync(client, ByteString.Empty, cancellationToken);
+                var answer = await ProbeAsync(client, ByteString.Empty, cancellationToken);
                 var roundTrip = time.GetElapsedTime(stamp);
                 if (roundTrip < best)
                 {
@@ -41,14 +41,14 @@ public sealed class WayProbe(TimeProvider time)
         catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
         {
             way.Problem = e.StatusCode == StatusCode.DeadlineExceeded
-                ? $"no answer within {ProbeTimeout.TotalSeconds:0} s"
+                ? $"no response within {ProbeTimeout.TotalSeconds:0} s"
                 : (e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail);
             return;
         }
 
         try
         {
-            await AskAsync(client, LongContent, cancellationToken);
+            await ProbeAsync(client, LargePayload, cancellationToken);
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -56,6 +56,6 @@ public sealed class WayProbe(TimeProvider time)
         }
     }
 
-    private static async Task<ProbeResponse> AskAsync(Doctor.DoctorClient client, ByteString content, CancellationToken cancellationToken) =>
+    private static async Task<ProbeResponse> ProbeAsync(Doctor.DoctorClient client, ByteString content, CancellationToken cancellationToken) =>
         await client.ProbeAsync(new ProbeRequest { Content = content }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + ProbeTimeout, cancellationToken: cancellationToken);
 }
