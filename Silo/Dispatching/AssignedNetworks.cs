@@ -11,30 +11,30 @@ internal sealed class AssignedNetworks : IDisposable
     private readonly Dictionary<NetworkKey, NetworkItem> _sent = [];
     private readonly HashSet<string> _networks = [];
     private readonly string _nodeId;
-    private readonly NetworkAudience _audience;
+    private readonly NetworkSubscriptions _subscriptions;
     private readonly SessionReader _reader;
-    private readonly bool _isCarrier;
+    private readonly bool _providesOverlay;
 
     /// <param name="node">The agent's node as it has registered.</param>
-    /// <param name="audience">Tells the stream of changes.</param>
+    /// <param name="subscriptions">Notifies the stream of changes.</param>
     /// <param name="reader">The stream.</param>
-    public AssignedNetworks(Node? node, NetworkAudience audience, SessionReader reader)
+    public AssignedNetworks(Node? node, NetworkSubscriptions subscriptions, SessionReader reader)
     {
-        (_nodeId, _audience, _reader) = (node?.Id ?? "", audience, reader);
-        _isCarrier = node?.HasCarryingAgent() == true;
-        if (_isCarrier)
+        (_nodeId, _subscriptions, _reader) = (node?.Id ?? "", subscriptions, reader);
+        _providesOverlay = node?.UsesSwarmdOverlay() == true;
+        if (_providesOverlay)
         {
-            audience.Join(reader);
+            subscriptions.Join(reader);
         }
     }
 
-    /// <summary>Adds what is new about the keys.</summary>
+    /// <summary>Adds the assignment changes for the keys.</summary>
     /// <param name="view">The state.</param>
-    /// <param name="keys">What may have changed; null for everything.</param>
-    /// <param name="changes">Gets the news.</param>
-    public void Tell(StoreView view, IEnumerable<NetworkKey>? keys, ICollection<AssignmentChange> changes)
+    /// <param name="keys">Objects that may have changed; null for all.</param>
+    /// <param name="changes">Receives the changes.</param>
+    public void AddChanges(StoreView view, IEnumerable<NetworkKey>? keys, ICollection<AssignmentChange> changes)
     {
-        if (!_isCarrier)
+        if (!_providesOverlay)
         {
             return;
         }
@@ -43,28 +43,28 @@ internal sealed class AssignedNetworks : IDisposable
         concerned.UnionWith(FollowOwnTasks(view));
         foreach (var key in concerned.SelectMany(k => Expand(view, k)).Distinct().ToList())
         {
-            Tell(key, ItemOf(view, key), changes);
+            AddChanges(key, ItemOf(view, key), changes);
         }
     }
 
-    /// <summary>Hears of nothing any more.</summary>
+    /// <summary>Cancels all subscriptions.</summary>
     public void Dispose()
     {
-        if (_isCarrier)
+        if (_providesOverlay)
         {
-            _audience.Leave(_reader);
-            _networks.ToList().ForEach(id => _audience.Leave(_reader, id));
+            _subscriptions.Leave(_reader);
+            _networks.ToList().ForEach(id => _subscriptions.Leave(_reader, id));
         }
     }
 
-    // Networks that the agent's tasks have come to, or have left.
+    // Networks that the agent's tasks have joined or left.
     private List<NetworkKey> FollowOwnTasks(StoreView view)
     {
         var now = view.Tasks.OfNode(_nodeId).Where(t => t.Networks.Count > 0 && !t.HasEnded()).SelectMany(t => t.Networks)
             .Where(n => n.Addresses.Count > 0 && !n.Network.IsIngress()).Select(n => n.Network.Id).ToHashSet();
         var (left, come) = (_networks.Except(now).ToList(), now.Except(_networks).ToList());
-        left.ForEach(id => _audience.Leave(_reader, id));
-        come.ForEach(id => _audience.Join(_reader, id));
+        left.ForEach(id => _subscriptions.Leave(_reader, id));
+        come.ForEach(id => _subscriptions.Join(_reader, id));
         _networks.ExceptWith(left);
         _networks.UnionWith(come);
         return [.. left.Concat(come).Select(id => new NetworkKey(ObjectKind.Network, id))];
@@ -98,7 +98,7 @@ internal sealed class AssignedNetworks : IDisposable
         _ => NetworkItems.Of(view.Find<SwarmTask>(key.Id), view, _networks),
     };
 
-    private void Tell(NetworkKey key, NetworkItem? item, ICollection<AssignmentChange> changes)
+    private void AddChanges(NetworkKey key, NetworkItem? item, ICollection<AssignmentChange> changes)
     {
         if (item is null)
         {

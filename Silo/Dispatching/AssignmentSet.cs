@@ -21,7 +21,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
             Send(view, message.Changes, task);
         }
 
-        networks?.Tell(view, null, message.Changes);
+        networks?.AddChanges(view, null, message.Changes);
         return message;
     }
 
@@ -59,7 +59,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
             }
         }
 
-        networks?.Tell(view, networkKeys, changes);
+        networks?.AddChanges(view, networkKeys, changes);
         ended.ForEach(id => _dependencies.Release(id, changes));
         if (changes.Count == 0)
         {

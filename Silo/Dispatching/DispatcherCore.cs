@@ -15,7 +15,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
     private readonly SessionTable _sessions = new(options);
     private readonly SessionMessages _messages = new();
-    private readonly NetworkAudience _networks = new();
+    private readonly NetworkSubscriptions _networks = new();
     private readonly AgentDiagnostics _diagnostics = new(ids, options.TimeProvider);
 
     private TimeSpan Period => store.Current.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() is { } period && period > TimeSpan.Zero

@@ -35,7 +35,7 @@ internal static class NetworkItems
         }
         : null;
 
-    /// <summary>Null for a service that the agent has nothing to do with.</summary>
+    /// <summary>Null for a service that is irrelevant to the agent.</summary>
     /// <param name="service">The service.</param>
     /// <param name="networks">Networks of the agent's tasks.</param>
     public static NetworkItem? Of(Service? service, IReadOnlySet<string> networks)
@@ -51,29 +51,29 @@ internal static class NetworkItems
         {
             item.Name = service.Spec.Annotations?.Name ?? "";
             item.Addresses.AddRange((service.Endpoint?.VirtualIps ?? []).Where(v => networks.Contains(v.NetworkId))
-                .Select(v => new NetworkAddress { NetworkId = v.NetworkId, Address = Plain(v.Addr) }));
+                .Select(v => new NetworkAddress { NetworkId = v.NetworkId, Address = WithoutPrefix(v.Addr) }));
         }
 
         return item.Ports.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
     }
 
-    /// <summary>Null for a task that has no node, has ended, or that the agent has nothing to do with.</summary>
+    /// <summary>Null for a task that is unassigned, terminated or irrelevant to the agent.</summary>
     /// <param name="task">The task.</param>
     /// <param name="view">Where its node is looked up.</param>
     /// <param name="networks">Networks of the agent's tasks.</param>
     public static NetworkItem? Of(SwarmTask? task, StoreView view, IReadOnlySet<string> networks)
     {
-        if (task is null || task.Status.State is < TaskState.Assigned or > TaskState.Running || view.Find<Node>(task.NodeId)?.HasCarryingAgent() != true)
+        if (task is null || task.Status.State is < TaskState.Assigned or > TaskState.Running || view.Find<Node>(task.NodeId)?.UsesSwarmdOverlay() != true)
         {
             return null;
         }
 
         if (!task.Networks.Any(n => networks.Contains(n.Network.Id)))
         {
-            return task.Networks.Any(n => n.Network.IsIngress()) ? PublicItems.GetValue(task, t => Make(t, networks)) : null;
+            return task.Networks.Any(n => n.Network.IsIngress()) ? PublicItems.GetValue(task, t => Create(t, networks)) : null;
         }
 
-        var item = Make(task, networks);
+        var item = Create(task, networks);
         if (task.IsGuestRange())
         {
             item.Task.Standalone = task.Status.Container?.Standalone;
@@ -107,7 +107,7 @@ internal static class NetworkItems
         }
     }
 
-    private static NetworkItem Make(SwarmTask task, IReadOnlySet<string> networks) => new()
+    private static NetworkItem Create(SwarmTask task, IReadOnlySet<string> networks) => new()
     {
         Task = new NetworkTask
         {
@@ -118,10 +118,10 @@ internal static class NetworkItems
             Addresses =
             {
                 task.Networks.Where(n => n.Addresses.Count > 0 && (n.Network.IsIngress() || networks.Contains(n.Network.Id)))
-                    .SelectMany(n => n.Addresses.Take(task.IsGuestRange() ? int.MaxValue : 1).Select(a => new NetworkAddress { NetworkId = n.Network.Id, Address = Plain(a), Aliases = { n.Aliases } })),
+                    .SelectMany(n => n.Addresses.Take(task.IsGuestRange() ? int.MaxValue : 1).Select(a => new NetworkAddress { NetworkId = n.Network.Id, Address = WithoutPrefix(a), Aliases = { n.Aliases } })),
             },
         },
     };
 
-    private static string Plain(string address) => address.Split('/')[0];
+    private static string WithoutPrefix(string address) => address.Split('/')[0];
 }

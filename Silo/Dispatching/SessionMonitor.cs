@@ -5,7 +5,7 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>Wakes sessions on relevant changes, and closes those whose node missed its heartbeats, was removed or moved to another manager.</summary>
-internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, SessionMessages messages, NetworkAudience networks, DispatcherOptions options)
+internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, SessionMessages messages, NetworkSubscriptions networks, DispatcherOptions options)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 

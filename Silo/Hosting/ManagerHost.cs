@@ -160,7 +160,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new VolumeEnforcerLoop(_store, time),
                 new ReaperLoop(_store),
                 new NetworkReaperLoop(_store),
-                new GuestRangeLoop(_store, RandomIdSource.Secure, time),
+                new StandaloneRangeLoop(_store, RandomIdSource.Secure, time),
                 new NodeMonitorLoop(_store, health.IsReachable, time),
                 new NetworkKeyLoop(_store, time),
                 new DataKeyLoop(_store, keys, health.IsReachable, time),

@@ -14,7 +14,7 @@ internal static class NetworkSpecValidator
     {
         if (spec is null)
         {
-            throw UseCaseException.Invalid("spec: a network spec must be given");
+            throw UseCaseException.Invalid("spec: a network spec is required");
         }
 
         Names.Validate(spec.Annotations);
@@ -42,7 +42,7 @@ internal static class NetworkSpecValidator
         var driver = spec.DriverConfig?.Name ?? Overlay;
         if (!Drivers.Contains(driver))
         {
-            throw UseCaseException.Invalid($"driver name: network driver {driver} is not known, only {string.Join(", ", Drivers)}");
+            throw UseCaseException.Invalid($"driver name: unknown network driver {driver}; supported drivers: {string.Join(", ", Drivers)}");
         }
 
         if (driver == Overlay && spec.DriverConfig?.Options.GetValueOrDefault(NetworkMtu.Option) is { } mtu && !NetworkMtu.IsValid(mtu))
@@ -57,7 +57,7 @@ internal static class NetworkSpecValidator
 
         if (spec.Ipam?.Driver is { Name: not ("" or "default") } addresses)
         {
-            throw UseCaseException.Invalid($"driver name: address management driver {addresses.Name} is not known, only default");
+            throw UseCaseException.Invalid($"driver name: unknown IPAM driver {addresses.Name}; only default is supported");
         }
     }
 
@@ -73,13 +73,13 @@ internal static class NetworkSpecValidator
     {
         if (config.Subnet.Length == 0)
         {
-            throw UseCaseException.Invalid("ipam configuration: subnet must be given");
+            throw UseCaseException.Invalid("ipam configuration: subnet is required");
         }
 
-        var subnet = Cidr.TryParse(config.Subnet) ?? throw UseCaseException.Invalid($"ipam configuration: invalid subnet {config.Subnet}: it is not of the form 10.1.0.0/16");
+        var subnet = Cidr.TryParse(config.Subnet) ?? throw UseCaseException.Invalid($"ipam configuration: invalid subnet {config.Subnet}: expected CIDR notation, such as 10.1.0.0/16");
         if (config.Range.Length > 0)
         {
-            var range = Cidr.TryParse(config.Range) ?? throw UseCaseException.Invalid($"ipam configuration: invalid range {config.Range}: it is not of the form 10.1.2.0/24");
+            var range = Cidr.TryParse(config.Range) ?? throw UseCaseException.Invalid($"ipam configuration: invalid range {config.Range}: expected CIDR notation, such as 10.1.2.0/24");
             if (!subnet.Contains(range))
             {
                 throw UseCaseException.Invalid($"ipam configuration: subnet {config.Subnet} does not contain range {config.Range}");
@@ -90,7 +90,7 @@ internal static class NetworkSpecValidator
         {
             if (!Cidr.TryParseAddress(config.Gateway, out var gateway))
             {
-                throw UseCaseException.Invalid($"ipam configuration: invalid gateway {config.Gateway}: it is not an address");
+                throw UseCaseException.Invalid($"ipam configuration: invalid gateway {config.Gateway}: not an IP address");
             }
 
             if (!subnet.Contains(gateway))
@@ -101,14 +101,14 @@ internal static class NetworkSpecValidator
     }
 }
 
-/// <summary>A block of addresses.</summary>
+/// <summary>A CIDR block.</summary>
 internal readonly struct Cidr
 {
     private readonly IPNetwork _network;
 
     private Cidr(IPNetwork network) => _network = network;
 
-    /// <summary>The block; bits after the prefix are not looked at. Null for anything else.</summary>
+    /// <summary>Parses CIDR notation, ignoring host bits. Returns null for invalid input.</summary>
     public static Cidr? TryParse(string text)
     {
         var slash = text.IndexOf('/', StringComparison.Ordinal);
@@ -133,7 +133,7 @@ internal readonly struct Cidr
         return new Cidr(new IPNetwork(new IPAddress(bytes), prefix));
     }
 
-    /// <summary>Addresses in full: the runtime would take 1 for 0.0.0.1.</summary>
+    /// <summary>Rejects abbreviated IPv4 addresses: the runtime would parse 1 as 0.0.0.1.</summary>
     public static bool TryParseAddress(string text, out IPAddress address)
     {
         address = IPAddress.None;

@@ -113,7 +113,7 @@ public static class ServiceSpecValidator
 
             if (!System.Enum.IsDefined(port.Protocol) || !System.Enum.IsDefined(port.PublishMode))
             {
-                throw InvalidEndpoint($"protocol or publish mode of port {port.TargetPort} is not known");
+                throw InvalidEndpoint($"unknown protocol or publish mode of port {port.TargetPort}");
             }
 
             if (port.PublishMode == PortConfig.Types.PublishMode.Ingress && endpoint!.Mode == EndpointSpec.Types.ResolutionMode.Dnsrr)

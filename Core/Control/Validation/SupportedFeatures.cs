@@ -30,7 +30,7 @@ public static class SupportedFeatures
         }
 
         ProcessTasks.Require(view, old, next);
-        if (!next.Endpoint.NeedsIngress() || old?.Endpoint.NeedsIngress() == true || view.All<Node>().Any(n => n.CarriesOverlay()))
+        if (!next.Endpoint.NeedsIngress() || old?.Endpoint.NeedsIngress() == true || view.All<Node>().Any(n => n.ProvidesOverlay()))
         {
             return;
         }

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Which of a row of numbers are in use: a bitmap in pages that exist only where something is in use.</summary>
+/// <summary>A sparse bitmap: a page exists only while one of its bits is set.</summary>
 /// <param name="size">Number of bits.</param>
 internal sealed class AddressBits(long size)
 {

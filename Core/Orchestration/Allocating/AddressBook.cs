@@ -3,15 +3,15 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Which addresses are in use in which network. Fed with every change of a network, service, node and task; an address that was taken here is in use until
-/// the object that has it is seen to have it no more, or it is given back. Not safe for concurrent use.
+/// Tracks the addresses in use in each network, from every change of a network, service, node and task. An allocated address stays in use until
+/// it is released or its owner is observed without it. Not thread-safe.
 /// </summary>
 /// <param name="freed">Called with the id of a network in which an address has become free.</param>
 public sealed class AddressBook(Action<string> freed)
 {
     private readonly Dictionary<string, NetworkAddresses> _networks = [];
 
-    /// <summary>A network is new, has been allocated, or, when <paramref name="now"/> is null, is gone. True when addresses can be taken since.</summary>
+    /// <summary>Applies a network change; <paramref name="now"/> is null for a removal. Returns true if addresses have become available.</summary>
     public bool SetNetwork(string id, Network? now)
     {
         if (now is null)
@@ -23,7 +23,7 @@ public sealed class AddressBook(Action<string> freed)
         return !_networks.ContainsKey(id) && NetworkAddresses.Of(now) is { } addresses && _networks.TryAdd(id, addresses);
     }
 
-    /// <summary>An object that may have addresses is new, has changed or is gone.</summary>
+    /// <summary>Applies the creation, update or removal of an object that may hold addresses.</summary>
     public void Set(IStoreObject? old, IStoreObject? now)
     {
         if (old is null && now is null)
@@ -53,7 +53,7 @@ public sealed class AddressBook(Action<string> freed)
         }
     }
 
-    /// <summary>Takes the next free address of a network, or the one that is wanted; null when there is none, or somebody has it.</summary>
+    /// <summary>Allocates the requested address, or else the next free one; null if it is unavailable.</summary>
     public HeldAddress? Take(string networkId, AddressEnd end, string wanted = "")
     {
         if (!_networks.TryGetValue(networkId, out var addresses))
@@ -64,7 +64,7 @@ public sealed class AddressBook(Action<string> freed)
         return (wanted.Length > 0 ? addresses.Take(wanted) : addresses.TakeNext(end)) is { } taken ? new HeldAddress(networkId, taken) : null;
     }
 
-    /// <summary>Gives an address back.</summary>
+    /// <summary>Releases an address.</summary>
     public void Release(HeldAddress address)
     {
         if (_networks.GetValueOrDefault(address.NetworkId)?.Release(address.Address) == true)
@@ -73,7 +73,7 @@ public sealed class AddressBook(Action<string> freed)
         }
     }
 
-    /// <summary>How full the network is, for the user.</summary>
+    /// <summary>Describes the network's address usage for the user.</summary>
     public string Describe(string networkId) => _networks.GetValueOrDefault(networkId)?.ToString() ?? "it has no subnet yet";
 
     /// <summary>Number of addresses that objects have in a network.</summary>

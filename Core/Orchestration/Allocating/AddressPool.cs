@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>From which end of a subnet addresses are taken: two loops that take at the same time had better not want the same.</summary>
+/// <summary>The end of a subnet to allocate from. Concurrent loops use opposite ends to avoid conflicts.</summary>
 public enum AddressEnd
 {
     /// <summary>Upwards: tasks.</summary>
@@ -13,8 +13,8 @@ public enum AddressEnd
 }
 
 /// <summary>
-/// The addresses of one subnet. Taken one after the other, so that one that has become free is not given to somebody else at once (NET-4); after a start
-/// the search goes on beyond the outermost address that is in use. Network, broadcast, gateway and reserved addresses are never given (NET-2).
+/// The addresses of one subnet. Allocation is sequential, so that a released address is not reused immediately (NET-4); after a restart
+/// it resumes past the outermost address in use. Network, broadcast, gateway and reserved addresses are never allocated (NET-2).
 /// </summary>
 internal sealed class AddressPool
 {
@@ -27,7 +27,7 @@ internal sealed class AddressPool
 
     public AddressPool(IPAMConfig config)
     {
-        Subnet = Subnet.TryParse(config.Subnet) ?? throw new FormatException($"subnet {config.Subnet} is not of the form 10.1.0.0/16");
+        Subnet = Subnet.TryParse(config.Subnet) ?? throw new FormatException($"subnet {config.Subnet} is not in CIDR notation, such as 10.1.0.0/16");
         _range = config.Range.Length > 0 ? Subnet.TryParse(config.Range) ?? Subnet : Subnet;
         _used = new AddressBits(Subnet.Size);
         if (Subnet.Prefix < NoBroadcast)
@@ -49,15 +49,15 @@ internal sealed class AddressPool
 
     public Subnet Subnet { get; }
 
-    /// <summary>Number of addresses that can be given, in use or not.</summary>
+    /// <summary>Number of allocatable addresses, in use or not.</summary>
     public long Capacity => _range.Size - _reserved.Count(_range.Contains);
 
-    /// <summary>Number of addresses that were given.</summary>
+    /// <summary>Number of allocated addresses.</summary>
     public long InUse => _used.Count - _reserved.Count;
 
     public bool IsInUse(uint address) => _used[address - Subnet.First];
 
-    /// <summary>Takes the next free address; null when none is left.</summary>
+    /// <summary>Allocates the next free address; null if the pool is exhausted.</summary>
     public uint? TakeNext(AddressEnd end)
     {
         if (Next(end) is not { } address)
@@ -70,10 +70,10 @@ internal sealed class AddressPool
         return address;
     }
 
-    /// <summary>Takes that address. False when somebody has it or nobody may.</summary>
+    /// <summary>Allocates a specific address. Returns false if it is in use or reserved.</summary>
     public bool Take(uint address) => Subnet.Contains(address) && _used.Set(address - Subnet.First);
 
-    /// <summary>Takes an address that an object has: known already when this end gave it.</summary>
+    /// <summary>Marks a stored object's address as in use, unless this pool has already allocated it.</summary>
     public void Restore(uint address, AddressEnd end)
     {
         if (!Take(address) || !_range.Contains(address))
@@ -85,7 +85,7 @@ internal sealed class AddressPool
         cursor = end == AddressEnd.Low ? Math.Max(cursor, address) : Math.Min(cursor, address);
     }
 
-    /// <summary>False when it was not in use, or never is given.</summary>
+    /// <summary>Returns false if the address was free or is reserved.</summary>
     public bool Release(uint address) => Subnet.Contains(address) && !_reserved.Contains(address) && _used.Clear(address - Subnet.First);
 
     private uint? Next(AddressEnd end)

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>How many addresses of a network are in use.</summary>
 public static class AddressUsages
 {
-    /// <summary>Counts, subnet by subnet. Null for a network that gives out no addresses: it is not allocated yet, or its nodes give them.</summary>
+    /// <summary>Counts usage per subnet. Returns null for an unallocated or node-local network.</summary>
     /// <param name="network">The network.</param>
     /// <param name="holders">Services, nodes and tasks, among them all that have an address in it.</param>
     public static AddressUsage? Of(Network network, IEnumerable<IStoreObject> holders)

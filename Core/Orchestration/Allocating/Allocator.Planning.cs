@@ -2,14 +2,14 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-// What is decided.
+// Allocation decisions.
 public sealed partial class Allocator
 {
     /// <summary>
-    /// Decides about what has changed: networks first, then services, then nodes. Decisions count as made until <see cref="Undo"/>. An object that
-    /// has to wait is given only when the reason is news to it.
+    /// Allocates for changed networks, then services, then nodes. Decisions stay in effect until <see cref="Undo"/>. A pending object
+    /// is returned only if its reason has changed.
     /// </summary>
-    /// <param name="max">Most decisions to make; when there are more, <see cref="HasWork"/> stays true.</param>
+    /// <param name="max">Maximum number of decisions; if more remain, <see cref="HasWork"/> stays true.</param>
     public IReadOnlyList<Allocation> Plan(int max = int.MaxValue)
     {
         var decisions = new List<Allocation>();
@@ -19,7 +19,7 @@ public sealed partial class Allocator
         return decisions;
     }
 
-    /// <summary>A decision was not committed: what it gave is free again, and the object is looked at again.</summary>
+    /// <summary>Releases the resources of an uncommitted decision and requeues its object.</summary>
     public void Undo(Allocation allocation)
     {
         ArgumentNullException.ThrowIfNull(allocation);
@@ -50,7 +50,7 @@ public sealed partial class Allocator
         }
     }
 
-    // In the order of their ids: who gets the last one does not depend on how this was built.
+    // Ordered by id, so that the last free resource is assigned deterministically.
     private static void Plan<T>(HashSet<string> dirty, Dictionary<string, T> items, Func<T, Allocation?> plan, List<Allocation> decisions, int max)
     {
         foreach (var id in dirty.Order(StringComparer.Ordinal).ToList())
@@ -124,7 +124,7 @@ public sealed partial class Allocator
     private Allocation? WaitFor(Service service, string networkId)
     {
         Wait(_waitingServices, networkId, service.Id);
-        var reason = NetworkFacts.Lack(networkId, _networks.GetValueOrDefault(networkId), _book);
+        var reason = NetworkFacts.DescribeBlocker(networkId, _networks.GetValueOrDefault(networkId), _book);
         if (service.WaitsFor == reason)
         {
             return null;
@@ -156,14 +156,14 @@ public sealed partial class Allocator
             else
             {
                 Wait(_waitingNodes, network.Id, node.Id);
-                reason = NetworkFacts.Lack(network.Id, network, _book);
+                reason = NetworkFacts.DescribeBlocker(network.Id, network, _book);
             }
         }
 
         var number = node.LacksNetworkNumber() ? _numbers.TakeNext() : null;
         if (node.LacksNetworkNumber() && number is null)
         {
-            reason = $"no number is free for it: {NodeNumbers.Highest} nodes carry networks";
+            reason = $"cannot allocate a network number: the limit of {NodeNumbers.Highest} overlay nodes is reached";
         }
 
         if (taken.Count == 0 && attachments.Count == node.Attachments.Count && node.WaitsFor == reason && number is null)

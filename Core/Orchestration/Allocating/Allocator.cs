@@ -3,8 +3,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Gives networks their subnets, services their virtual IPs and nodes their load balancers' addresses (ALO-1 to ALO-9). It is fed with changes and looks
-/// only at what they concern. An object that waits is tried again as soon as the reason may be gone: unlike SwarmKit's allocator it needs no timer (ALO-8).
+/// Allocates subnets to networks, virtual IPs to services and load balancer addresses to nodes (ALO-1 to ALO-9). It works incrementally from store
+/// changes. A pending object is retried as soon as its blocker may be gone, so unlike SwarmKit's allocator it needs no timer (ALO-8).
 /// Not safe for concurrent use.
 /// </summary>
 public sealed partial class Allocator
@@ -26,7 +26,7 @@ public sealed partial class Allocator
     private readonly Dictionary<string, HashSet<string>> _waitingNodes = [];
     private Network? _ingress;
 
-    /// <summary>Knows of nothing yet.</summary>
+    /// <summary>Creates an empty allocator.</summary>
     public Allocator()
     {
         _book = new AddressBook(Wake);
@@ -39,7 +39,7 @@ public sealed partial class Allocator
     /// <summary>Number of addresses that objects have in a network.</summary>
     public long InUse(string networkId) => _book.InUse(networkId);
 
-    /// <summary>The cluster's settings: where subnets come from.</summary>
+    /// <summary>Applies the cluster's default address pools.</summary>
     public void SetCluster(Cluster? now)
     {
         if (_subnets.Configure(now))
@@ -160,7 +160,7 @@ public sealed partial class Allocator
         }
     }
 
-    // Who cannot have an address yet waits again.
+    // Objects that still cannot get an address are requeued.
     private void Wake(string networkId)
     {
         if (_waitingServices.Remove(networkId, out var services))

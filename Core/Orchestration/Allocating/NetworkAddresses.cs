@@ -12,7 +12,7 @@ internal sealed class NetworkAddresses
     /// <summary>The network's subnets, in the order of its configuration.</summary>
     public IReadOnlyList<AddressPool> Pools => _pools;
 
-    /// <summary>Null for a network that gives out no addresses: it has none yet, or its nodes do.</summary>
+    /// <summary>Returns null for an unallocated or node-local network.</summary>
     public static NetworkAddresses? Of(Network? network) => network is not null && network.IsAllocated() && !network.IsNodeLocal()
         ? new NetworkAddresses([.. network.Ipam.Configs.Where(c => Subnet.TryParse(c.Subnet) is not null).Select(c => new AddressPool(c))])
         : null;
@@ -31,7 +31,7 @@ internal sealed class NetworkAddresses
         return null;
     }
 
-    /// <summary>Takes the address that somebody asks for, plain or with a prefix; null when it is in use or not one of the network's.</summary>
+    /// <summary>Allocates a requested address, with or without a prefix length; null if it is in use or outside the network.</summary>
     public string? Take(string text)
     {
         foreach (var pool in _pools)
@@ -45,7 +45,7 @@ internal sealed class NetworkAddresses
         return null;
     }
 
-    /// <summary>Takes an address that an object has.</summary>
+    /// <summary>Marks a stored object's address as in use.</summary>
     public void Restore(string text, AddressEnd end)
     {
         if (Subnet.TryParseAddress(text) is { } address)
@@ -57,7 +57,7 @@ internal sealed class NetworkAddresses
     /// <summary>False when it was not in use.</summary>
     public bool Release(string text) => Subnet.TryParseAddress(text) is { } address && PoolOf(address)?.Release(address) == true;
 
-    /// <summary>How full it is, for the user.</summary>
+    /// <summary>Describes the address usage for the user.</summary>
     public override string ToString() =>
         _pools.Length == 0 ? "it has no IPv4 subnet" : string.Join(", ", _pools.Select(p => $"{p.Subnet}: {p.InUse} of {p.Capacity} in use"));
 

@@ -2,13 +2,13 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>A network with what it needs, or why it cannot have it.</summary>
+/// <summary>An allocated network, or the reason why allocation failed.</summary>
 /// <param name="Network">The network as the store should hold it; null when it has to wait.</param>
-/// <param name="Refusal">What it waits for, for the user; empty when it has everything.</param>
+/// <param name="Refusal">The reason, for the user; empty on success.</param>
 public readonly record struct NetworkAllocation(Network? Network, string Refusal);
 
 /// <summary>
-/// Gives networks their subnets, gateways and VXLAN ids (NET-1 to NET-3). It is told of every network that has them, and then gives nothing twice.
+/// Allocates subnets, gateways and VXLAN ids to networks (NET-1 to NET-3). Every allocated network must be registered first, to avoid duplicates.
 /// Not safe for concurrent use.
 /// </summary>
 public sealed class NetworkAllocator
@@ -16,16 +16,16 @@ public sealed class NetworkAllocator
     private static readonly string[] NodeLocalDrivers = ["bridge", "host", "ipvlan", "macvlan", "null"];
 
     private readonly Dictionary<string, Holding> _known = [];
-    private readonly SubnetChooser _subnets = new();
+    private readonly SubnetAllocator _subnets = new();
     private readonly VxlanIds _vxlans = new();
 
-    /// <summary>Takes the pools of subnets from the cluster. True when they are others than before.</summary>
+    /// <summary>Applies the cluster's default address pools. Returns true if they changed.</summary>
     public bool Configure(Cluster? cluster) => _subnets.Configure(cluster);
 
-    /// <summary>True when the network has been given what it needs.</summary>
+    /// <summary>True if the network is allocated.</summary>
     public bool IsKnown(string id) => _known.ContainsKey(id);
 
-    /// <summary>Takes what a stored network has. False when it has nothing yet, or is known already.</summary>
+    /// <summary>Registers a stored network's resources. Returns false if it is unallocated or already registered.</summary>
     public bool Restore(Network network)
     {
         ArgumentNullException.ThrowIfNull(network);
@@ -47,8 +47,8 @@ public sealed class NetworkAllocator
         return true;
     }
 
-    /// <summary>Gives a network what it needs. All or nothing; what it has already is kept.</summary>
-    /// <exception cref="InvalidOperationException">It has everything already.</exception>
+    /// <summary>Allocates a network's missing resources atomically.</summary>
+    /// <exception cref="InvalidOperationException">The network is already allocated.</exception>
     public NetworkAllocation Allocate(Network network)
     {
         ArgumentNullException.ThrowIfNull(network);
@@ -76,7 +76,7 @@ public sealed class NetworkAllocator
         return new NetworkAllocation(next, "");
     }
 
-    /// <summary>The network is gone, or what it was given could not be stored. False when it had nothing.</summary>
+    /// <summary>Releases a network's resources after its removal or a failed commit. Returns false if it had none.</summary>
     public bool Release(string id)
     {
         if (!_known.Remove(id, out var holding))
@@ -92,10 +92,10 @@ public sealed class NetworkAllocator
     {
         if (!NodeLocalDrivers.Contains(next.DriverName()))
         {
-            return new NetworkAllocation(null, $"network driver {next.DriverName()} is not known");
+            return new NetworkAllocation(null, $"unknown network driver {next.DriverName()}");
         }
 
-        // Agents want an address configuration, be it an empty one.
+        // Agents require an IPAM configuration, even an empty one.
         next.DriverState = new Driver { Name = next.DriverName() };
         next.Ipam = new IPAMOptions { Driver = new Driver() };
         _known.Add(next.Id, new Holding());
@@ -107,7 +107,7 @@ public sealed class NetworkAllocator
         var from = next.Ipam ?? next.Spec?.Ipam;
         if (from?.Driver is { Name: not ("" or "default") } driver)
         {
-            return $"address management driver {driver.Name} is not known";
+            return $"unknown IPAM driver {driver.Name}";
         }
 
         next.Ipam = new IPAMOptions { Driver = from?.Driver?.Clone() ?? new Driver() };
@@ -147,7 +147,7 @@ public sealed class NetworkAllocator
         }
         else if (_subnets.Overlapping(wanted) is { } other)
         {
-            return $"subnet {config.Subnet} overlaps {other}, which another network has";
+            return $"subnet {config.Subnet} overlaps {other}, which another network uses";
         }
         else
         {

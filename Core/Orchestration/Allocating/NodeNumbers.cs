@@ -1,15 +1,15 @@
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Which numbers nodes have whose agents carry networks. Given one after the other: others may still know a node by a number that it has just lost.</summary>
+/// <summary>Allocates network numbers to overlay nodes. Allocation is sequential, because peers may still use a number that was just released.</summary>
 internal sealed class NodeNumbers
 {
-    /// <summary>Agents keep connections of as many nodes apart.</summary>
+    /// <summary>The maximum number of nodes whose connections agents can distinguish.</summary>
     public const uint Highest = ushort.MaxValue;
 
     private readonly HashSet<uint> _used = [];
     private uint _last;
 
-    /// <summary>Takes one that a node has.</summary>
+    /// <summary>Marks a stored node's number as in use.</summary>
     public void Restore(uint number)
     {
         _used.Add(number);

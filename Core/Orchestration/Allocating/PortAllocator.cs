@@ -5,22 +5,22 @@ using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Another service that publishes the port that way; null when there is none.</summary>
+/// <summary>Finds another service that publishes the port in this mode; null if there is none.</summary>
 /// <param name="mode">How it is published.</param>
 /// <param name="protocol">Protocols have their own ports.</param>
 /// <param name="number">Published port.</param>
 public delegate Service? PortHolder(PublishMode mode, Protocol protocol, uint number);
 
 /// <summary>
-/// Chooses the ports of one service. Pure: who has which port is asked of <see cref="PortHolder"/>, and that nobody took one meanwhile is a condition of the
+/// Allocates the published ports of one service. Pure: it looks up owners through <see cref="PortHolder"/>, and concurrent allocations are detected by the
 /// transaction that stores the result.
 /// </summary>
-/// <param name="range">Where ports without a number come from.</param>
+/// <param name="range">The dynamic port range.</param>
 /// <param name="cursor">Where the search begins.</param>
-/// <param name="holderOf">Who has a port, the service itself left out.</param>
+/// <param name="holderOf">Finds a port's owner, excluding the service itself.</param>
 public sealed class PortAllocator(PortRange range, PortCursor cursor, PortHolder holderOf)
 {
-    /// <summary>Ports for the spec, the numbers that the endpoint has kept where they may be (PRT-1 to PRT-4); or why there are none. All or nothing.</summary>
+    /// <summary>Allocates all ports of the spec or none, keeping the endpoint's existing numbers where possible (PRT-1 to PRT-4).</summary>
     public PortAllocation Allocate(EndpointSpec? spec, Endpoint? endpoint)
     {
         var wanted = ServicePorts.Wanted(spec, endpoint);
@@ -61,7 +61,7 @@ public sealed class PortAllocator(PortRange range, PortCursor cursor, PortHolder
         var number = port.PublishedPort.ToString(CultureInfo.InvariantCulture);
         if (!PortRange.All.Contains(port.PublishedPort))
         {
-            return $"port '{number}' is not one of {PortRange.All}";
+            return $"port '{number}' is outside the range {PortRange.All}";
         }
 
         if (!own.Add((port.Protocol, port.PublishedPort)))

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Where the search for a free dynamic port begins: after the one given last, so that a port that was just freed is not given to somebody else at once
+/// The start of the search for a free dynamic port: after the last one allocated, so that a released port is not reused immediately
 /// (PRT-1). A hint only: which port is free is decided by the store. Safe for concurrent use.
 /// </summary>
 public sealed class PortCursor
@@ -20,7 +20,7 @@ public sealed class PortCursor
     private PortCursor(uint start) => _start = start;
 
     /// <summary>
-    /// A cursor that begins anywhere, the same for the same id: managers that go through the range in step would take each other's ports again and again.
+    /// Creates a cursor whose start is derived from the id: managers that scan the range in lockstep would conflict repeatedly.
     /// </summary>
     public static PortCursor SpreadBy(string id, PortRange range)
     {

@@ -5,10 +5,10 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>A range of port numbers, both ends included.</summary>
 public readonly record struct PortRange
 {
-    /// <summary>What a user may ask for by number.</summary>
+    /// <summary>The ports that a spec may request explicitly.</summary>
     public static readonly PortRange All = new(1, 65535);
 
-    /// <summary>Where ports that have no number in their spec come from, unless the cluster says otherwise (PRT-1).</summary>
+    /// <summary>The default dynamic port range (PRT-1).</summary>
     public static readonly PortRange DefaultDynamic = new(30000, 32767);
 
     /// <param name="first">Lowest number.</param>
@@ -26,16 +26,16 @@ public readonly record struct PortRange
     /// <summary>Highest number.</summary>
     public uint Last { get; }
 
-    /// <summary>The cluster's range for ports without a number.</summary>
+    /// <summary>The cluster's dynamic port range.</summary>
     public static PortRange DynamicOf(Cluster? cluster) =>
         cluster?.Spec?.DynamicPorts is { First: > 0 } set && set.Last > set.First ? new PortRange(set.First, set.Last) : DefaultDynamic;
 
     /// <summary>True for a number of the range.</summary>
     public bool Contains(uint number) => number >= First && number <= Last;
 
-    /// <summary>The first free number after <paramref name="last"/>, going on at the beginning after the end; null when all are taken.</summary>
-    /// <param name="last">The number that was given last; one outside the range to begin with the lowest.</param>
-    /// <param name="isTaken">Whether somebody has that number.</param>
+    /// <summary>The first free port after <paramref name="last"/>, wrapping around; null if all are in use.</summary>
+    /// <param name="last">The last port allocated; a value outside the range starts at the lowest.</param>
+    /// <param name="isTaken">Tests whether a port is in use.</param>
     public uint? NextFree(uint last, Func<uint, bool> isTaken)
     {
         ArgumentNullException.ThrowIfNull(isTaken);

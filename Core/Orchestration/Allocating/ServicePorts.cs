@@ -3,7 +3,7 @@ using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>What the ports of a service's spec have to do with those of its endpoint. Within a service a port is known by name, protocol and target port.</summary>
+/// <summary>Reconciles the ports of a service's spec with its endpoint. Within a service, a port is identified by name, protocol and target port.</summary>
 public static class ServicePorts
 {
     /// <summary>
@@ -17,12 +17,12 @@ public static class ServicePorts
             return [];
         }
 
-        // Two ports that differ in the published number alone are one identity: each number is kept once.
+        // Ports that differ only in the published number share an identity: each number is kept once.
         var kept = endpoint is null ? [] : endpoint.Ports.Where(p => p.PublishMode == PublishMode.Ingress).ToList();
         return [.. spec.Ports.Select(port => HasNumberToCome(port) ? Sticky(port, spec, kept) : port)];
     }
 
-    /// <summary>True when the endpoint has every port that the spec asks for and none besides (PRT-5); numbers of host-mode ports are not looked at.</summary>
+    /// <summary>True if the endpoint has exactly the spec's ports (PRT-5), ignoring the numbers of host-mode ports.</summary>
     public static bool IsAllocated(EndpointSpec? spec, Endpoint? endpoint)
     {
         if (spec is null || endpoint is null)
@@ -37,7 +37,7 @@ public static class ServicePorts
     public static bool HostPortsDiffer(EndpointSpec? spec, Endpoint? endpoint) => (spec?.Ports ?? []).Any(port =>
         port is { PublishMode: PublishMode.Host, PublishedPort: not 0 } && endpoint?.Ports.Contains(port) != true);
 
-    /// <summary>The endpoint of a service with that spec and those ports; what it has besides stays. Null when nothing is left of it.</summary>
+    /// <summary>The endpoint with this spec and these ports, keeping its other fields. Null if it would be empty.</summary>
     public static Endpoint? EndpointWith(Endpoint? endpoint, EndpointSpec? spec, IEnumerable<PortConfig> ports)
     {
         if (spec is null && endpoint is null or { VirtualIps.Count: 0 })
@@ -50,7 +50,7 @@ public static class ServicePorts
         return next;
     }
 
-    /// <summary>What the service's tasks are told of its endpoint (ALO-7): the spec and the ports that it was given for it.</summary>
+    /// <summary>The endpoint that is copied to the service's tasks (ALO-7): its spec and allocated ports.</summary>
     public static Endpoint? EndpointForTasks(Service service)
     {
         ArgumentNullException.ThrowIfNull(service);

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Virtual IPs of services (NET-5).</summary>
 internal static class ServiceVips
 {
-    /// <summary>False for the service that neither has one, nor wants one, nor waits for one.</summary>
+    /// <summary>False if the service has no VIP, needs none and is not waiting for one.</summary>
     public static bool Concern(Service service) => service.Spec.Networks().Count > 0 || service.Spec.Endpoint.NeedsIngress()
         || service is { Endpoint.VirtualIps.Count: > 0 } or { WaitsFor.Length: > 0 };
 
@@ -31,11 +31,11 @@ internal static class ServiceVips
         return [.. wanted.Distinct()];
     }
 
-    /// <summary>True when the endpoint has just those.</summary>
+    /// <summary>True if the endpoint has VIPs in exactly these networks.</summary>
     public static bool Has(Service service, IReadOnlyList<string> wanted) =>
         wanted.Count == (service.Endpoint?.VirtualIps.Count ?? 0) && wanted.All(id => service.Endpoint!.VirtualIps.Any(v => v.NetworkId == id));
 
-    /// <summary>The service with just those: what it has in them already stays.</summary>
+    /// <summary>The service with VIPs in exactly these networks, keeping existing ones.</summary>
     public static Service With(Service service, IReadOnlyList<string> wanted, IReadOnlyList<HeldAddress> taken)
     {
         var next = service.Clone();

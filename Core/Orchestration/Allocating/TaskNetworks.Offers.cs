@@ -2,10 +2,10 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-// Who may go on to the scheduler, and with which addresses.
+// Admission of tasks to the scheduler, and reservation of their addresses.
 public sealed partial class TaskNetworks
 {
-    /// <summary>How the note of a task that waits here begins.</summary>
+    /// <summary>Prefix of the status message of a task that waits for a network.</summary>
     internal const string NotePrefix = "waiting for a network: ";
 
     private (Endpoint? Of, Endpoint? From, Endpoint? Endpoint) _lastEndpoint;
@@ -66,7 +66,7 @@ public sealed partial class TaskNetworks
             _news.Add(task.Id);
         }
 
-        // It may have been let through before, with an address that it had to give up.
+        // The task may have been admitted earlier, with an address that it has since lost.
         _scheduler.SetTask(task, null);
     }
 
@@ -77,7 +77,7 @@ public sealed partial class TaskNetworks
         _news.Remove(id);
     }
 
-    // What was kept for the task is free again, but for what it has now.
+    // Releases the task's reserved addresses, except those that it now holds.
     private void Forget(string id, SwarmTask? now)
     {
         if (_admitted.Count == 0 || !_admitted.Remove(id, out var admitted))
@@ -188,7 +188,7 @@ public sealed partial class TaskNetworks
     {
         ObstacleKind.Service => ReasonOf(_services[obstacle.Id]),
         ObstacleKind.Wanted => ReasonOf(_held[taskId], _networks[obstacle.Id]),
-        _ => NetworkFacts.Lack(obstacle.Id, _networks.GetValueOrDefault(obstacle.Id), _book),
+        _ => NetworkFacts.DescribeBlocker(obstacle.Id, _networks.GetValueOrDefault(obstacle.Id), _book),
     };
 
     private static string ReasonOf(Service service) =>

@@ -3,8 +3,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Stands before the scheduler: a task that is on networks gets there when they are allocated, its service has its virtual IPs in them, and an address is
-/// free for it in each (ALO-6, ALO-7). The address is kept for it until it has a node, and written together with that. A task that has to wait says why.
+/// Admits a task to the scheduler once its networks are allocated, its service has its virtual IPs, and an address is free in each network
+/// (ALO-6, ALO-7). Addresses are reserved in memory and stored together with the node assignment. A pending task's status gives the reason.
 /// Fed with changes; not safe for concurrent use.
 /// </summary>
 public sealed partial class TaskNetworks
@@ -43,7 +43,7 @@ public sealed partial class TaskNetworks
             _networks.Remove(id);
             _ingress = _ingress?.Id == id ? null : _ingress;
             var lost = _admitted.Values.Where(a => a.Networks.Any(n => n.Network.Id == id)).Select(a => a.Task).ToList();
-            lost.ForEach(OfferAnew);
+            lost.ForEach(Readmit);
             Retry(Obstacle.NoAddress(id));
             Retry(Obstacle.Wanted(id));
             return;
@@ -101,10 +101,10 @@ public sealed partial class TaskNetworks
     }
 
     /// <summary>
-    /// Tasks that wait and have not been told why, or have been told another reason, as the store should hold them.
+    /// Returns status updates for the pending tasks whose reason is new or has changed.
     /// </summary>
     /// <param name="now">The time.</param>
-    /// <param name="max">Most of them.</param>
+    /// <param name="max">Maximum number of tasks.</param>
     public IReadOnlyList<SwarmTask> TakeNotes(Google.Protobuf.WellKnownTypes.Timestamp now, int max)
     {
         var notes = new List<SwarmTask>();
@@ -138,7 +138,7 @@ public sealed partial class TaskNetworks
         _scheduler.SetTask(old, now);
     }
 
-    // An address that somebody else is seen to have was kept for a task in vain: the task gets another one.
+    // If a reserved address turns out to belong to another object, the task gets a new one.
     private void SetAddresses(IStoreObject? old, IStoreObject? now)
     {
         var evicted = new List<string>();
@@ -156,7 +156,7 @@ public sealed partial class TaskNetworks
         {
             if (_admitted.TryGetValue(id, out var admitted))
             {
-                OfferAnew(admitted.Task);
+                Readmit(admitted.Task);
             }
         }
 
@@ -166,7 +166,7 @@ public sealed partial class TaskNetworks
         }
     }
 
-    private void OfferAnew(SwarmTask task)
+    private void Readmit(SwarmTask task)
     {
         Forget(task.Id, null);
         Offer(task);
@@ -181,7 +181,7 @@ public sealed partial class TaskNetworks
                 Offer(_held[id]);
             }
 
-            // One address is for one task; who needs another one elsewhere in vain leaves it to the next.
+            // A released address admits one task; a task that is blocked on another network leaves it to the next.
             var obstacle = Obstacle.NoAddress(networkId);
             while (_waiting.First(obstacle) is { } id)
             {
@@ -194,7 +194,7 @@ public sealed partial class TaskNetworks
         }
     }
 
-    // What keeps one keeps those behind it.
+    // The blocker of this task also blocks those queued behind it.
     private void Retry(Obstacle obstacle)
     {
         while (_waiting.First(obstacle) is { } id)

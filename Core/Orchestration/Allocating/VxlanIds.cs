@@ -1,8 +1,8 @@
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Ids of the overlay networks' subnets on the wire (NET-3). Chosen ones are 4096 to 2^24-1, one after the other: below that some systems have ids of their
-/// own. Users may name any.
+/// Allocates VXLAN ids to overlay subnets (NET-3), sequentially from 4096 to 2^24-1, because some systems reserve lower ids.
+/// Users may request any id.
 /// </summary>
 internal sealed class VxlanIds
 {
@@ -32,7 +32,7 @@ internal sealed class VxlanIds
 
     /// <summary>Takes an id. False when a subnet has it.</summary>
     /// <param name="id">0 to <see cref="Highest"/>.</param>
-    /// <param name="wasChosen">True when it comes from here, in an earlier life: the next one is chosen after it.</param>
+    /// <param name="wasChosen">True if the id was allocated automatically; allocation resumes after it.</param>
     public bool Take(uint id, bool wasChosen)
     {
         _last = wasChosen ? Math.Max(_last, id) : _last;

@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Who waits for what; each waits for one thing at a time, first come first served.</summary>
-/// <typeparam name="T">What is waited for.</typeparam>
+/// <summary>FIFO queues of object ids, one per blocker. An id is in at most one queue.</summary>
+/// <typeparam name="T">The blocker.</typeparam>
 internal sealed class WaitingList<T>
     where T : notnull
 {
@@ -9,10 +9,10 @@ internal sealed class WaitingList<T>
     private readonly Dictionary<T, LinkedList<string>> _queues = [];
     private readonly Dictionary<string, LinkedListNode<string>> _places = [];
 
-    /// <summary>What <paramref name="id"/> waits for.</summary>
+    /// <summary>The blocker of <paramref name="id"/>.</summary>
     public T this[string id] => _waits[id];
 
-    /// <summary>From now on, <paramref name="id"/> waits for that, behind all others unless it did already.</summary>
+    /// <summary>Appends <paramref name="id"/> to the blocker's queue, unless it is already there.</summary>
     public void Add(string id, T what)
     {
         if (_waits.TryGetValue(id, out var known) && known.Equals(what))
@@ -49,9 +49,9 @@ internal sealed class WaitingList<T>
         return true;
     }
 
-    /// <summary>The first that waits for that; null when nobody does.</summary>
+    /// <summary>The head of the blocker's queue; null if it is empty.</summary>
     public string? First(T what) => _queues.TryGetValue(what, out var queue) ? queue.First!.Value : null;
 
-    /// <summary>All that wait for that, the first one first.</summary>
+    /// <summary>The blocker's queue, in order.</summary>
     public IReadOnlyList<string> For(T what) => _queues.TryGetValue(what, out var queue) ? [.. queue] : [];
 }

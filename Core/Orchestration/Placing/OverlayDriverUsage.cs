@@ -66,5 +66,5 @@ internal sealed class OverlayDriverUsage
     }
 
     /// <summary>True for swarmd's driver, false for Docker's, null while the key is unused.</summary>
-    public bool? AreAgents(string key) => _nodes.GetValueOrDefault(key)?.Keys.FirstOrDefault(n => n.Node is not null)?.Node!.HasCarryingAgent();
+    public bool? AreAgents(string key) => _nodes.GetValueOrDefault(key)?.Keys.FirstOrDefault(n => n.Node is not null)?.Node!.UsesSwarmdOverlay();
 }

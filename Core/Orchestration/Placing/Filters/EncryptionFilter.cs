@@ -12,7 +12,7 @@ internal sealed class EncryptionFilter(bool isIngress)
         ? new EncryptionFilter(encrypted.Exists(n => n.Network.IsIngress()))
         : null;
 
-    public override bool Passes(NodeLoad node) => node.Node?.HasCarryingAgent() != true || (!isIngress && node.Node.CanEncrypt());
+    public override bool Passes(NodeLoad node) => node.Node?.UsesSwarmdOverlay() != true || (!isIngress && node.Node.CanEncrypt());
 
     public override string Describe(NodeLoad node) => isIngress
         ? "swarmd does not support an encrypted ingress network; only Docker engines that joined directly do"

@@ -12,11 +12,11 @@ internal sealed class OverlayDriverFilter(string[] overlayKeys, OverlayDriverUsa
 
     public override bool Passes(NodeLoad node)
     {
-        var isAgent = node.Node?.HasCarryingAgent() == true;
+        var isAgent = node.Node?.UsesSwarmdOverlay() == true;
         return Array.TrueForAll(overlayKeys, key => (drivers.AreAgents(key) ?? isAgent) == isAgent);
     }
 
-    public override string Describe(NodeLoad node) => node.Node?.HasCarryingAgent() == true
+    public override string Describe(NodeLoad node) => node.Node?.UsesSwarmdOverlay() == true
         ? "it uses swarmd's overlay driver, but the task's networks use the driver of Docker engines that joined directly"
         : "it is a Docker engine that joined directly, but the task's networks use swarmd's overlay driver";
 }

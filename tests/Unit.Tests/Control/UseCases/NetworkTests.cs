@@ -16,7 +16,7 @@ public sealed class NetworkTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Theory]
-    [InlineData("", "", "", "subnet must be given")]
+    [InlineData("", "", "", "subnet is required")]
     [InlineData("bad", "", "", "invalid subnet")]
     [InlineData("10.1.0.0", "", "", "invalid subnet")]
     [InlineData("10.1.0.0/33", "", "", "invalid subnet")]
@@ -54,7 +54,7 @@ public sealed class NetworkTests : IAsyncDisposable
     [Covers("AT-API-28", "TestCreateNetwork")]
     public async Task InvalidNetworks_AreRefused()
     {
-        await InvalidAsync("a network spec must be given", () => _world.Networks.CreateAsync(null, Stop));
+        await InvalidAsync("a network spec is required", () => _world.Networks.CreateAsync(null, Stop));
         await InvalidAsync("name must be provided", () => CreateAsync(""));
         await InvalidAsync("ingress network cannot be attachable", () => CreateAsync(change: s => s.Ingress = s.Attachable = true));
         await RefusedAsync(UseCaseError.PermissionDenied, Predefined, () => CreateAsync(change: s => s.Annotations.Labels[Predefined] = "true"));
@@ -65,7 +65,7 @@ public sealed class NetworkTests : IAsyncDisposable
         }));
         await InvalidAsync("driver name", () => CreateAsync(change: s => s.DriverConfig = new Driver { Name = "invalid-must-never-exist" }));
         await InvalidAsync("driver name", () => CreateAsync(change: s => s.DriverConfig = new Driver()));
-        await InvalidAsync("address management driver", () => CreateAsync(change: s => s.Ipam = new IPAMOptions { Driver = new Driver { Name = "other" } }));
+        await InvalidAsync("unknown IPAM driver", () => CreateAsync(change: s => s.Ipam = new IPAMOptions { Driver = new Driver { Name = "other" } }));
         await CreateAsync("net");
         await RefusedAsync(UseCaseError.AlreadyExists, "network Net already exists", () => CreateAsync("Net"));
     }
@@ -84,7 +84,7 @@ public sealed class NetworkTests : IAsyncDisposable
             return;
         }
 
-        await InvalidAsync("driver name: network driver weave is not known, only overlay", Create);
+        await InvalidAsync("driver name: unknown network driver weave; supported drivers: overlay", Create);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class NetworkAllocatorTests
     [Covers("AT-NET-1")]
     public void InvalidAddressSettings_AreAnError_AndNothingIsTaken()
     {
-        Refused("address management driver other", NetworkOf("a", n => n.Spec.Ipam = new IPAMOptions { Driver = new Driver { Name = "other" } }));
+        Refused("unknown IPAM driver other", NetworkOf("a", n => n.Spec.Ipam = new IPAMOptions { Driver = new Driver { Name = "other" } }));
         Refused("invalid subnet bad", NetworkOf("a", Subnets("10.9.0.0/24", "bad")));
         Assert.False(_allocator.IsKnown("a"));
         Assert.Equal("10.9.0.0/24", Given(NetworkOf("b", Subnets("10.9.0.0/24"))).Ipam.Configs[0].Subnet);
@@ -23,7 +23,7 @@ public sealed class NetworkAllocatorTests
     [Fact]
     [Covers("AT-NET-1")]
     public void InvalidDriver_IsAnError() =>
-        Refused("network driver other is not known", NetworkOf("a", n => n.Spec.DriverConfig = new Driver { Name = "other" }));
+        Refused("unknown network driver other", NetworkOf("a", n => n.Spec.DriverConfig = new Driver { Name = "other" }));
 
     [Fact]
     [Covers("AT-NET-2")]

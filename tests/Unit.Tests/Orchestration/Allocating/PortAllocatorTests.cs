@@ -129,7 +129,7 @@ public sealed class PortAllocatorTests
     [Fact]
     [Covers("PRT-2")]
     public void NumbersOutsideTheRangeOfPorts_AreRefused() =>
-        Assert.Equal("port '65536' is not one of 1-65535", new Swarm(PortRange.DefaultDynamic).Publish("a", Port("", 80, 65536)));
+        Assert.Equal("port '65536' is outside the range 1-65535", new Swarm(PortRange.DefaultDynamic).Publish("a", Port("", 80, 65536)));
 
     [Fact]
     public void HostPorts_MayBeShared_ButNotWithIngress_AndAreNotGivenOut()

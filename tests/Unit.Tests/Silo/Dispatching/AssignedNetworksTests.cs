@@ -13,7 +13,7 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
     private static readonly Network Shop = NetworkOf("shop");
 
     private readonly TestStore _test = TestStore.Create();
-    private readonly NetworkAudience _audience = new();
+    private readonly NetworkSubscriptions _subscriptions = new();
     private readonly SessionReader _reader = new();
 
     public ValueTask DisposeAsync() => _test.DisposeAsync();
@@ -74,8 +74,8 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
     public async Task Changes_AreToldOnce_AndOnlyThose()
     {
         await WorldAsync(TaskOf("t2", "n2", (Ingress, "10.0.0.5/16"), (Shop, "10.1.0.5/24")), TaskOf("t1", "n1", (Shop, "10.1.0.6/24")));
-        using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>("n1"), _audience, _reader);
-        networks.Tell(_test.Store.Current, null, []);
+        using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>("n1"), _subscriptions, _reader);
+        networks.AddChanges(_test.Store.Current, null, []);
         var (_, marked, _) = _reader.TakeDirty();
         Assert.Contains(new NetworkKey(ObjectKind.Network, "shop"), marked);
         Assert.Empty(Changes(networks, marked));
@@ -99,15 +99,15 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
     private List<AssignmentChange> Changes(AssignedNetworks networks, IEnumerable<NetworkKey> keys)
     {
         var changes = new List<AssignmentChange>();
-        networks.Tell(_test.Store.Current, keys, changes);
+        networks.AddChanges(_test.Store.Current, keys, changes);
         return changes;
     }
 
     private List<NetworkItem> Tell(string nodeId)
     {
-        using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>(nodeId), _audience, _reader);
+        using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>(nodeId), _subscriptions, _reader);
         var changes = new List<AssignmentChange>();
-        networks.Tell(_test.Store.Current, null, changes);
+        networks.AddChanges(_test.Store.Current, null, changes);
         return changes.ConvertAll(c => c.Assignment.NetworkItem);
     }
 

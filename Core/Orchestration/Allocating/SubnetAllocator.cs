@@ -3,10 +3,10 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Which subnets networks have, and the next free one for a network that does not say (NET-2). Serial like addresses: nodes may still have routes to a
+/// Tracks subnets in use and allocates one to a network that specifies none (NET-2). Allocation is sequential: nodes may still have routes to a
 /// subnet that has just become free.
 /// </summary>
-internal sealed class SubnetChooser
+internal sealed class SubnetAllocator
 {
     /// <summary>Default size of a subnet.</summary>
     public const int DefaultPrefix = 24;
@@ -46,10 +46,10 @@ internal sealed class SubnetChooser
         return true;
     }
 
-    /// <summary>The subnet, in use, that has addresses in common with this one; null when there is none.</summary>
+    /// <summary>Finds a used subnet that overlaps this one; null if there is none.</summary>
     public Subnet? Overlapping(Subnet subnet)
     {
-        // Used ones have nothing in common with each other: the last that begins before this one's end is the only candidate.
+        // Used subnets are disjoint, so the last that begins before this one's end is the only candidate.
         return _used.TryGetValue(_starts.GetViewBetween(BeforeAll, subnet.Last).Max, out var used) && used.Overlaps(subnet) ? used : null;
     }
 
@@ -76,7 +76,7 @@ internal sealed class SubnetChooser
     }
 
     /// <summary>Takes the next free one; null when every pool is full.</summary>
-    /// <param name="isIngress">True for the network that published ports go through.</param>
+    /// <param name="isIngress">True for the ingress network.</param>
     public Subnet? TakeNext(bool isIngress)
     {
         var isDefault = _pools.AsSpan().SequenceEqual([DefaultPool]);
@@ -99,7 +99,7 @@ internal sealed class SubnetChooser
         return null;
     }
 
-    /// <summary>The pools in words.</summary>
+    /// <summary>Describes the pools for the user.</summary>
     public override string ToString() => $"{string.Join(", ", _pools)} in subnets of /{_prefix}";
 
     private Subnet? NextIn(Subnet pool, long from, int prefix)

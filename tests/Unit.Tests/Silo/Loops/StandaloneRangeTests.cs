@@ -8,7 +8,7 @@ using SwarmOrleans.Testing;
 namespace SwarmOrleans.Tests.Unit.Silo;
 
 /// <summary>Each node has addresses of its own in attachable networks, for containers that managers do not know (NET-12).</summary>
-public sealed class GuestRangeTests : IAsyncDisposable
+public sealed class StandaloneRangeTests : IAsyncDisposable
 {
     private readonly TestStore _test = TestStore.Create();
     private readonly CancellationTokenSource _life = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
@@ -28,13 +28,13 @@ public sealed class GuestRangeTests : IAsyncDisposable
             new Cluster { Id = "c", Spec = new ClusterSpec { Annotations = new Annotations { Name = "default" } } },
             Network("w", isAttachable: true),
             Network("x", isAttachable: false),
-            Carrier("n1", 1, takesGuests: true),
-            Carrier("n2", 2, takesGuests: true),
-            Carrier("n3", 3, takesGuests: false));
+            Carrier("n1", 1, acceptsRanges: true),
+            Carrier("n2", 2, acceptsRanges: true),
+            Carrier("n3", 3, acceptsRanges: false));
         var ids = new RandomIdSource(new Random(3));
         _ = new AllocatorLoop(_test.Store).RunAsync(1, _life.Token);
         _ = new SchedulerLoop(_test.Store, TimeProvider.System).RunAsync(1, _life.Token);
-        _ = new GuestRangeLoop(_test.Store, ids, TimeProvider.System).RunAsync(1, _life.Token);
+        _ = new StandaloneRangeLoop(_test.Store, ids, TimeProvider.System).RunAsync(1, _life.Token);
         _ = new NetworkReaperLoop(_test.Store).RunAsync(1, _life.Token);
 
         var tasks = await UntilAsync(t => t.Count == 2 && t.TrueForAll(task => task.Status.State == TaskState.Assigned));
@@ -115,12 +115,12 @@ public sealed class GuestRangeTests : IAsyncDisposable
         },
     };
 
-    private static Node Carrier(string id, uint number, bool takesGuests) => new()
+    private static Node Carrier(string id, uint number, bool acceptsRanges) => new()
     {
         Id = id,
         NetworkNumber = number,
         Spec = new NodeSpec { Availability = NodeSpec.Types.Availability.Active },
         Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
-        Description = new NodeDescription { Hostname = id, NetworkOffer = new NetworkOffer { Port = 4789, TakesGuests = takesGuests } },
+        Description = new NodeDescription { Hostname = id, NetworkOffer = new NetworkOffer { Port = 4789, TakesGuests = acceptsRanges } },
     };
 }

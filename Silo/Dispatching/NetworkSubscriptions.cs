@@ -4,24 +4,24 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
-/// <summary>Something in the store that an agent may have to hear of again.</summary>
+/// <summary>Identifies a stored object that may have to be resent to an agent.</summary>
 /// <param name="Kind">A node, service or task; a network stands for all on it.</param>
 /// <param name="Id">Its id.</param>
 internal readonly record struct NetworkKey(ObjectKind Kind, string Id);
 
-/// <summary>Which streams of assignments hear of which networks: a change reaches those alone that it may concern. Safe for any number of callers.</summary>
-internal sealed class NetworkAudience
+/// <summary>Tracks the networks that each assignment stream subscribes to, so that a change reaches only affected streams. Thread-safe.</summary>
+internal sealed class NetworkSubscriptions
 {
-    // Stands for nodes and published ports, of which every agent hears that carries networks.
-    private const string Everywhere = "";
+    // The topic for nodes and published ports, to which every overlay node subscribes.
+    private const string GlobalTopic = "";
 
     private readonly Dictionary<string, HashSet<SessionReader>> _readers = [];
     private readonly Lock _lock = new();
 
-    /// <summary>The stream hears of nodes and published ports from now on.</summary>
-    public void Join(SessionReader reader) => Join(reader, Everywhere);
+    /// <summary>Subscribes the stream to nodes and published ports.</summary>
+    public void Join(SessionReader reader) => Join(reader, GlobalTopic);
 
-    /// <summary>The stream hears of the network from now on. What was there before is marked too: it may have changed since somebody looked.</summary>
+    /// <summary>Subscribes the stream to a network. Existing objects are marked dirty too: they may have changed since they were read.</summary>
     public void Join(SessionReader reader, string networkId)
     {
         lock (_lock)
@@ -37,8 +37,8 @@ internal sealed class NetworkAudience
         reader.MarkNetwork(new NetworkKey(ObjectKind.Network, networkId));
     }
 
-    /// <summary>The stream hears of the network no more.</summary>
-    public void Leave(SessionReader reader, string networkId = Everywhere)
+    /// <summary>Unsubscribes the stream from a network.</summary>
+    public void Leave(SessionReader reader, string networkId = GlobalTopic)
     {
         lock (_lock)
         {
@@ -49,7 +49,7 @@ internal sealed class NetworkAudience
         }
     }
 
-    /// <summary>Passes a change on.</summary>
+    /// <summary>Notifies the subscribers of a change.</summary>
     public void Route(StoreChange change)
     {
         if (change.Kind is not (ObjectKind.Task or ObjectKind.Service or ObjectKind.Node))
@@ -65,7 +65,7 @@ internal sealed class NetworkAudience
             }
 
             var key = new NetworkKey(change.Kind, change.Id);
-            foreach (var reader in Concerned(change.Old).Concat(Concerned(change.New)).Distinct()
+            foreach (var reader in TopicsOf(change.Old).Concat(TopicsOf(change.New)).Distinct()
                 .SelectMany(id => _readers.GetValueOrDefault(id) ?? (IEnumerable<SessionReader>)[]).Distinct())
             {
                 if (change.Kind != ObjectKind.Node || !Equals(NetworkItems.Of((Node?)change.Old), NetworkItems.Of((Node?)change.New)))
@@ -76,12 +76,12 @@ internal sealed class NetworkAudience
         }
     }
 
-    private static IEnumerable<string> Concerned(IStoreObject? item) => item switch
+    private static IEnumerable<string> TopicsOf(IStoreObject? item) => item switch
     {
-        Node { NetworkNumber: > 0 } => [Everywhere],
-        SwarmTask { Networks.Count: > 0 } task => task.Networks.Select(n => n.Network.IsIngress() ? Everywhere : n.Network.Id),
+        Node { NetworkNumber: > 0 } => [GlobalTopic],
+        SwarmTask { Networks.Count: > 0 } task => task.Networks.Select(n => n.Network.IsIngress() ? GlobalTopic : n.Network.Id),
         Service { Spec: { } spec } service => spec.Networks().Select(n => n.Target)
-            .Concat(service.Endpoint?.Spec.NeedsIngress() == true || spec.Endpoint.NeedsIngress() ? [Everywhere] : []),
+            .Concat(service.Endpoint?.Spec.NeedsIngress() == true || spec.Endpoint.NeedsIngress() ? [GlobalTopic] : []),
         _ => [],
     };
 }
