@@ -61,7 +61,7 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
     public bool IsJson(ParseResult result) => result.GetValue(_format) == OutputFormat.Json;
 
     /// <summary>Prints a created or updated object as JSON, or only its ID.</summary>
-    public void Answer(ParseResult result, IMessage message, string id)
+    public void WriteResult(ParseResult result, IMessage message, string id)
     {
         if (IsJson(result))
         {

@@ -21,10 +21,10 @@ internal sealed class StaleReadNotice(TextWriter error) : Interceptor
 
         var call = continuation(request, new ClientInterceptorContext<TRequest, TResponse>(context.Method, context.Host, context.Options.WithHeaders(headers)));
         return new AsyncUnaryCall<TResponse>(
-            AnswerAsync(call), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+            ReadResponseAsync(call), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
-    private async Task<T> AnswerAsync<T>(AsyncUnaryCall<T> call)
+    private async Task<T> ReadResponseAsync<T>(AsyncUnaryCall<T> call)
     {
         var response = await call.ResponseAsync;
         if (!_hasWarned && call.GetTrailers().GetValue(Header) is { } notice)

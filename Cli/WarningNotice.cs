@@ -11,12 +11,12 @@ internal sealed class WarningNotice(TextWriter error) : Interceptor
         TRequest request, ClientInterceptorContext<TRequest, TResponse> context, AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
     {
         var call = continuation(request, context);
-        return new AsyncUnaryCall<TResponse>(AnswerAsync(call.ResponseAsync), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+        return new AsyncUnaryCall<TResponse>(ReadResponseAsync(call.ResponseAsync), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
-    private async Task<T> AnswerAsync<T>(Task<T> answer)
+    private async Task<T> ReadResponseAsync<T>(Task<T> pending)
     {
-        var response = await answer;
+        var response = await pending;
         foreach (var warning in response switch
         {
             CreateServiceResponse created => created.Warnings,

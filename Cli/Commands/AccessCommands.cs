@@ -11,7 +11,7 @@ internal static class AccessCommands
 
     public static Command Create(GlobalOptions globals) => new("access", "Manage access tokens for the web console")
     {
-        List(globals), Make(globals), Revoke(globals),
+        List(globals), Issue(globals), Revoke(globals),
     };
 
     private static Access.AccessClient Client(GlobalOptions globals, ParseResult result) => new(globals.Connect(result));
@@ -25,7 +25,7 @@ internal static class AccessCommands
         t => t.Id,
         t => [t.Id, t.Name, Spell(t.Role), Text.Time(t.CreatedAt), Text.Time(t.ExpiresAt), t.Once ? t.UsedAt is null ? "not yet" : Text.Time(t.UsedAt) : ""]);
 
-    private static Command Make(GlobalOptions globals)
+    private static Command Issue(GlobalOptions globals)
     {
         var name = new Argument<string>("NAME") { Description = "user name, recorded with each change" };
         var role = new Option<string>("--role") { Description = "role of the token: read-only or operator", DefaultValueFactory = _ => "read-only" };
@@ -42,7 +42,7 @@ internal static class AccessCommands
                 Once = result.GetValue(once),
             };
             var created = await Client(globals, result).CreateAccessTokenAsync(request, cancellationToken: cancellationToken);
-            globals.Answer(result, created, created.Text);
+            globals.WriteResult(result, created, created.Text);
         });
         return command;
     }

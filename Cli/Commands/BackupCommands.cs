@@ -79,7 +79,7 @@ internal static class BackupCommands
             }
             catch (Exception e) when (e is RpcException or InvalidOperationException)
             {
-                // The manager has refused before it had all: its answer says why.
+                // The manager rejected the upload early; its response has the reason.
             }
 
             var restored = await call.ResponseAsync;

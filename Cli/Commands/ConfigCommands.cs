@@ -42,7 +42,7 @@ internal static class ConfigCommands
             spec.Data = await file.ReadAsync(globals, result, cancellationToken);
             var request = new CreateConfigRequest { Spec = spec };
             var created = (await globals.Client(result).CreateConfigAsync(request, cancellationToken: cancellationToken)).Config;
-            globals.Answer(result, created, created.Id);
+            globals.WriteResult(result, created, created.Id);
         });
         return command;
     }

@@ -23,7 +23,7 @@ internal static class EventsCommand
                 return;
             }
 
-            var table = new TextTable("Time", "Times", "What");
+            var table = new TextTable("Time", "Count", "Event");
             foreach (var happened in events)
             {
                 table.Add(Text.Time(happened.At), happened.Count.ToString(CultureInfo.InvariantCulture), happened.Text);

@@ -15,14 +15,14 @@ internal static class ExplainCommands
         var command = new Command("explain", "Explain why a task is not running, per node and placement rule") { id, limit };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var most = Quantities.Whole("--nodes", result.GetValue(limit)!);
-            if (most is 0 or > 1000)
+            var maximum = Quantities.Whole("--nodes", result.GetValue(limit)!);
+            if (maximum is 0 or > 1000)
             {
                 throw new CommandException("--nodes: must be between 1 and 1000");
             }
 
             var task = await Lookup.TaskAsync(globals.Client(result), result.GetValue(id)!, cancellationToken);
-            var request = new ExplainTaskRequest { TaskId = task.Id, Limit = (uint)most };
+            var request = new ExplainTaskRequest { TaskId = task.Id, Limit = (uint)maximum };
             var explanation = await globals.ExplainerClient(result).ExplainTaskAsync(request, cancellationToken: cancellationToken);
             if (globals.IsJson(result))
             {
@@ -105,7 +105,7 @@ internal static class ExplainCommands
         if (placement.Rules.Count > 0)
         {
             output.WriteLine();
-            var rules = new TextTable("Rule", "Nodes", "Alone", "Asked For");
+            var rules = new TextTable("Rule", "Nodes", "Only Cause", "Requirement");
             foreach (var rule in placement.Rules)
             {
                 rules.Add(Format(rule.Rule), $"{Number(rule.Nodes)}/{Number(placement.Nodes)}", Number(rule.OnlyNodes), rule.Asks);

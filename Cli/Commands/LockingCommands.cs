@@ -53,10 +53,10 @@ internal static class LockingCommands
 
     public static async Task ShowAsync(GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
     {
-        var answer = await new CA.CAClient(globals.Connect(result)).GetUnlockKeyAsync(new GetUnlockKeyRequest(), cancellationToken: cancellationToken);
-        globals.Output.WriteLine(answer.UnlockKey.IsEmpty
+        var response = await new CA.CAClient(globals.Connect(result)).GetUnlockKeyAsync(new GetUnlockKeyRequest(), cancellationToken: cancellationToken);
+        globals.Output.WriteLine(response.UnlockKey.IsEmpty
             ? "Managers are not auto-locked."
-            : $"Managers auto-locked.  Unlock key: {new UnlockKey(answer.UnlockKey.Span).Text}");
+            : $"Managers auto-locked.  Unlock key: {new UnlockKey(response.UnlockKey.Span).Text}");
     }
 }
 

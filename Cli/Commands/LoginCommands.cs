@@ -48,7 +48,7 @@ internal static class LoginCommands
                 throw new CommandException($"--directory: {e.Message}");
             }
 
-            globals.Answer(result, created.Login, created.Login.Serial);
+            globals.WriteResult(result, created.Login, created.Login.Serial);
         });
         return command;
     }
@@ -56,7 +56,7 @@ internal static class LoginCommands
     private static Command List(GlobalOptions globals) => ListCommand.Create<Login>(
         globals,
         "logins",
-        new TextTable("Serial", "Name", "Rights", "Expires", "State"),
+        new TextTable("Serial", "Name", "Access", "Expires", "State"),
         async (result, cancellationToken) => (await Client(globals, result).ListLoginsAsync(new ListLoginsRequest(), cancellationToken: cancellationToken)).Logins,
         l => l.Serial,
         l => [l.Serial, l.Name, l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), l.RevokedAt is null ? "valid" : "revoked"]);

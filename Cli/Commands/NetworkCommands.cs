@@ -64,7 +64,7 @@ internal static class NetworkCommands
             };
             var request = new CreateNetworkRequest { Spec = spec };
             var created = (await globals.Client(result).CreateNetworkAsync(request, cancellationToken: cancellationToken)).Network;
-            globals.Answer(result, created, created.Id);
+            globals.WriteResult(result, created, created.Id);
         });
         return command;
     }

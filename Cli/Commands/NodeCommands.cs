@@ -182,8 +182,8 @@ internal static class NodeCommands
         cancellationToken);
 
     /// <summary>
-    /// Changes a node's spec. A node is written whenever something becomes known of it, so its version may be old the moment it was read: the change is then made
-    /// again, to what is there now.
+    /// Updates a node's spec. Every status change writes the node, so version conflicts are common; on a conflict, the change is applied
+    /// again to the current version.
     /// </summary>
     public static async Task ChangeAsync(ControlRpc.ControlClient client, string name, Action<NodeSpec> change, CancellationToken cancellationToken)
     {

@@ -67,7 +67,7 @@ internal static class PlanOutput
             .Add("Tasks", $"{Number(plan.Starts)} would start, {Number(plan.Stops)} stop, {Number(plan.Stays)} stay")
             .Add("Ports", Ports.Format(Ports.Of(plan.Service)))
             .Add("Update", outcome?.UpdateStatus is { } update ? $"{ServiceSummary.Format(update.State)}: {update.Message}" : "")
-            .Add("In The End", outcome?.Summary).Add("Cut Short", plan.CutShort).WriteTo(output);
+            .Add("Outcome", outcome?.Summary).Add("Truncated", plan.CutShort).WriteTo(output);
         WriteSteps(output, plan, showsIds);
         WriteNodes(output, plan, showsIds);
         if (outcome is not null)

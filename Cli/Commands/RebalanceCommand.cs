@@ -28,7 +28,7 @@ internal static class RebalanceCommand
             var response = await client.UpdateServiceAsync(request, cancellationToken: cancellationToken);
             if (!isDryRun)
             {
-                globals.Answer(result, response.Service, response.Service.Id);
+                globals.WriteResult(result, response.Service, response.Service.Id);
             }
             else if (globals.IsJson(result))
             {

@@ -99,6 +99,6 @@ internal static class RolloutCommands
         GlobalOptions globals, ParseResult result, ControlRpc.ControlClient client, UpdateServiceRequest request, CancellationToken cancellationToken)
     {
         var updated = (await client.UpdateServiceAsync(request, cancellationToken: cancellationToken)).Service;
-        globals.Answer(result, updated, updated.Id);
+        globals.WriteResult(result, updated, updated.Id);
     }
 }

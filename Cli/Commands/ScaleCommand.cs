@@ -27,7 +27,7 @@ internal static class ScaleCommand
                     PlacementFlags.SetReplicas(spec, name, wanted.Last(w => w.Key == name).Replicas);
                     var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = spec };
                     var updated = (await client.UpdateServiceAsync(request, cancellationToken: cancellationToken)).Service;
-                    globals.Answer(result, updated, updated.Id);
+                    globals.WriteResult(result, updated, updated.Id);
                     changed.Add(updated.Id);
                 },
                 async () =>

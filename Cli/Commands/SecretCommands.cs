@@ -50,7 +50,7 @@ internal static class SecretCommands
             }
             var request = new CreateSecretRequest { Spec = spec };
             var created = (await globals.Client(result).CreateSecretAsync(request, cancellationToken: cancellationToken)).Secret;
-            globals.Answer(result, created, created.Id);
+            globals.WriteResult(result, created, created.Id);
         });
         return command;
     }

@@ -58,7 +58,7 @@ internal static class ServiceCommands
         return command;
     }
 
-    // By service: tasks that run, on nodes that are heard of, and those that have completed in the present run of a job.
+    // Per service: running tasks on nodes that are not down, and completed tasks of a job's current run.
     private static async Task<(Dictionary<string, int> Running, Dictionary<string, int> Completed)> CountAsync(
         ControlRpc.ControlClient client, List<Service> services, CancellationToken cancellationToken)
     {

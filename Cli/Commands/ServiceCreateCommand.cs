@@ -42,7 +42,7 @@ internal static class ServiceCreateCommand
             }
 
             var created = (await client.CreateServiceAsync(new CreateServiceRequest { Spec = spec }, cancellationToken: cancellationToken)).Service;
-            globals.Answer(result, created, created.Id);
+            globals.WriteResult(result, created, created.Id);
             await wait.WaitAsync(globals, result, created.Id, cancellationToken);
         });
         return command;

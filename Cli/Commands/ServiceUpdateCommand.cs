@@ -55,7 +55,7 @@ internal static class ServiceUpdateCommand
             }
 
             var updated = (await client.UpdateServiceAsync(request, cancellationToken: cancellationToken)).Service;
-            globals.Answer(result, updated, updated.Id);
+            globals.WriteResult(result, updated, updated.Id);
             await wait.WaitAsync(globals, result, updated.Id, cancellationToken);
         });
         return command;

@@ -62,7 +62,7 @@ internal static class VolumeCommands
 
             await AddSecretsAsync(client, spec, result.GetValue(secrets) ?? [], cancellationToken);
             var created = (await client.CreateVolumeAsync(new CreateVolumeRequest { Spec = spec }, cancellationToken: cancellationToken)).Volume;
-            globals.Answer(result, created, created.Id);
+            globals.WriteResult(result, created, created.Id);
         });
         return command;
     }

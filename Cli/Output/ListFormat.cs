@@ -17,7 +17,7 @@ internal sealed partial class ListFormat(params string[] fields)
 
     /// <param name="output">Gets a line for each item, and a table's header.</param>
     /// <param name="format">As it is given.</param>
-    /// <param name="isQuiet">Ids alone, unless a template says otherwise.</param>
+    /// <param name="isQuiet">Prints only ids, unless a template is given.</param>
     /// <param name="items">The fields of each item, by name.</param>
     /// <exception cref="CommandException">The template is wrong.</exception>
     public void Write(TextWriter output, string format, bool isQuiet, IEnumerable<Dictionary<string, object?>> items)

@@ -19,7 +19,7 @@ internal static class ListFunctions
         .With("lower", text => text.ToLowerInvariant())
         .With("upper", text => text.ToUpperInvariant())
         .With("pad", 3, Pad)
-        .With("truncate", 2, a => TemplateFunctions.TextOf(a[0]) is var text && Length(a[1]) is var most && text.Length > most ? text[..most] : text);
+        .With("truncate", 2, a => TemplateFunctions.TextOf(a[0]) is var text && Length(a[1]) is var maximum && text.Length > maximum ? text[..maximum] : text);
 
     /// <summary>For the header of a table: its words stay as they are.</summary>
     public static TemplateFunctions OfHeaders { get; } = new[] { ("json", 1), ("split", 2), ("join", 2), ("title", 1), ("lower", 1), ("upper", 1), ("truncate", 2) }

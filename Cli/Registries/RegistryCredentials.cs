@@ -40,7 +40,7 @@ internal sealed class RegistryCredentials(string directory, Func<string, string,
             var helper = (config["credHelpers"]?[registry] ?? config["credsStore"])?.GetValue<string>();
             var entry = string.IsNullOrEmpty(helper)
                 ? EntryOf(config["auths"] as JsonObject, registry)
-                : await askHelper(helper, registry, cancellationToken) is { } answer ? FromHelper(answer) : null;
+                : await askHelper(helper, registry, cancellationToken) is { } response ? FromHelper(response) : null;
             return entry is null ? null : Encode(entry, registry);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
@@ -71,9 +71,9 @@ internal sealed class RegistryCredentials(string directory, Func<string, string,
     }
 
     // Helpers give a token under this name.
-    private static JsonObject FromHelper(string answer)
+    private static JsonObject FromHelper(string response)
     {
-        var entry = JsonNode.Parse(answer)!;
+        var entry = JsonNode.Parse(response)!;
         var (user, secret) = (entry["Username"]?.GetValue<string>(), entry["Secret"]?.GetValue<string>());
         return user == "<token>" ? new JsonObject { ["identitytoken"] = secret } : new JsonObject { ["username"] = user, ["password"] = secret };
     }

@@ -31,11 +31,11 @@ public enum UseCaseError
 }
 
 /// <summary>A request is refused; the message names the field and the rule. Nothing has been changed, unless it says that the outcome is unknown.</summary>
-/// <param name="error">The kind of answer.</param>
+/// <param name="error">The error category.</param>
 /// <param name="message">For the user.</param>
 public sealed class UseCaseException(UseCaseError error, string message) : Exception(message)
 {
-    /// <summary>The kind of answer.</summary>
+    /// <summary>The error category.</summary>
     public UseCaseError Error { get; } = error;
 
     /// <summary>The machine-readable part. Code reacts to this, never to the message.</summary>

@@ -82,7 +82,7 @@ public sealed partial class RoleManagerLoop(
         var view = store.Current;
         var gone = view.All<Manager>().Where(m => view.Find<Node>(m.Id) is null).Select(m => m.Id).ToList();
         var open = view.All<Node>().Select(n => (Node: n, Step: NextOf(view, n))).Where(s => s.Step != RoleStep.None)
-            .OrderBy(s => s.Step == RoleStep.HandOver).ToList();
+            .OrderBy(s => s.Step == RoleStep.TransferLeadership).ToList();
         var isSettled = await TryAsync("", async token =>
         {
             await group.RemoveStrayAsync(token);
@@ -109,7 +109,7 @@ public sealed partial class RoleManagerLoop(
 
     private async Task<bool> StepAsync(Node node, RoleStep step, long term, CancellationToken cancellationToken)
     {
-        if (step == RoleStep.HandOver)
+        if (step == RoleStep.TransferLeadership)
         {
             LogHandOver(node.Id);
 

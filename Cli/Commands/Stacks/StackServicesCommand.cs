@@ -76,12 +76,12 @@ internal static class StackServicesCommand
 
     private static string Replicas(ServiceSpec spec, Status status)
     {
-        var (ready, most) = ($"{status.RunningTasks}/{status.DesiredTasks}", spec.Task.Placement?.MaxReplicas ?? 0);
+        var (ready, maximum) = ($"{status.RunningTasks}/{status.DesiredTasks}", spec.Task.Placement?.MaxReplicas ?? 0);
         return spec.ModeCase switch
         {
             Mode.ReplicatedJob => string.Create(CultureInfo.InvariantCulture, $"{ready} ({status.CompletedTasks}/{spec.ReplicatedJob.TotalCompletions} completed)"),
             Mode.GlobalJob => string.Create(CultureInfo.InvariantCulture, $"{ready} ({status.CompletedTasks}/{status.DesiredTasks + status.CompletedTasks} completed)"),
-            Mode.Replicated when most > 0 => string.Create(CultureInfo.InvariantCulture, $"{ready} (max {most} per node)"),
+            Mode.Replicated when maximum > 0 => string.Create(CultureInfo.InvariantCulture, $"{ready} (max {maximum} per node)"),
             _ => ready,
         };
     }

@@ -41,7 +41,7 @@ internal static class StackTasksCommand
                 var format = flags.Format(result) ?? "table";
                 var names = globals.ShowsIds(result) ? [] : nodes.ToDictionary(n => n.Id, Lookup.NameOf);
                 Fields.Write(globals.Output, format, flags.IsQuiet(result), tasks.Select((task, i) => FieldsOf(
-                    task, names, result.GetValue(isWhole), globals.ShowsIds(result), isOld: ListFormat.IsTable(format) && i > 0 && PlaceOf(task) == PlaceOf(tasks[i - 1]))));
+                    task, names, result.GetValue(isWhole), globals.ShowsIds(result), isOld: ListFormat.IsTable(format) && i > 0 && SlotOf(task) == SlotOf(tasks[i - 1]))));
             }
         });
         return command;
@@ -70,7 +70,7 @@ internal static class StackTasksCommand
         ? state
         : throw new InvalidValueException("--filter", word, "is not a task state; use running, shutdown or accepted");
 
-    private static (string, ulong, string) PlaceOf(SwarmTask task) => (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : "");
+    private static (string, ulong, string) SlotOf(SwarmTask task) => (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : "");
 
     private static Dictionary<string, object?> FieldsOf(SwarmTask task, Dictionary<string, string> nodes, bool isWhole, bool showsIds, bool isOld)
     {

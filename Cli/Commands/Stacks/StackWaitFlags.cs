@@ -84,7 +84,7 @@ internal sealed class StackWaitFlags
         }
     }
 
-    // A task that never ran has none, and its node may not answer.
+    // A task that never ran has no log, and its node may not respond.
     private static async Task<IReadOnlyList<string>> LastLinesAsync(GlobalOptions globals, ParseResult result, SwarmTask task, CancellationToken cancellationToken)
     {
         var lines = new List<string>();

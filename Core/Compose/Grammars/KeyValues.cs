@@ -13,7 +13,7 @@ internal static class KeyValues
         }
     }
 
-    /// <summary>As labels are: a key alone has an empty value.</summary>
+    /// <summary>Parses label syntax: a bare key has an empty value.</summary>
     public static IEnumerable<(string Key, string Value)> ParseLabels(string field, IEnumerable<string> texts)
     {
         foreach (var text in texts)

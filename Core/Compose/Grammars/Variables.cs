@@ -15,8 +15,8 @@ internal sealed class Variables(Func<string, string?> valueOf)
     }
 
     /// <summary>
-    /// The lines of an environment file: one variable each, empty ones and those that begin with # left out. Values are taken as they are, quotes too. A name alone
-    /// that is not set here is left out.
+    /// Parses an environment file: one variable per line, ignoring blank lines and # comments. Values are literal, including quotes. A bare name
+    /// that is not set locally is omitted.
     /// </summary>
     public IEnumerable<string> ParseFile(string field, string file, string text)
     {

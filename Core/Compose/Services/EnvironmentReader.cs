@@ -36,7 +36,7 @@ internal sealed class EnvironmentReader(StackDirectory files, Func<string, strin
         return variables.Select(v => v.Value is null ? v.Key : $"{v.Key}={v.Value}").Order(StringComparer.Ordinal);
     }
 
-    // One without a value, or with an empty one, has the value that it has here. A name that is not set here is passed on alone.
+    // A variable with a missing or empty value takes its local value. If it is not set locally, only its name is passed on.
     private string? Fill(string name, string? text) => string.IsNullOrEmpty(text) ? valueOf(name) ?? text : text;
 
     private List<string> ReadFile(SourceLocation location, string path, bool isRequired)

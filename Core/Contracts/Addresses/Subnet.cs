@@ -31,7 +31,7 @@ public readonly record struct Subnet(uint First, int Prefix)
     /// <summary>The block of that size that the address is in.</summary>
     public static Subnet Of(uint address, int prefix) => new(address & Mask(prefix), prefix);
 
-    /// <summary>An address, alone or with a prefix behind it as in 10.1.0.7/16; null for anything else.</summary>
+    /// <summary>Parses an address with an optional prefix length, such as 10.1.0.7/16; null for invalid input.</summary>
     public static uint? TryParseAddress(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

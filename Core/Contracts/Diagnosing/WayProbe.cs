@@ -27,12 +27,12 @@ public sealed class WayProbe(TimeProvider time)
             for (var i = 0; i < Tries; i++)
             {
                 var (begin, stamp) = (time.GetUtcNow(), time.GetTimestamp());
-                var answer = await ProbeAsync(client, ByteString.Empty, cancellationToken);
+                var response = await ProbeAsync(client, ByteString.Empty, cancellationToken);
                 var roundTrip = time.GetElapsedTime(stamp);
                 if (roundTrip < best)
                 {
                     best = roundTrip;
-                    way.ClockAhead = Duration.FromTimeSpan(answer.Time.ToDateTimeOffset() - (begin + (roundTrip / 2)));
+                    way.ClockAhead = Duration.FromTimeSpan(response.Time.ToDateTimeOffset() - (begin + (roundTrip / 2)));
                 }
             }
 

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Contracts;
 
-/// <summary>Networks of the swarm as a node's engine has them.</summary>
+/// <summary>Identifies the copies of swarm networks in a node's engine.</summary>
 public static class CarriedNetworks
 {
     /// <summary>The label by which they are known; its value is the network's id in the swarm.</summary>

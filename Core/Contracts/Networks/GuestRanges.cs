@@ -1,12 +1,12 @@
 namespace SwarmOrleans.Contracts;
 
 /// <summary>
-/// Addresses for containers that nobody but a node's engine knows, as those of <c>docker run</c>: managers set a range of each attachable network aside for each node. A
+/// Address ranges for standalone containers, such as those of <c>docker run</c>. Managers reserve a range of each attachable network for each node. A
 /// task of the node holds it (NET-12).
 /// </summary>
 public static class GuestRanges
 {
-    private const int Share = 32, Least = 4, Most = 16;
+    private const int Share = 32, MinSize = 4, MaxSize = 16;
 
     /// <summary>The task holds a range, and has no container.</summary>
     public static bool IsGuestRange(this SwarmTask task)
@@ -18,12 +18,12 @@ public static class GuestRanges
     /// <summary>
     /// The next range that is free, from the middle of the subnet on: tasks get addresses from its beginning, services from its end. Null when there is none.
     /// </summary>
-    /// <param name="subnet">Addresses that the network gives out.</param>
-    /// <param name="isFree">Nobody has the address.</param>
+    /// <param name="subnet">The network's allocatable addresses.</param>
+    /// <param name="isFree">Tests whether an address is free.</param>
     public static Subnet? Choose(Subnet subnet, Func<uint, bool> isFree)
     {
         ArgumentNullException.ThrowIfNull(isFree);
-        var size = (uint)Math.Clamp(subnet.Size / Share, Least, Most);
+        var size = (uint)Math.Clamp(subnet.Size / Share, MinSize, MaxSize);
         for (var first = subnet.First + (subnet.Size / 2); first + (2 * size) <= subnet.Last + 1L; first += size)
         {
             if (Addresses((uint)first, size).All(isFree))

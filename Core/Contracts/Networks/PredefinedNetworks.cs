@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Contracts;
 
-/// <summary>The networks that every Docker engine has by itself. The swarm has objects for them, so that services can name them; nobody makes or removes them.</summary>
+/// <summary>The built-in networks of every Docker engine. The swarm has objects for them so that services can refer to them; users cannot create or remove them.</summary>
 public static class PredefinedNetworks
 {
     /// <summary>Label of their objects; engines go by it.</summary>

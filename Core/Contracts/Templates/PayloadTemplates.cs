@@ -5,11 +5,11 @@ namespace SwarmOrleans.Contracts.Templates;
 
 /// <summary>
 /// Expands the payloads of a task's secrets and configs (TPL-3). Pure; secrets and configs come from <paramref name="secret"/> and <paramref name="config"/>,
-/// which answer null for an id that is not there.
+/// which return null for an unknown id.
 /// </summary>
 public sealed class PayloadTemplates(NodeDescription? node, SwarmTask task, Func<string, Secret?> secret, Func<string, Config?> config)
 {
-    /// <summary>The one kind of templating there is, besides none.</summary>
+    /// <summary>The only supported template driver.</summary>
     public const string Golang = "golang";
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Contracts.Templates;
 
-/// <summary>How execution goes on.</summary>
+/// <summary>Control flow after a template action.</summary>
 internal enum Flow
 {
     Next,

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Contracts.Templates;
 /// </summary>
 public sealed class TextTemplate
 {
-    /// <summary>Most characters that a template may make: payloads are up to 1 MB, and a loop must not fill the memory.</summary>
+    /// <summary>Maximum output length in characters: payloads are up to 1 MB, and a loop must not exhaust memory.</summary>
     public const int MaxOutput = 4 << 20;
 
     private readonly Sequence _body;

@@ -4,8 +4,8 @@ namespace SwarmOrleans.Contracts;
 public static class LoopGroup
 {
     /// <summary>
-    /// Runs loops beside each other until cancelled. When one ends by itself, the others are cancelled and its error is thrown: who waits for all of them would
-    /// never hear of it.
+    /// Runs loops concurrently until cancelled. When one exits, the others are cancelled and its error is thrown; waiting for all of them would
+    /// hide the failure.
     /// </summary>
     public static async Task RunAsync(CancellationToken cancellationToken, params Func<CancellationToken, Task>[] loops)
     {

@@ -28,8 +28,8 @@ public static class TaskWaits
     }
 
     /// <summary>
-    /// Waits for at least <paramref name="duration"/>. <see cref="Task.Delay(TimeSpan)"/> cuts it to whole milliseconds: whoever waits for a point in
-    /// time comes back before it, and at once, again and again.
+    /// Waits for at least <paramref name="duration"/>. <see cref="Task.Delay(TimeSpan)"/> truncates to milliseconds, so a caller that waits for a
+    /// deadline would wake early and spin.
     /// </summary>
     public static Task DelayAsync(this TimeProvider time, TimeSpan duration, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, duration.TotalMilliseconds))), time, cancellationToken);
@@ -73,7 +73,7 @@ public static class TaskWaits
         }
         catch (ObjectDisposedException)
         {
-            // The wait has ended at this very moment.
+            // The wait completed concurrently.
         }
     }
 }

@@ -11,7 +11,7 @@ namespace SwarmOrleans.Control;
 /// <summary>Use cases of the tokens that open the web console (WEB-1). The swarm keeps their hashes; all managers accept them.</summary>
 public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider time)
 {
-    /// <summary>Most tokens at once.</summary>
+    /// <summary>Maximum number of tokens.</summary>
     public const int MaxTokens = 200;
 
     private const int KeyLength = 32;

@@ -15,7 +15,7 @@ internal sealed class ClusterAuthority(IExternalSigner? external, TimeProvider t
     private static readonly TimeSpan MinValidity = TimeSpan.FromDays(365);
 
     /// <summary>The root CA under the new settings.</summary>
-    /// <exception cref="UseCaseException">The settings break a rule, or an external authority is needed and does not answer.</exception>
+    /// <exception cref="UseCaseException">The settings are invalid, or a required external CA does not respond.</exception>
     public async Task<RootCA> NextAsync(RootCA current, CAConfig? settings, CancellationToken cancellationToken)
     {
         var wanted = settings ?? new CAConfig();

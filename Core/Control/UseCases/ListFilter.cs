@@ -32,7 +32,7 @@ internal sealed class ListFilter
         return this;
     }
 
-    /// <summary>Labels that must all be there; an empty value asks for the key alone.</summary>
+    /// <summary>Required labels; an empty value matches on the key only.</summary>
     public ListFilter Labels(IEnumerable<KeyValuePair<string, string>> labels, Func<IStoreObject, IDictionary<string, string>?> labelsOf)
     {
         foreach (var (key, value) in labels)

@@ -179,5 +179,5 @@ public interface IManagerHealth
 
 /// <summary>A snapshot of the Raft group's health.</summary>
 /// <param name="LeaderAddress">host:port of the leader; null while none is known.</param>
-/// <param name="Unreachable">host:port of those that do not answer.</param>
+/// <param name="Unreachable">host:port of the unreachable managers.</param>
 public sealed record GroupHealth(string? LeaderAddress, IReadOnlySet<string> Unreachable);

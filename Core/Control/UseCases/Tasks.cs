@@ -11,7 +11,7 @@ public sealed class Tasks(ISwarmStore store)
     /// <exception cref="UseCaseException">It does not exist.</exception>
     public async Task<SwarmTask> GetAsync(string id, CancellationToken cancellationToken) => Find(await store.ViewAsync(cancellationToken), id);
 
-    /// <summary>The tasks that match. A filter by service or node looks at those tasks alone.</summary>
+    /// <summary>Lists matching tasks. A service or node filter scans only that service's or node's tasks.</summary>
     public async Task<IReadOnlyList<SwarmTask>> ListAsync(ListTasksRequest.Types.Filters? filters, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);

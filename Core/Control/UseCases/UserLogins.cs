@@ -104,7 +104,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
             throw UseCaseException.Invalid($"names: must be 1 to {MaxServerNames} host names or addresses");
         }
 
-        // The authority is made when it is needed first, by whoever needs it.
+        // The CA is created on first use.
         if ((await store.ViewAsync(cancellationToken)).Cluster?.Logins is null)
         {
             await ChangeAsync((_, _) => { }, cancellationToken);

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Control.Watching;
 /// <summary>Compiles a watch filter into a predicate.</summary>
 internal static class WatchFilters
 {
-    /// <exception cref="UseCaseException">Objects of that kind cannot be told apart by it.</exception>
+    /// <exception cref="UseCaseException">The filter does not apply to this kind of object.</exception>
     public static Func<IStoreObject, bool> Create(ObjectKind kind, string kindName, SelectBy filter)
     {
         switch (filter.ByCase)

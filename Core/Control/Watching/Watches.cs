@@ -8,8 +8,8 @@ namespace SwarmOrleans.Control.Watching;
 public sealed class Watches(ISwarmStore store)
 {
     /// <summary>
-    /// A message at once, with the version that the stream begins after; then one a transaction that has what was asked for. Without entries every
-    /// transaction is told, by its version alone. Secrets come without their data, clusters without their keys.
+    /// Sends the starting version immediately, then one message per matching transaction. Without entries, every
+    /// transaction is reported with only its version. Secret data and cluster keys are redacted.
     /// </summary>
     /// <exception cref="UseCaseException">The request is invalid, or the version to resume from is not known any more, or not yet.</exception>
     public async IAsyncEnumerable<WatchMessage> WatchAsync(WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)

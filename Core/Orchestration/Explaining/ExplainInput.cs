@@ -17,7 +17,7 @@ public sealed class ExplainInput
     /// <summary>The tasks of the service with that id, the history included.</summary>
     public required Func<string, IReadOnlyCollection<SwarmTask>> TasksOfService { get; init; }
 
-    /// <summary>The tasks on the network with that id. Asked for by tasks on networks that span nodes.</summary>
+    /// <summary>Looks up the tasks on a network by its id. Used for tasks on overlay networks.</summary>
     public Func<string, IEnumerable<SwarmTask>> TasksOnNetwork { get; init; } = _ => [];
 
     /// <summary>The service with that id, or null.</summary>

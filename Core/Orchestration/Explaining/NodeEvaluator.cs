@@ -9,7 +9,7 @@ internal sealed class NodeEvaluator
     private readonly List<NodeLoad> _nodes = [];
     private readonly ExplainInput _input;
 
-    /// <param name="task">A task that has no node yet; one that was made for a node is asked about at that node alone.</param>
+    /// <param name="task">An unassigned task; a preassigned one is evaluated only against its node.</param>
     /// <param name="input">The view.</param>
     public NodeEvaluator(SwarmTask task, ExplainInput input)
     {
@@ -41,7 +41,7 @@ internal sealed class NodeEvaluator
     }
 
     /// <summary>What the filters say.</summary>
-    /// <param name="limit">Most nodes to describe.</param>
+    /// <param name="limit">Maximum number of nodes to describe.</param>
     public PlacementExplanation Explain(int limit)
     {
         var filters = _group.Filters;

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Explains why a service has not converged. Pure.</summary>
 public static class ServiceExplainer
 {
-    /// <summary>Most reasons that are listed.</summary>
+    /// <summary>Maximum number of reasons that are listed.</summary>
     public const int MaxReasons = 20;
 
     // A service has a few spec versions at once. Should there be more, the note that the scheduler left on the task has to do.

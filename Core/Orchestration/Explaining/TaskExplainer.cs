@@ -11,13 +11,13 @@ public static class TaskExplainer
     /// <summary>The default number of nodes to show.</summary>
     public const int DefaultNodes = 20;
 
-    /// <summary>Most nodes that are shown.</summary>
+    /// <summary>Maximum number of nodes that are shown.</summary>
     public const int MaxNodes = 1000;
 
     /// <summary>Why the task does not run, or that nothing keeps it from running.</summary>
     /// <param name="task">The task.</param>
     /// <param name="input">The view.</param>
-    /// <param name="limit">Most nodes to show; the counts are of all nodes.</param>
+    /// <param name="limit">Maximum number of nodes to show; the counts are of all nodes.</param>
     public static TaskExplanation Explain(SwarmTask task, ExplainInput input, int limit = DefaultNodes)
     {
         ArgumentNullException.ThrowIfNull(task);

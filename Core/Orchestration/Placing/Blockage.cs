@@ -14,7 +14,7 @@ internal sealed class Blockage(PlacementGroup group, IReadOnlyList<NodeLoad?> no
     private int _passing;
     private bool _isChanged = true;
     private long _synced = -1;
-    private (long Volumes, long Carriers) _common;
+    private (long Volumes, long OverlayDrivers) _common;
 
     /// <summary>SwarmKit's text for the state at the last <see cref="Sync"/>; another object when it is another text.</summary>
     public string Text { get; private set; } = "";

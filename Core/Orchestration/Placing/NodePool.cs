@@ -6,7 +6,7 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal sealed class NodePool
 {
-    // A share of what is reserved, in 1/256, is fine enough to tell which node is fuller.
+    // A resolution of 1/256 is enough to compare the reserved share of two nodes.
     private const int PackingLevels = 256;
 
     private readonly PlacementFilter[] _filters;

@@ -8,11 +8,11 @@ namespace SwarmOrleans.Orchestration;
 public sealed partial class Scheduler
 {
     /// <summary>
-    /// Decides about tasks that wait: first those made for their node, then the others, group by group. Placements count as made until
-    /// <see cref="Undo"/>; tasks that were placed wait no longer. Tasks that go on waiting are given only when the reason is news to them.
+    /// Schedules pending tasks: preassigned ones first, then the others by group. Placements stay in effect until
+    /// <see cref="Undo"/>. A task that remains pending is returned only if its reason has changed.
     /// </summary>
     /// <param name="now">The time; failures older than five minutes are forgotten (SCH-16).</param>
-    /// <param name="max">Most decisions to make; when there are more, <see cref="HasWork"/> stays true.</param>
+    /// <param name="max">Maximum number of decisions to make; when there are more, <see cref="HasWork"/> stays true.</param>
     public IReadOnlyList<PlacementDecision> Plan(DateTimeOffset now, int max = int.MaxValue)
     {
         ForgetFailures(now);

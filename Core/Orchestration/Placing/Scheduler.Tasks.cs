@@ -113,7 +113,7 @@ public sealed partial class Scheduler
         }
     }
 
-    // One that waited here is ended by the scheduler, as nobody else would; one that was to stop before is its service's matter (SCH-2).
+    // The scheduler shuts down a task that was pending here, since no other component would; one that was stopped earlier is left to its reconciler (SCH-2).
     private void NoteStop(string id, SwarmTask now)
     {
         if (now.DesiredState == TaskState.Shutdown && now.Observed() == TaskState.Pending

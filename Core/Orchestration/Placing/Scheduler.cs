@@ -25,7 +25,7 @@ public sealed partial class Scheduler
     /// <summary>Knows of no node and no task yet.</summary>
     public Scheduler() => (_picker, _waitingGroups) = (new NodePicker(_nodes, _log), new WaitingGroups(_log, _volumes));
 
-    /// <summary>True when something has changed since the last <see cref="Plan"/> that may let a waiting task be placed, or tell it another reason.</summary>
+    /// <summary>True if a change since the last <see cref="Plan"/> may allow a pending task to be placed, or may change its reason.</summary>
     public bool HasWork => _hasWork && (Waiting > 0 || _stopped.Count > 0);
 
     /// <summary>Number of tasks that wait for a node, or for their node to be confirmed.</summary>

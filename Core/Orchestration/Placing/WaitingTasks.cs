@@ -52,18 +52,18 @@ internal sealed class WaitingTasks
     public void Compact(Predicate<SwarmTask> isWaiting)
     {
         var kept = 0;
-        var told = 0;
+        var reported = 0;
         for (var i = 0; i < _tasks.Count; i++)
         {
             if (isWaiting(_tasks[i]))
             {
-                told += i < Reported ? 1 : 0;
+                reported += i < Reported ? 1 : 0;
                 _tasks[kept++] = _tasks[i];
             }
         }
 
         _tasks.RemoveRange(kept, _tasks.Count - kept);
-        Reported = told;
+        Reported = reported;
     }
 
     private static int Compare(SwarmTask a, SwarmTask b) =>

@@ -25,7 +25,7 @@ internal sealed class BalanceBranch
     /// <summary>The node, for a branch that is one.</summary>
     public Node? Node { get; init; }
 
-    /// <summary>Most tasks of the service on the node.</summary>
+    /// <summary>Maximum number of tasks of the service on the node.</summary>
     public int Capacity { get; init; } = int.MaxValue;
 
     /// <summary>The node can take tasks, as far as is known.</summary>

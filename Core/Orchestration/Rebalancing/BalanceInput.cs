@@ -14,7 +14,7 @@ public sealed class BalanceInput
     /// <summary>All tasks of the service, the history included.</summary>
     public required IReadOnlyCollection<SwarmTask> Tasks { get; init; }
 
-    /// <summary>All nodes. Asked for only when the tasks alone do not show that they are spread evenly.</summary>
+    /// <summary>All nodes. Read only if the tasks do not already show an even spread.</summary>
     public required Func<IEnumerable<Node>> AllNodes { get; init; }
 
     /// <summary>The tasks, of whatever service, on a node. Asked about nodes that could take a task of a service that reserves resources or host ports.</summary>

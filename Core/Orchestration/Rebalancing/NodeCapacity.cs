@@ -5,7 +5,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Checks nodes for free resources and host ports. Load is read lazily and for a bounded number of nodes, so that no plan scans all tasks.</summary>
 internal sealed class NodeCapacity(PlacementGroup group, Func<string, IEnumerable<SwarmTask>> tasksOnNode)
 {
-    /// <summary>Most nodes that one plan looks into.</summary>
+    /// <summary>Maximum number of nodes that one plan looks into.</summary>
     public const int MaxNodes = 256;
 
     private readonly PlacementFilter[] _filters =

@@ -33,7 +33,7 @@ public static class Rebalancer
 
     /// <summary>The moves that are worth it now, the most needed first.</summary>
     /// <param name="input">What there is.</param>
-    /// <param name="max">Most moves to plan.</param>
+    /// <param name="max">Maximum number of moves to plan.</param>
     public static BalancePlan Plan(BalanceInput input, int max = int.MaxValue)
     {
         ArgumentNullException.ThrowIfNull(input);
@@ -51,8 +51,8 @@ public static class Rebalancer
 
         var group = new PlacementGroup(Sample(input), new ServiceLoad(input.Service.Id), new VolumeSet(), new EngineCensus(input.AllNodes));
         var (root, lookAgainAt) = Root(input, group, onNode, new SpreadTree(descriptors));
-        var room = new NodeCapacity(group, input.TasksOnNode);
-        return new BalancePlan([.. Improve(root, room).Take(max)], "", lookAgainAt);
+        var freeCapacity = new NodeCapacity(group, input.TasksOnNode);
+        return new BalancePlan([.. Improve(root, freeCapacity).Take(max)], "", lookAgainAt);
     }
 
     // Named volumes live on their node; cluster volumes are published there.
@@ -79,7 +79,7 @@ public static class Rebalancer
         var branches = BranchesOf(tree);
         var openings = new BalanceTargets(input, group);
         var movable = Movable(input);
-        var capacity = input.Service.Spec.Task.Placement?.MaxReplicas is { } most and > 0 and < int.MaxValue ? (int)most : int.MaxValue;
+        var capacity = input.Service.Spec.Task.Placement?.MaxReplicas is { } maximum and > 0 and < int.MaxValue ? (int)maximum : int.MaxValue;
         for (var i = 0; i < nodes.Count; i++)
         {
             var branch = new BalanceBranch(branches[leaves[i]]) { Node = nodes[i], Capacity = capacity, IsOpen = openings.IsOpen(nodes[i]) };
@@ -138,12 +138,12 @@ public static class Rebalancer
         return [.. nodes[turn..], .. nodes[..turn]];
     }
 
-    private static IEnumerable<BalanceMove> Improve(BalanceBranch branch, NodeCapacity room)
+    private static IEnumerable<BalanceMove> Improve(BalanceBranch branch, NodeCapacity freeCapacity)
     {
         while (branch.Fullest() is { } from && branch.Emptiest() is { } to && from.Count - to.Count >= 2)
         {
             var target = to.TargetNode();
-            if (!room.TryTake(target.Node!))
+            if (!freeCapacity.TryTake(target.Node!))
             {
                 target.IsOpen = false;
                 target.Change(0);
@@ -158,7 +158,7 @@ public static class Rebalancer
         }
 
         // What is moved between branches is settled: now each of them inside.
-        foreach (var move in branch.Children.Where(c => c.Node is null).SelectMany(c => Improve(c, room)))
+        foreach (var move in branch.Children.Where(c => c.Node is null).SelectMany(c => Improve(c, freeCapacity)))
         {
             yield return move;
         }

@@ -42,7 +42,7 @@ internal sealed class DirtyCheck(Service service)
     /// <summary>The task's spec differs from the service's in its placement and in nothing else (DIR-2).</summary>
     public bool IsPlacementOnly(SwarmTask task) => DifferenceTo(task.Spec) == Difference.Placement;
 
-    // New registry credentials alone do not restart what has its image already (DIR-3).
+    // Changing only the registry credentials does not restart a task that already has its image (DIR-3).
     private static bool HasImage(SwarmTask task) => task.IsWanted() && task.Observed() is >= TaskState.Ready and <= TaskState.Running;
 
     private Difference DifferenceTo(TaskSpec spec)

@@ -46,7 +46,7 @@ internal static class DrainStep
     }
 
     private static HashSet<SlotKey> Moving(Workspace work, HashSet<SlotKey> present) =>
-        [.. work.Progress.MovingSlots.Select(SlotKey.Numbered).Where(k => present.Contains(k) && IsUnderWay(work, k))];
+        [.. work.Progress.MovingSlots.Select(SlotKey.Numbered).Where(k => present.Contains(k) && IsInProgress(work, k))];
 
     // A task that has to leave, unless another is on its way already.
     private static SwarmTask? TaskToMove(Workspace work, SlotKey key, bool isStartFirst)
@@ -63,7 +63,7 @@ internal static class DrainStep
         return leaving is null || (OverlapStep.HasStaying(work, key) && (isStartFirst || !OverlapStep.WaitsForCapacity(work, key))) ? null : leaving;
     }
 
-    private static bool IsUnderWay(Workspace work, SlotKey key)
+    private static bool IsInProgress(Workspace work, SlotKey key)
     {
         var elsewhere = Array.FindAll(work.InSlot(key), t => t.IsWanted() && !TaskFacts.IsDraining(work.NodeOf(t)));
         return Array.Exists(elsewhere, t => t.Observed() != TaskState.Running)

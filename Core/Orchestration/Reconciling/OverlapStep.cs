@@ -36,8 +36,8 @@ internal static class OverlapStep
     public static bool IsStaying(Workspace work, SwarmTask task) => IsViable(work, task) && !work.IsDirty(task) && !IsMoving(work, task);
 
     /// <summary>
-    /// A task that is to start before another of its slot stops has no node yet: there may be no room for both. Those that move for the sake of balance are not
-    /// meant.
+    /// A start-first replacement is still unassigned: there may be no capacity for both tasks of the slot. Rebalance moves are
+    /// excluded.
     /// </summary>
     public static bool WaitsForCapacity(Workspace work, SlotKey key) => !work.Moves.Contains(key) && NextWithoutNode(work, key) is { } next
         && Array.Exists(work.InSlot(key), t => t.Id != next.Id && t.IsWanted() && t.Observed() is >= TaskState.Assigned and <= TaskState.Running);

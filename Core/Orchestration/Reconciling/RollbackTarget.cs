@@ -6,7 +6,7 @@ namespace SwarmOrleans.Orchestration;
 internal sealed record RollbackTarget(ServiceSpec Spec, ObjectVersion? Version)
 {
     /// <summary>
-    /// The previous spec; but when that differs in scale or labels alone, as after a scale during the update, the last revision that does not, at today's
+    /// The previous spec. If that differs only in scale or labels, as after scaling during the update, the last revision with other differences, at the current
     /// scale. Null when there is neither.
     /// </summary>
     public static RollbackTarget? Of(Service service, ServiceProgress progress)

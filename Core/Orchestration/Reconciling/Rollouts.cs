@@ -19,7 +19,7 @@ public static class Rollouts
         };
     }
 
-    /// <summary>Goes on where it was paused, by an operator or by failures, which are then forgiven; null unless it is paused.</summary>
+    /// <summary>Resumes an update that an operator or failures paused, and resets its failures; null unless it is paused.</summary>
     public static Service? Resume(Service service)
     {
         ArgumentNullException.ThrowIfNull(service);

@@ -32,7 +32,7 @@ public static class ServiceModes
     }
 
     /// <summary>
-    /// True when a job that ran as <paramref name="old"/> must run again for <paramref name="now"/>: its task has changed. Labels and numbers alone do not
+    /// True when a job that ran as <paramref name="old"/> must run again for <paramref name="now"/>: its task has changed. Changes of labels or counts do not
     /// run it again; SwarmKit does on any update (JOB-2).
     /// </summary>
     public static bool NeedsNewIteration(ServiceSpec old, ServiceSpec now)

@@ -43,10 +43,10 @@ public static class TaskFacts
     public static bool IsInvalid(Node? node) =>
         node is null || IsDown(node) || node.Spec?.Availability == NodeSpec.Types.Availability.Drain;
 
-    /// <summary>Nothing can be heard of the node's tasks.</summary>
+    /// <summary>The node cannot report the status of its tasks.</summary>
     public static bool IsDown(Node? node) => node is null || node.Status?.State == NodeStatus.Types.State.Down;
 
-    /// <summary>The node's tasks are to be moved away with care: it is being drained, not by force, and can still be heard of.</summary>
+    /// <summary>The node's tasks must be moved gracefully: it is draining without force and is still reachable.</summary>
     public static bool IsDraining(Node? node) => !IsDown(node) && node!.Spec is { Availability: NodeSpec.Types.Availability.Drain, ForceDrain: false };
 
     /// <summary>The node takes new tasks.</summary>

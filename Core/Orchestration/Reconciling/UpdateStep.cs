@@ -75,12 +75,12 @@ internal sealed class UpdateStep
         // Slots that are scaled away hold up no others. One whose node was paused meanwhile still counts: its new task is on its way.
         var present = slots.Select(s => s.Key).ToHashSet();
         _slots.RemoveWhere(s => !present.Contains(KeyOf(s)) && !OverlapStep.HasStaying(_work, KeyOf(s)));
-        MakeRoom();
+        FreeCapacity();
         Advance(dirty);
         FinishIfDone(dirty);
     }
 
-    // What was tried in vain is not tried again, but slots may fall behind later, when their node changes.
+    // Failed slots are not retried, but slots may become outdated later, when their node changes.
     private bool Reopens(List<SlotView> dirty)
     {
         var keys = dirty.Select(s => s.Key).ToHashSet();
@@ -129,7 +129,7 @@ internal sealed class UpdateStep
     }
 
     // The order changed to stop-first while new tasks lacked capacity: stop the old ones, up to the update's parallelism.
-    private void MakeRoom()
+    private void FreeCapacity()
     {
         if (_config.Order == Order.StartFirst)
         {

@@ -9,8 +9,8 @@ internal static class UpdateWatch
     private static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a task must run to count as good (UPD-5): the monitoring time, but no less than the pause before the next slot, or what fails in between would be
-    /// nobody's failure.
+    /// How long a task must run to count as successful (UPD-5): the monitor period, but at least the update delay, because a failure between the two would
+    /// not be counted.
     /// </summary>
     public static TimeSpan Monitor(UpdateConfig config)
     {

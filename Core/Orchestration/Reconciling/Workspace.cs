@@ -57,7 +57,7 @@ internal sealed class Workspace
     /// <summary>Rebalance moves in progress. Only the rebalance step writes them back.</summary>
     public ProgressIndex<SlotKey, RebalanceRun.Types.Move> Moves { get; }
 
-    /// <summary>The service as decided so far. Change it through <see cref="EditService"/> alone.</summary>
+    /// <summary>The service as decided so far. Change it only through <see cref="EditService"/>.</summary>
     public Service Service => _service!;
 
     public ulong SpecVersion => Service.SpecVersion?.Index ?? 0;
@@ -188,7 +188,7 @@ internal sealed class Workspace
         return _input.AwaitedFor(task.Id);
     }
 
-    /// <summary>Nothing can be heard of the task, since its node is down. The decision holds only while that is so.</summary>
+    /// <summary>The task's status is unknown because its node is down. The decision is valid only while the node stays down.</summary>
     public bool IsLost(SwarmTask task)
     {
         var node = NodeOf(task);

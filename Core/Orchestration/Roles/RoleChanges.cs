@@ -24,6 +24,6 @@ public static class RoleChanges
         }
 
         // Two demotions at once may each have left the other as the last manager.
-        return members < 2 ? RoleStep.None : isLeader ? RoleStep.HandOver : RoleStep.Demote;
+        return members < 2 ? RoleStep.None : isLeader ? RoleStep.TransferLeadership : RoleStep.Demote;
     }
 }

@@ -10,7 +10,7 @@ public enum RoleStep
     Promote,
 
     /// <summary>The node must transfer leadership before it can be removed.</summary>
-    HandOver,
+    TransferLeadership,
 
     /// <summary>It leaves the group, and its role becomes worker.</summary>
     Demote,

@@ -18,8 +18,8 @@ public static class RootConvergence
         var old = Waiting(nodes, issuerSubject, issuerKey).ToList();
 
         // Nodes that are down stay marked and renew when they come back: they hold up the end, not the others.
-        var busy = old.Count(n => IsUnderWay(n) && n.Status?.State == NodeStatus.Types.State.Ready);
-        return ([.. old.Where(n => !IsUnderWay(n)).Take(Math.Max(0, MaxBatch - busy))], old.Count == 0);
+        var busy = old.Count(n => IsInProgress(n) && n.Status?.State == NodeStatus.Types.State.Ready);
+        return ([.. old.Where(n => !IsInProgress(n)).Take(Math.Max(0, MaxBatch - busy))], old.Count == 0);
     }
 
     /// <summary>The nodes that have no certificate of the new root yet.</summary>
@@ -31,6 +31,6 @@ public static class RootConvergence
 
     private static bool IsOf(NodeTLSInfo? info, ByteString subject, ByteString key) => info is not null && info.CertIssuerSubject == subject && info.CertIssuerPublicKey == key;
 
-    private static bool IsUnderWay(Node node) => node.Certificate?.Status?.State
+    private static bool IsInProgress(Node node) => node.Certificate?.Status?.State
         is IssuanceStatus.Types.State.Rotate or IssuanceStatus.Types.State.Renew or IssuanceStatus.Types.State.Pending;
 }

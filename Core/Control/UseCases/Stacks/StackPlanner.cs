@@ -179,7 +179,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     private void RecordChange(StackChange.Types.Action action, string kind, string name, string id, ServiceSpec? old = null, ServiceSpec? next = null) =>
         _changes.Add(new StackChange { Action = action, Kind = kind, Name = name, Id = id, OldSpec = WithoutRegistryAuth(old), NewSpec = WithoutRegistryAuth(next) });
 
-    // No answer shows it.
+    // Registry credentials never appear in a response.
     private static ServiceSpec? WithoutRegistryAuth(ServiceSpec? spec)
     {
         if (spec?.Task?.Container?.PullOptions is null)

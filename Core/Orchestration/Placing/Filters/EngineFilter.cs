@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// The node can run the task's image. One without a container engine runs the command alone, as a process of the machine: only where no node of the swarm has an
+/// The node can run the task's image. A node without a container engine runs just the command, as a host process: only if no node of the swarm has an
 /// engine, and never a service that names no command (SCH-32).
 /// </summary>
 internal sealed class EngineFilter(bool hasCommand, EngineCensus engines)
