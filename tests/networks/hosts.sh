@@ -24,7 +24,7 @@ until_true() {
   local patience=$1 what=$2 begin; shift 2; begin=$(date +%s%N)
   until "$@" > /dev/null 2>&1; do
     [ $((($(date +%s%N) - begin) / 1000000000)) -lt "$patience" ] || { echo "FAILED, not within $patience s: $what"; return 1; }
-    sleep 0.05
+    sleep 0.25
   done
   printf '  %s (%d ms)\n' "$what" $((($(date +%s%N) - begin) / 1000000))
 }

@@ -39,7 +39,7 @@ convert() {
 
 detach $user "$lab/httpd.pid" /dev/null busybox httpd -f -p 80 -h "$lab/image/www"
 swarm network create --name shop --attachable > /dev/null
-serve web --mode global --network shop --publish 8080:80 --health-cmd 'nc -w 1 127.0.0.1 80 < /dev/null' --health-interval 2s
+serve web --replicas 3 --replicas-max-per-node 1 --network shop --publish 8080:80 --health-cmd 'nc -w 1 127.0.0.1 80 < /dev/null' --health-interval 2s
 for host in 0 1 2; do
   serve "app$host" --network shop --constraint "node.hostname==h$host" --publish "809$host:80" --publish mode=host,published=8070,target=80
   engine $host run -d --name "tool$host" --network shop "$image" > /dev/null
