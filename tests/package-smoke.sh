@@ -52,8 +52,8 @@ for archive in "$(dirname "$0")"/Testing/States/format-*.tar.gz; do
   start "$format"
   prints 5 ' (large|lost|once|web|worker) ' swarmctl service ls || fail "services of $format"
   read_secret "$(sed -n 's/^Secret .*"name": "password".*"data": "\([^"]*\)".*/\1/p' "${archive%.tar.gz}.txt" | base64 -d)"
-  swarmctl service update web --replicas 4 > /dev/null
-  await "four tasks on $format" prints 1 ' web .* 4/4' swarmctl service ls
+  swarmctl service update web --replicas 1 --args 4711 > /dev/null
+  await "the updated task on $format" pgrep -fx 'sleep 4711'
   stop
   echo "ok: stored state, $format"
 done
