@@ -34,6 +34,7 @@ public sealed class NetworkIdTests
         await node.DoAsync("run", "--rm", "--network", "back", Image, "true");
         await node.DoAsync("service", "rm", "web");
         Assert.Equal("Deleted Networks:\nback", await node.DoAsync("network", "prune", "-f"));
+        Assert.Contains("back", (await node.TryAsync("network", "inspect", "back")).StandardError, StringComparison.Ordinal);
 
         // A node that is not a manager has only the copy to go by.
         await node.DoAsync("swarm", "leave", "--force");

@@ -64,7 +64,14 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
     {
         var ids = await engine!.Engine.NetworkIdsAsync(context.RequestAborted);
         var name = ids.ToEngine(context.Id());
-        if (HttpMethods.IsDelete(context.Request.Method) && self is { State: LocalNodeState.Active, IsManager: false } && ids.Copies.Any(c => c.Name == name))
+        var isCopy = ids.Copies.Any(c => c.Name == name);
+        if (isCopy && self.IsActiveManager)
+        {
+            // The swarm has removed the network, and the agent has yet to remove its copy.
+            throw ApiException.NotFound($"network {context.Id()} not found");
+        }
+
+        if (HttpMethods.IsDelete(context.Request.Method) && self is { State: LocalNodeState.Active, IsManager: false } && isCopy)
         {
             throw NotManager.Refusal(self);
         }
