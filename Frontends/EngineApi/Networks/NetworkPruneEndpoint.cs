@@ -51,10 +51,11 @@ internal sealed class NetworkPruneEndpoint(SwarmClients swarm, ILocalNode self, 
         var networks = await swarm.Control.ListNetworksAsync(new ListNetworksRequest(), cancellationToken: cancellationToken);
         var attachments = await swarm.Control.ListTasksAsync(new ListTasksRequest { Filters = new() { Runtimes = { "attachment" } } }, cancellationToken: cancellationToken);
 
-        // Managers do not track standalone containers: an attachable network on an engine that cannot be checked from here may be in use.
-        var unverifiable = attachments.Tasks.Where(t => engine is null || t.NodeId != self.NodeId).SelectMany(t => t.Spec.Networks).Select(n => n.Target).ToHashSet();
+        // Another node's report counts only if it says that no standalone container is attached. Earlier releases report nothing.
+        var attached = attachments.Tasks.Where(t => (engine is null || t.NodeId != self.NodeId) && t.Status is not { Err: "", Container.Standalone.Containers.Count: 0 })
+            .SelectMany(t => t.Spec.Networks).Select(n => n.Target).ToHashSet();
         var deleted = new List<string>();
-        foreach (var network in networks.Networks.Where(n => !n.PendingDelete && !n.Spec.Ingress && !n.IsPredefined() && !unverifiable.Contains(n.Id) && filter.Matches(n)))
+        foreach (var network in networks.Networks.Where(n => !n.PendingDelete && !n.Spec.Ingress && !n.IsPredefined() && !attached.Contains(n.Id) && filter.Matches(n)))
         {
             try
             {

@@ -28,6 +28,23 @@ public sealed class NetworkPruneTests : DockerApiTest
         Assert.Equal(5 - deleted.Count, (await GetAsync("/networks"))!.AsArray().Count);
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    public async Task AttachableNetwork_IsPruned_UnlessAnotherNodeReportsAContainer(int containers, int pruned)
+    {
+        var id = await CreateAsync("""{"Name":"remote","Attachable":true}""");
+        await StoreAsync(new SwarmTask
+        {
+            Id = "range",
+            NodeId = "other",
+            Spec = new() { Attachment = new(), Networks = { new NetworkAttachmentConfig { Target = id } } },
+            Status = new() { Container = new() { Standalone = new() { Containers = { Enumerable.Repeat(new StandaloneContainer(), containers) } } } },
+        });
+
+        Assert.Equal(pruned, (await PostAsync("/networks/prune", ""))!["NetworksDeleted"]!.AsArray().Count);
+    }
+
     [Fact]
     public Task InvalidTime_IsRefused() => RefusedAsync(
         HttpStatusCode.BadRequest, "until: \"soon\" must be a duration such as 24h, a date or a Unix timestamp", HttpMethod.Post, """/networks/prune?filters={"until":["soon"]}""");
