@@ -14,7 +14,7 @@ internal static class ContainerMapper
     private const string LabelPrefix = "com.docker.swarm.";
 
     // Under this the engine refuses a reservation. The scheduler has kept the memory free all the same.
-    private const long LeastReservation = 6 << 20;
+    private const long MinReservation = 6 << 20;
 
     /// <summary>Name of the task's container: <c>service.slot.id</c>.</summary>
     public static string NameOf(SwarmTask task)
@@ -102,7 +102,7 @@ internal static class ContainerMapper
     {
         config.NanoCPUs = resources?.Limits?.NanoCpus ?? 0;
         config.Memory = resources?.Limits?.MemoryBytes ?? 0;
-        config.MemoryReservation = resources?.Reservations?.MemoryBytes is { } reserved and >= LeastReservation ? reserved : 0;
+        config.MemoryReservation = resources?.Reservations?.MemoryBytes is { } reserved and >= MinReservation ? reserved : 0;
         config.MemorySwappiness = resources?.MemorySwappiness;
         if (config.Memory > 0 && resources?.SwapBytes is { } swap)
         {

@@ -8,7 +8,7 @@ using PortStatus = SwarmOrleans.Contracts.PortStatus;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>One task as a container. The container is found by its name, so that a task that was running is simply there after a restart of the agent.</summary>
+/// <summary>Runs one task as a container. It finds the container by name, so it adopts a running one after the agent restarts.</summary>
 internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine engine, TaskOverlay? overlay = null) : ITaskController
 {
     private const string Unhealthy = "unhealthy container";
@@ -20,7 +20,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     private readonly ContainerSpec _spec = task.Spec.Container;
     private readonly IContainerOperations _containers = engine.Client.Containers;
 
-    // The engine finishes a request whose caller has gone: whatever comes next must wait for it, or it finds half a container.
+    // The engine completes a request even if the caller cancels, so the next step must wait for it.
     private Task _request = Task.CompletedTask;
     private bool _isPulled;
 
@@ -56,7 +56,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
-        // One that has run, perhaps while the agent was away, is not run again: its end is found when it is waited for.
+        // A container that has already run is not restarted; the wait reports its exit.
         var container = await RequireAsync(cancellationToken);
         if (container.State?.Status is null or "" or "created")
         {
@@ -84,12 +84,12 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         overlay?.SetRunning((await InspectAsync(cancellationToken))?.State?.Pid ?? 0);
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var end = Errors.TranslateAsync(() => _containers.WaitContainerAsync(_name, watching.Token));
-        var illness = WaitUntilUnhealthyAsync(watching.Token);
+        var unhealthy = WaitUntilUnhealthyAsync(watching.Token);
         try
         {
-            if (await Task.WhenAny(end, illness) == illness)
+            if (await Task.WhenAny(end, unhealthy) == unhealthy)
             {
-                await illness;
+                await unhealthy;
                 await StopUnhealthyAsync(cancellationToken);
             }
 
@@ -103,7 +103,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         finally
         {
             await watching.CancelAsync();
-            await Task.WhenAny(Task.WhenAll(end, illness));
+            await Task.WhenAny(Task.WhenAll(end, unhealthy));
         }
     }
 
@@ -166,7 +166,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     private static TaskException Failed(long code, string cause) =>
         new($"task: non-zero exit ({code}){(cause.Length > 0 ? ": " : "")}{cause}", exitCode: (int)code);
 
-    // As long as the engine has not said that it is gone, a container may run: no error but its own "gone" ends the attempts.
+    // Retried until the engine confirms that the container has stopped or is gone.
     private static Task EndAsync(Func<Task> call) => Errors.TranslateAsync(
         async () =>
         {
@@ -241,10 +241,10 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
             await Task.Delay(StartPeriod, cancellationToken);
         }
 
-        // Who has done his work need not have been healthy. How it ended is told by the wait for it.
+        // A job may exit before it is healthy; the wait reports its exit.
     }
 
-    // Returns only then; never, where nothing is checked.
+    // Never returns for a container without a health check.
     private async Task WaitUntilUnhealthyAsync(CancellationToken cancellationToken)
     {
         var period = Timeout.InfiniteTimeSpan;
@@ -264,7 +264,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         }
     }
 
-    // However well it ends when it is asked to: it has failed.
+    // The task has failed even if the container exits with status 0.
     private async Task StopUnhealthyAsync(CancellationToken cancellationToken)
     {
         await StopAsync(cancellationToken);
@@ -273,7 +273,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     }
 
     private async Task<ContainerInspectResponse> RequireAsync(CancellationToken cancellationToken) =>
-        await InspectAsync(cancellationToken) ?? throw new TaskException("the container is gone");
+        await InspectAsync(cancellationToken) ?? throw new TaskException("the container no longer exists");
 
     private Task<ContainerInspectResponse?> InspectAsync(CancellationToken cancellationToken) => Errors.TranslateAsync<ContainerInspectResponse?>(
         async () =>

@@ -21,18 +21,18 @@ public sealed partial class DockerExecutor : IExecutor
     /// <summary>Connects mounts of <c>docker.sock</c> to the node's Docker API.</summary>
     public ApiSockets.ApiSocketMounts ApiMounts => _engine.ApiMounts;
 
-    /// <summary>Connects and agrees on a version of the API: the lower of the engine's and ours, but not below what the engine still speaks.</summary>
+    /// <summary>Connects and negotiates the API version: the lower of the engine's and ours, but at least the engine's minimum.</summary>
     /// <param name="endpoint">For example <c>unix:///var/run/docker.sock</c>.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="TaskException">No engine answers there.</exception>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="TaskException">The engine is unreachable.</exception>
     public static Task<DockerExecutor> ConnectAsync(Uri endpoint, CancellationToken cancellationToken) =>
         ConnectAsync(endpoint, NullLogger.Instance, cancellationToken);
 
     /// <summary>Connects, as the other method does.</summary>
     /// <param name="endpoint">Where the engine listens.</param>
-    /// <param name="logger">Told of images that could not be looked up.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="TaskException">No engine answers there.</exception>
+    /// <param name="logger">Receives image pull warnings.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="TaskException">The engine is unreachable.</exception>
     public static async Task<DockerExecutor> ConnectAsync(Uri endpoint, ILogger logger, CancellationToken cancellationToken)
     {
         try
@@ -46,15 +46,15 @@ public sealed partial class DockerExecutor : IExecutor
         catch (Exception e) when (e is HttpRequestException or IOException or DockerApiException or TimeoutException or System.Net.Sockets.SocketException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new TaskException($"no Docker engine answers at {endpoint}: {(e is OperationCanceledException ? $"no answer within {ConnectTimeout.TotalSeconds} seconds" : e.Message)}", isTemporary: true, inner: e);
+            throw new TaskException($"cannot connect to the Docker engine at {endpoint}: {(e is OperationCanceledException ? $"timed out after {ConnectTimeout.TotalSeconds} seconds" : e.Message)}", isTemporary: true, inner: e);
         }
     }
 
     /// <summary>The options of <c>docker run</c> that this agent's own container was started without, and that its tasks need.</summary>
     /// <param name="directory">A directory of the node's state.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    internal Task<IReadOnlyList<string>> FindLackAsync(string directory, CancellationToken cancellationToken) =>
-        OwnContainer.FindLackAsync(_engine.Client, directory, cancellationToken);
+    /// <param name="cancellationToken">Cancels the call.</param>
+    internal Task<IReadOnlyList<string>> FindMissingOptionsAsync(string directory, CancellationToken cancellationToken) =>
+        OwnContainer.FindMissingOptionsAsync(_engine.Client, directory, cancellationToken);
 
     /// <summary>The version to speak with an engine that speaks up to <paramref name="newest"/> and down to <paramref name="oldest"/>.</summary>
     public static Version Agree(string newest, string? oldest)

@@ -6,7 +6,7 @@ using Version = System.Version;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>The engine of this machine, as all controllers of its containers share it.</summary>
+/// <summary>The local engine, shared by all task controllers.</summary>
 internal sealed class Engine(DockerClient client, Version api, ILogger logger) : IDisposable
 {
     private const int MaxConcurrentStarts = 8;
@@ -21,7 +21,7 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
 
     public ApiSockets.ApiSocketMounts ApiMounts { get; } = new(client.Containers, logger);
 
-    /// <summary>Held by each start.</summary>
+    /// <summary>Limits concurrent container starts.</summary>
     public SemaphoreSlim Starts { get; } = new(MaxConcurrentStarts);
 
     public async Task<EngineTraits> TraitsAsync(CancellationToken cancellationToken)
@@ -34,7 +34,7 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
         return _traits!;
     }
 
-    /// <summary>What the engine says of itself and its machine.</summary>
+    /// <summary>The engine's system information.</summary>
     public async Task<SystemInfoResponse> GetInfoAsync(CancellationToken cancellationToken)
     {
         var info = await Errors.TranslateAsync(() => client.System.GetSystemInfoAsync(cancellationToken), isRepeated: true);
@@ -42,7 +42,7 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
         return info;
     }
 
-    /// <summary>The plugins that are managed as such; what is built in or found on the machine is in the engine's information.</summary>
+    /// <summary>Managed plugins. Built-in and legacy plugins are in the system information.</summary>
     public async Task<IEnumerable<Plugin>> ListPluginsAsync(CancellationToken cancellationToken)
     {
         try

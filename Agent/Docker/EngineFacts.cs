@@ -9,7 +9,7 @@ using Resources = SwarmOrleans.Contracts.Resources;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>An engine's information on itself and its machine, as the description of a node.</summary>
+/// <summary>Maps the engine's system information to a node description.</summary>
 internal static class EngineFacts
 {
     private const string Interface = "docker.";
@@ -23,7 +23,7 @@ internal static class EngineFacts
             engine.Labels[equals < 0 ? label : label[..equals]] = equals < 0 ? "" : label[(equals + 1)..];
         }
 
-        // Every engine has the driver, but only one that is a member of the swarm itself hears from the others where containers are. For the rest the agent does it.
+        // The engine's own overlay driver works only in its own swarm, so the agent's offer decides.
         engine.Plugins.Add(Named("Volume", info.Plugins?.Volume)
             .Concat(Named("Network", info.Plugins?.Network?.Where(n => n != "overlay" && n != Networks.HostNames.Driver)))
             .Concat(Named("Network", offer is null ? [] : ["overlay"]))

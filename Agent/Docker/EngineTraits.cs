@@ -4,10 +4,10 @@ using Version = System.Version;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>What about an engine changes how containers are made on it.</summary>
-/// <param name="Api">The version of the API that is spoken with it.</param>
+/// <summary>Engine properties that affect container parameters.</summary>
+/// <param name="Api">The negotiated API version.</param>
 /// <param name="HasSelinux">Files need a label before containers may read them.</param>
-/// <param name="Users">Who the users of containers are on this machine.</param>
+/// <param name="Users">How container users map to host users.</param>
 internal sealed record EngineTraits(Version Api, bool HasSelinux, TaskUsers Users)
 {
     public static EngineTraits Of(Version api, SystemInfoResponse info)
@@ -17,12 +17,12 @@ internal sealed record EngineTraits(Version Api, bool HasSelinux, TaskUsers User
             api, security.Any(o => Names(o, "selinux")), security.Any(o => Names(o, "userns")) ? ShiftOf(info.DockerRootDir) : TaskUsers.Same);
     }
 
-    /// <exception cref="TaskException">It is needed, and the engine would leave it out without a word.</exception>
+    /// <exception cref="TaskException">The feature is needed, and this engine would silently ignore it.</exception>
     public void Require(Version api, bool isNeeded, string what)
     {
         if (isNeeded && Api < api)
         {
-            throw new TaskException($"{what} needs a Docker engine with API {api}; the one of this node has {Api}");
+            throw new TaskException($"{what} needs a Docker engine with API {api}; this node has API {Api}");
         }
     }
 

@@ -4,11 +4,11 @@ using Docker.DotNet;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>The engine's errors as errors of a task: an engine that does not answer may answer later, what it refuses stays refused.</summary>
+/// <summary>Translates engine errors to task errors: connection failures are temporary, refusals are final.</summary>
 internal static class Errors
 {
-    /// <param name="call">Asks the engine.</param>
-    /// <param name="isRepeated">True for what has to be known or done in the end: then an engine's fault of its own is no answer either.</param>
+    /// <param name="call">The engine call.</param>
+    /// <param name="isRepeated">Also treat internal server errors as temporary.</param>
     public static async Task<T> TranslateAsync<T>(Func<Task<T>> call, bool isRepeated = false)
     {
         try
@@ -21,8 +21,8 @@ internal static class Errors
         }
         catch (Exception e) when (e is HttpRequestException or IOException or System.Net.Sockets.SocketException or TimeoutException or JsonException)
         {
-            // An answer that breaks off is no JSON.
-            throw new TaskException($"the Docker engine does not answer: {e.Message}", isTemporary: true, inner: e);
+            // A truncated response is invalid JSON.
+            throw new TaskException($"the Docker engine is unreachable: {e.Message}", isTemporary: true, inner: e);
         }
     }
 

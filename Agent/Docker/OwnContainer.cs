@@ -5,8 +5,8 @@ using Docker.DotNet.Models;
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>
-/// The container that this agent runs in, if it does. The engine looks for the files of tasks at the paths that the agent gives, and networks are the machine's: such a
-/// container needs both as they are outside.
+/// The container that this agent runs in, if any. It needs the host's network namespace, and the same paths as the host, because the engine mounts
+/// tasks' files from the paths that the agent names.
 /// </summary>
 internal static partial class OwnContainer
 {
@@ -15,9 +15,9 @@ internal static partial class OwnContainer
     /// <summary>The options of <c>docker run</c> that it was started without; none when the agent is in no container of this engine.</summary>
     /// <param name="client">The engine.</param>
     /// <param name="directory">A directory of the node's state.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    public static async Task<IReadOnlyList<string>> FindLackAsync(DockerClient client, string directory, CancellationToken cancellationToken) =>
-        await InspectAsync(client, cancellationToken) is { } self ? LackOf(self, directory) : [];
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public static async Task<IReadOnlyList<string>> FindMissingOptionsAsync(DockerClient client, string directory, CancellationToken cancellationToken) =>
+        await InspectAsync(client, cancellationToken) is { } self ? MissingOptionsOf(self, directory) : [];
 
     /// <summary>Null outside a Docker container.</summary>
     public static string? ReadId() => File.Exists("/.dockerenv") && Id().Match(File.ReadAllText("/proc/self/mountinfo")) is { Success: true } id ? id.Groups[1].Value : null;
@@ -26,8 +26,8 @@ internal static partial class OwnContainer
     public static async Task<ContainerInspectResponse?> InspectAsync(DockerClient client, CancellationToken cancellationToken) =>
         ReadId() is { } id ? await Errors.TranslateAsync(() => client.Containers.InspectContainerAsync(id, cancellationToken).OrNullAsync()) : null;
 
-    /// <summary>What a container lacks.</summary>
-    internal static IReadOnlyList<string> LackOf(ContainerInspectResponse self, string directory)
+    /// <summary>The options that a container lacks.</summary>
+    internal static IReadOnlyList<string> MissingOptionsOf(ContainerInspectResponse self, string directory)
     {
         var (mounts, host) = (self.Mounts ?? [], self.HostConfig);
         var state = mounts.FirstOrDefault(m => m.Source == m.Destination && (directory + "/").StartsWith(m.Destination + "/", StringComparison.Ordinal));
@@ -46,8 +46,8 @@ internal static partial class OwnContainer
         return [.. wanted.Where(w => !w.Has).Select(w => w.Option)];
     }
 
-    private static bool Has(HostConfig? host, string right) =>
-        host is { Privileged: true } || host?.CapAdd?.Any(c => c == "ALL" || c == right || c == "CAP_" + right) == true;
+    private static bool Has(HostConfig? host, string capability) =>
+        host is { Privileged: true } || host?.CapAdd?.Any(c => c == "ALL" || c == capability || c == "CAP_" + capability) == true;
 
     // The engine gives each container files of its own, such as its resolv.conf.
     [GeneratedRegex("/containers/([0-9a-f]{64})/")]

@@ -85,7 +85,7 @@ public static partial class ExecutorSelection
             Directory.CreateDirectory(Path.GetDirectoryName(note)!);
             await File.WriteAllTextAsync(note, engine.ToString(), cancellationToken);
             LogContainers(logger, engine);
-            if (await docker.FindLackAsync(Path.GetFullPath(directory), cancellationToken) is { Count: > 0 } lack)
+            if (await docker.FindMissingOptionsAsync(Path.GetFullPath(directory), cancellationToken) is { Count: > 0 } lack)
             {
                 LogLack(logger, string.Join(", ", lack));
             }

@@ -132,7 +132,7 @@ public sealed class ContainerMapperTests
     {
         var old = Engine with { Api = new Version(1, 41) };
         var error = Assert.Throws<TaskException>(() => Map(s => s.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Target = "/c", VolumeOptions = new() { Subpath = "sub" } }), engine: old));
-        Assert.Equal("mount /c: volume-subpath needs a Docker engine with API 1.45; the one of this node has 1.41", error.Message);
+        Assert.Equal("mount /c: volume-subpath needs a Docker engine with API 1.45; this node has API 1.41", error.Message);
     }
 
     [Theory]

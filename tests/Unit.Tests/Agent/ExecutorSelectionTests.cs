@@ -25,7 +25,7 @@ public sealed class ExecutorSelectionTests : IDisposable
         Assert.IsType<DockerExecutor>(await CreateAsync(ExecutorKind.Auto, address));
         var away = new Uri(address + ".away");
         var error = await Assert.ThrowsAsync<TaskException>(() => CreateAsync(ExecutorKind.Auto, away));
-        Assert.StartsWith($"no Docker engine answers at {away}", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"cannot connect to the Docker engine at {away}", error.Message, StringComparison.Ordinal);
         Assert.IsType<ProcessExecutor>(await CreateAsync(ExecutorKind.Process, away));
         Assert.IsType<ProcessExecutor>(await CreateAsync(ExecutorKind.Auto, away));
     }
@@ -58,7 +58,7 @@ public sealed class ExecutorSelectionTests : IDisposable
         await using var executor = await ExecutorSelection.WaitAsync(ExecutorKind.Auto, nowhere, Processes, "here", TimeProvider.System, log, Stop);
         var line = Assert.Single(log.All);
         Assert.StartsWith("using the process executor", line, StringComparison.Ordinal);
-        Assert.Contains($"no Docker engine answers at {nowhere}", line, StringComparison.Ordinal);
+        Assert.Contains($"cannot connect to the Docker engine at {nowhere}", line, StringComparison.Ordinal);
     }
 
     private string Processes => Path.Combine(_directory, "worker", "processes");

@@ -9,21 +9,21 @@ public sealed class OwnContainerTests
     private const string State = "/var/lib/swarmd/worker";
 
     [Fact]
-    public void ContainerThatHasAll_LacksNothing() => Assert.Empty(OwnContainer.LackOf(Whole(), State));
+    public void ContainerThatHasAll_LacksNothing() => Assert.Empty(OwnContainer.MissingOptionsOf(Whole(), State));
 
     [Fact]
     public void WhatIsMissing_IsNamedAsAnOption()
     {
-        Assert.Equal(8, OwnContainer.LackOf(new ContainerInspectResponse(), State).Count);
+        Assert.Equal(8, OwnContainer.MissingOptionsOf(new ContainerInspectResponse(), State).Count);
         var elsewhere = Whole();
         elsewhere.Mounts[1].Source = "/data/swarmd";
-        Assert.StartsWith("-v STATE:STATE", Assert.Single(OwnContainer.LackOf(elsewhere, State)), StringComparison.Ordinal);
+        Assert.StartsWith("-v STATE:STATE", Assert.Single(OwnContainer.MissingOptionsOf(elsewhere, State)), StringComparison.Ordinal);
         var weak = Whole();
         weak.HostConfig = new HostConfig { NetworkMode = "host", PidMode = "host", ReadonlyPaths = [], CapAdd = ["CAP_NET_ADMIN", "SYS_ADMIN"] };
-        Assert.Equal(["--cap-add SYS_PTRACE"], OwnContainer.LackOf(weak, State));
+        Assert.Equal(["--cap-add SYS_PTRACE"], OwnContainer.MissingOptionsOf(weak, State));
         var alone = Whole();
         alone.Mounts[0].Propagation = "rprivate";
-        Assert.Equal(["-v /run:/run:rshared"], OwnContainer.LackOf(alone, State));
+        Assert.Equal(["-v /run:/run:rshared"], OwnContainer.MissingOptionsOf(alone, State));
     }
 
     private static ContainerInspectResponse Whole() => new()

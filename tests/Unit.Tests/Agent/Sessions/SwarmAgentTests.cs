@@ -190,7 +190,7 @@ public sealed class SwarmAgentTests : IDisposable
         _first.Assign(Assignments.Complete(Assignments.Task("a")).From("", "1"));
         _thread.Settle();
         _executor.Calls.Clear();
-        _executor.Silence = new TaskException("the Docker engine does not answer", isTemporary: true);
+        _executor.Silence = new TaskException("the Docker engine is unreachable", isTemporary: true);
         _thread.Advance(Second * 25);
         Assert.False(running.IsCompleted);
         Assert.Single(_first.Requests);
