@@ -76,7 +76,7 @@ start_agent() {
     --listen-remote-api "${LISTEN:-$(address "$1")}:4242" --listen-docker-api "unix://$lab/swarm$1.socket" --docker-socket unix:///var/run/docker.sock "${@:2}"
 }
 
-network_daemon() { pgrep -f "network-daemon --state-dir $lab/node$1"; }
+network_daemon() { pgrep -of "network-daemon --state-dir $lab/node$1"; }
 
 # name_server ADDRESS FLAGS...: a DNS server on the clients' host.
 name_server() {
