@@ -30,11 +30,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     public Task StartAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(RunAsync(cancellationToken));
 
-    public async Task WaitAsync(CancellationToken cancellationToken)
-    {
-        await LeaveOnFailureAsync(WaitForExitAsync(cancellationToken));
-        overlay?.Leave();
-    }
+    public Task WaitAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(WaitForExitAsync(cancellationToken));
 
     private async Task CreateAsync(CancellationToken cancellationToken)
     {
@@ -94,6 +90,12 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
             }
 
             var code = (await end).StatusCode;
+            if (code >= 0)
+            {
+                // Before the next engine call, which fails if the container exited because the engine is shutting down. A negative code is an aborted wait.
+                overlay?.Leave();
+            }
+
             if (code != 0)
             {
                 var state = (await InspectAsync(cancellationToken))?.State;
@@ -247,20 +249,18 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     // Never returns for a container without a health check.
     private async Task WaitUntilUnhealthyAsync(CancellationToken cancellationToken)
     {
-        var period = Timeout.InfiniteTimeSpan;
-        while (true)
+        if (await InspectAsync(cancellationToken) is not { } first || !ContainerHealth.IsChecked(first))
         {
-            if (await InspectAsync(cancellationToken) is { } container && ContainerHealth.IsChecked(container))
-            {
-                if (ContainerHealth.IsUnhealthy(container))
-                {
-                    return;
-                }
+            await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+            return;
+        }
 
-                period = ContainerHealth.PeriodOf(container);
-            }
-
-            await Task.Delay(period, cancellationToken);
+        // A load balancer backend must not wait for the next poll.
+        using var events = overlay is null ? null : new EngineEventSignal(engine.Client, overlay.Time, ("container", first.ID), ("event", "health_status"));
+        var period = ContainerHealth.PeriodOf(first);
+        for (var container = first; container is null || !ContainerHealth.IsUnhealthy(container); container = await InspectAsync(cancellationToken))
+        {
+            await (events?.WaitAsync(period, cancellationToken) ?? Task.Delay(period, cancellationToken));
         }
     }
 

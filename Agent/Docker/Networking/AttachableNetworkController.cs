@@ -1,8 +1,5 @@
-using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
-using ContainerStatus = SwarmOrleans.Contracts.ContainerStatus;
-using Network = SwarmOrleans.Contracts.Network;
 
 namespace SwarmOrleans.Agent.Docker;
 
@@ -10,12 +7,11 @@ namespace SwarmOrleans.Agent.Docker;
 /// Runs the task that holds this node's address range in an attachable network (NET-12). It keeps the network on the engine, and reports the standalone
 /// containers on it in the task's status, from which other nodes get their names.
 /// </summary>
-internal sealed class AttachableNetworkController : ITaskController, IProgress<Message>
+internal sealed class AttachableNetworkController : ITaskController
 {
     // The engine has no network event for a renamed container.
     private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10), BatchInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly AsyncSignal _changed = new();
     private readonly SwarmTask _task;
     private readonly Engine _engine;
     private readonly OverlayNetworking _overlay;
@@ -53,32 +49,22 @@ internal sealed class AttachableNetworkController : ITaskController, IProgress<M
     public async Task WaitAsync(Action<ContainerStatus> report, CancellationToken cancellationToken)
     {
         var name = _network.Spec.Annotations.Name;
-        using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var (events, reported) = (Task.CompletedTask, default(StandaloneContainers));
-        try
+        using var events = new EngineEventSignal(_engine.Client, _overlay.Time, ("type", "network"), ("network", name));
+        StandaloneContainers? reported = null;
+        while (true)
         {
-            while (true)
+            await PrepareAsync(cancellationToken);
+            var containers = await Errors.TranslateAsync(() => _engine.Client.ListStandaloneAsync(name, _range), isRepeated: true);
+            if (!containers.Equals(reported))
             {
-                events = events.IsCompleted ? WatchAsync(name, watching.Token) : events;
-                await PrepareAsync(cancellationToken);
-                var containers = await Errors.TranslateAsync(() => _engine.Client.ListStandaloneAsync(name, _range), isRepeated: true);
-                if (!containers.Equals(reported))
-                {
-                    _overlay.SetStandalone(_task.Id, reported = containers);
-                    report(new ContainerStatus { Standalone = containers });
-                }
-
-                await _changed.WaitAsync(ResyncInterval, _overlay.Time, cancellationToken);
-                await Task.Delay(BatchInterval, _overlay.Time, cancellationToken);
+                _overlay.SetStandalone(_task.Id, reported = containers);
+                report(new ContainerStatus { Standalone = containers });
             }
-        }
-        finally
-        {
-            await watching.CancelAsync();
+
+            await events.WaitAsync(ResyncInterval, cancellationToken);
+            await Task.Delay(BatchInterval, _overlay.Time, cancellationToken);
         }
     }
-
-    public void Report(Message value) => _changed.Set();
 
     public Task ShutdownAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -92,13 +78,4 @@ internal sealed class AttachableNetworkController : ITaskController, IProgress<M
     public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult<ContainerStatus?>(null);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-    // However the stream ends, the next pass finds out whether the engine is down.
-    private async Task WatchAsync(string network, CancellationToken cancellationToken)
-    {
-        var filters = EngineNetworkCalls.Filter("type", "network").Concat(EngineNetworkCalls.Filter("network", network)).ToDictionary();
-        await Task.WhenAny(_engine.Client.System.MonitorEventsAsync(new ContainerEventsParameters { Filters = filters }, this, cancellationToken));
-        await Task.Delay(TimeSpan.FromSeconds(1), _overlay.Time, cancellationToken);
-        _changed.Set();
-    }
 }

@@ -58,3 +58,12 @@ case_udp_port_range() {
   place 0 web --network back
   until_true 30 "one of 2,000 ports, through another node" prints " $(address "$user")" on "$user" "$lab/image/bin/talk" "$(address 1)" 11530 1
 }
+
+case_gateway_bridge_isolation() {
+  local there
+  place 0 web --network back
+  place 0 other --network front
+  there=$(inside 0 web 'ip route get 192.0.2.1' | sed -n 's/.* src \([0-9.]*\).*/\1/p')
+  until_true 20 "the host reaches a task on docker_gwbridge" prints . ask 0 "$there" 80
+  is "a task of another network does not" "$(inside 0 other "timeout 2 wget -qO- http://$there/cgi-bin/who")" ''
+}

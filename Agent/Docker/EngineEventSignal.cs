@@ -1,0 +1,39 @@
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Docker;
+
+/// <summary>Wakes a polling loop early when the engine reports a matching event. Events can be lost, so the loop still polls.</summary>
+internal sealed class EngineEventSignal : IProgress<Message>, IDisposable
+{
+    private static readonly TimeSpan ReconnectInterval = TimeSpan.FromSeconds(1);
+
+    private readonly AsyncSignal _signal = new();
+    private readonly CancellationTokenSource _life = new();
+    private readonly TimeProvider _time;
+
+    public EngineEventSignal(DockerClient client, TimeProvider time, params (string Name, string Value)[] filters)
+    {
+        _time = time;
+        _ = WatchAsync(client, new ContainerEventsParameters { Filters = filters.SelectMany(f => EngineNetworkCalls.Filter(f.Name, f.Value)).ToDictionary() }, _life.Token);
+    }
+
+    /// <summary>Returns after an event, or after the polling interval.</summary>
+    public Task WaitAsync(TimeSpan interval, CancellationToken cancellationToken) => _signal.WaitAsync(interval, _time, cancellationToken);
+
+    public void Report(Message value) => _signal.Set();
+
+    public void Dispose() => _life.Cancel();
+
+    // However the stream ends, the next poll finds out whether the engine is down.
+    private async Task WatchAsync(DockerClient client, ContainerEventsParameters parameters, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.WhenAny(client.System.MonitorEventsAsync(parameters, this, cancellationToken));
+            await Task.Delay(ReconnectInterval, _time, cancellationToken);
+            _signal.Set();
+        }
+    }
+}
