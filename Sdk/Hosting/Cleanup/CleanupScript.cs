@@ -19,9 +19,10 @@ internal static class CleanupScript
         read -r told; [ "$told" = stop ] || sleep 2
 
         # A node is a process with an argument that is its directory. It may be asked more than once.
+        # Its network daemon has that argument too. The engine needs it to stop containers, and the node stops it afterwards.
         end_nodes() {
           timeout=200
-          while pids=$(grep -lszx -- "$state/$1-[0-9]*" /proc/[0-9]*/cmdline | tr -dc '0-9\n'); [ -n "$pids" ]; do
+          while pids=$(grep -lszx -- "$state/$1-[0-9]*" /proc/[0-9]*/cmdline | xargs -r grep -Lszx network-daemon | tr -dc '0-9\n'); [ -n "$pids" ]; do
             [ $timeout -gt 0 ] && kill -TERM $pids || kill -KILL $pids
             timeout=$((timeout - 1)); sleep 0.2
           done
