@@ -21,9 +21,9 @@ router() { local host=$1; shift; on "$host" nsenter --net="/run/netns/swarm-$(on
 
 # Waits until a command succeeds, and says how long it took: until SECONDS WHAT COMMAND...
 until_true() {
-  local patience=$1 what=$2 begin; shift 2; begin=$(date +%s%N)
+  local timeout=$1 what=$2 begin; shift 2; begin=$(date +%s%N)
   until "$@" > /dev/null 2>&1; do
-    [ $((($(date +%s%N) - begin) / 1000000000)) -lt "$patience" ] || { echo "FAILED, not within $patience s: $what"; return 1; }
+    [ $((($(date +%s%N) - begin) / 1000000000)) -lt "$timeout" ] || { echo "FAILED, not within $timeout s: $what"; return 1; }
     sleep 0.25
   done
   printf '  %s (%d ms)\n' "$what" $((($(date +%s%N) - begin) / 1000000))
@@ -197,7 +197,7 @@ lab_down() {
 
 # ask HOST ADDRESS PORT [PATH]: HTTP from a machine. Nothing without an answer.
 ask() {
-  on "$1" timeout "${PATIENCE:-3}" bash -c "exec 3<>/dev/tcp/$2/$3 && printf 'GET /cgi-bin/${4:-who} HTTP/1.0\r\n\r\n' >&3 && cat <&3" 2> /dev/null | sed '1,/^\r*$/d' || true
+  on "$1" timeout "${TIMEOUT:-3}" bash -c "exec 3<>/dev/tcp/$2/$3 && printf 'GET /cgi-bin/${4:-who} HTTP/1.0\r\n\r\n' >&3 && cat <&3" 2> /dev/null | sed '1,/^\r*$/d' || true
 }
 
 container() { engine "$1" ps -q --filter "name=^/*$2\." | head -n 1; }

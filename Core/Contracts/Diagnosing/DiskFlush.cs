@@ -13,10 +13,10 @@ public sealed class DiskFlush(string directory, TimeProvider time)
     private Task<TimeSpan>? _running;
 
     /// <summary>Returns the median of several samples.</summary>
-    /// <param name="timeout">Maximum wait. A stalled disk blocks only one thread, however often this is called.</param>
+    /// <param name="patience">Maximum wait. A stalled disk blocks only one thread, however often this is called.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="IOException">The write failed or timed out.</exception>
-    public async Task<TimeSpan> MeasureAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<TimeSpan> MeasureAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         Task<TimeSpan> running;
         lock (_lock)
@@ -26,11 +26,11 @@ public sealed class DiskFlush(string directory, TimeProvider time)
 
         try
         {
-            return await running.WaitAsync(timeout, time, cancellationToken);
+            return await running.WaitAsync(patience, time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            throw new IOException($"a 4 KiB write timed out after {timeout.TotalSeconds:0} s");
+            throw new IOException($"a 4 KiB write timed out after {patience.TotalSeconds:0} s");
         }
         catch (UnauthorizedAccessException e)
         {

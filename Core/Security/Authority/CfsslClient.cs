@@ -118,7 +118,7 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
         using var response = await client.PostAsync(url, content, cancellationToken);
         if (!response.IsSuccessStatusCode)
         {
-            throw new HttpRequestException($"it answers {(int)response.StatusCode}");
+            throw new HttpRequestException($"HTTP status {(int)response.StatusCode}");
         }
 
         var reply = JsonSerializer.Deserialize<CfsslReply>(await response.Content.ReadAsByteArrayAsync(cancellationToken))

@@ -94,7 +94,7 @@ internal static class TaskSpecMappings
     {
         if (runtime == "plugin")
         {
-            throw ApiException.BadRequest("Runtime: plugin services are not served; the nodes of this swarm run containers only");
+            throw ApiException.BadRequest("Runtime: plugin services are not supported; the nodes of this swarm run containers only");
         }
 
         if (runtime is not ("" or "container"))

@@ -48,11 +48,11 @@ public sealed class LinkProbeTests : IDisposable
         _thread.Dispose();
     }
 
-    private Way Measure(uint node, TimeSpan patience)
+    private Way Measure(uint node, TimeSpan timeout)
     {
         var way = new Way();
         var measured = _probe.MeasureAsync(node, mtu: 1500, way, TestContext.Current.CancellationToken);
-        _thread.Advance(patience);
+        _thread.Advance(timeout);
         _thread.Finish(measured);
         return way;
     }

@@ -7,7 +7,7 @@ public sealed class StandaloneNameQueriesTests : IDisposable
     private const string Network = "net1";
     private const uint Address = 0x0a000105;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMilliseconds(300);
 
     private readonly VirtualThread _thread = new();
     private readonly PeerLinks _links;
@@ -32,7 +32,7 @@ public sealed class StandaloneNameQueriesTests : IDisposable
     public void NodeThatIsNotThere_DelaysTheAnswerALittle()
     {
         var search = SearchAsync("nobody", 2, 4);
-        _thread.Advance(Patience - TimeSpan.FromMilliseconds(1));
+        _thread.Advance(ResponseTimeout - TimeSpan.FromMilliseconds(1));
         Assert.False(search.IsCompleted);
         _thread.Advance(TimeSpan.FromMilliseconds(1));
         Assert.Null(Result(search));
@@ -76,10 +76,10 @@ public sealed class StandaloneNameQueriesTests : IDisposable
     private Task<uint?> SearchAsync(string name, params uint[] nodes) =>
         _nodes[0].FindAsync(Network, name, [.. nodes.Select(Mesh.Hop)], TestContext.Current.CancellationToken);
 
-    private uint? Find(string name, TimeSpan patience, params uint[] nodes)
+    private uint? Find(string name, TimeSpan timeout, params uint[] nodes)
     {
         var search = SearchAsync(name, nodes);
-        _thread.Advance(patience);
+        _thread.Advance(timeout);
         return Result(search);
     }
 
