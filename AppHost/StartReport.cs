@@ -17,6 +17,9 @@ internal sealed class StartReport(
     private const int ShownLines = 10;
     private const int MaxTries = 10;
 
+    // A demo whose image cannot be pulled takes this long to fail, and retrying would only delay the report.
+    private static readonly TimeSpan RetryWindow = TimeSpan.FromSeconds(30);
+
     // A node that never ran has no log that ends.
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(2);
 
@@ -63,8 +66,9 @@ internal sealed class StartReport(
     // On a busy machine managers that have just started may elect another leader: until then nothing can be created.
     private async Task<string> RunAsync(string command, CancellationToken cancellationToken)
     {
+        var began = TimeProvider.System.GetTimestamp();
         var result = await commands.ExecuteCommandAsync(swarm, command, cancellationToken);
-        for (var tries = 1; !result.Success && tries < MaxTries; tries++)
+        for (var tries = 1; !result.Success && tries < MaxTries && TimeProvider.System.GetElapsedTime(began) < RetryWindow; tries++)
         {
             await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
             result = await commands.ExecuteCommandAsync(swarm, command, cancellationToken);
