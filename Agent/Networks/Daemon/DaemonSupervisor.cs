@@ -47,6 +47,11 @@ internal sealed class DaemonSupervisor(IDaemonLauncher launcher, TimeProvider ti
     private async Task StartIfNeededAsync()
     {
         var status = await CallAsync(NetworkDaemon.Status);
+        if (status?.GetValueOrDefault("Router") is { } router && router != HostNames.Router)
+        {
+            throw new NetworkException($"{HostNames.DriverSocket} belongs to a node in another network namespace; give each node its own /run");
+        }
+
         if (status is null || (!_isBuildChecked && status.GetValueOrDefault("Build") != NetworkDaemon.Build))
         {
             Kill();

@@ -123,7 +123,7 @@ public sealed class NetworkDaemon
         using var timeout = new CancellationTokenSource(ReadTimeout, _time);
         var message = await PluginMessage.ReadAsync(stream, timeout.Token);
         var method = message.StartLine.Split(' ') is [_, ['/', .. var path], _] ? path : "";
-        var response = $$"""{"Build":"{{Build}}"}""";
+        var response = $$"""{"Build":"{{Build}}","Router":"{{HostNames.Router}}"}""";
         var error = await LogFailureAsync(async () =>
         {
             if (method == Stop)

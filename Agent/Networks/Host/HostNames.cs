@@ -9,7 +9,8 @@ internal static class HostNames
     public const string RunDirectory = "/run/swarmorleans";
     public const string PluginDirectory = "/run/docker/plugins";
 
-    private static readonly string Number = NamespaceNumber("self");
+    // The link reads net:[4026531840].
+    private static readonly string Number = new FileInfo("/proc/self/ns/net").LinkTarget?.Split('[', ']') is [_, var number, _] ? number : "";
 
     /// <summary>Name of the router's network namespace.</summary>
     public static string Router => $"swarm-{Number}";
@@ -18,8 +19,8 @@ internal static class HostNames
 
     public static string WireGuardDevice => $"wg-{Number}";
 
-    /// <summary>Name of the network driver. The engine stores it across reboots, so it has no number in the machine's initial namespace.</summary>
-    public static string Driver { get; } = NamespaceNumber("1") is { Length: > 0 } initial && initial != Number ? $"swarm-overlay-{Number}" : "swarm-overlay";
+    /// <summary>Name of the network driver. The engine stores it across reboots, so it has the number only in a namespace made by <c>ip netns</c>.</summary>
+    public static string Driver { get; } = IsNamedNamespace() ? $"swarm-overlay-{Number}" : "swarm-overlay";
 
     public static string DriverSocket => $"{PluginDirectory}/{Driver}.sock";
 
@@ -32,16 +33,7 @@ internal static class HostNames
 
     public static string EndpointsFile => $"{AgentLock}.endpoints.json";
 
-    // The link reads net:[4026531840].
-    private static string NamespaceNumber(string process)
-    {
-        try
-        {
-            return new FileInfo($"/proc/{process}/ns/net").LinkTarget?.Split('[', ']') is [_, var number, _] ? number : "";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    // Only the initial namespace has this sysctl. An operator may give that one a name too.
+    private static bool IsNamedNamespace() => !File.Exists("/proc/sys/net/core/netdev_max_backlog")
+        && File.ReadAllText("/proc/self/mountinfo").Contains($" net:[{Number}] /run/netns/", StringComparison.Ordinal);
 }
