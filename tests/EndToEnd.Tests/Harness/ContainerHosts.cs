@@ -28,7 +28,7 @@ internal sealed class ContainerHosts : IAsyncDisposable
     {
         // No way to the outside: engines learn at once that there is no registry.
         var network = await NetworkSwitch.CreateAsync(hosts: count + 1);
-        var engines = await Task.WhenAll(Enumerable.Range(0, count).Select(i => DockerDaemon.StartAsync(network.NameOf(i))));
+        var engines = await Task.WhenAll(Enumerable.Range(0, count).Select(i => DockerDaemon.StartAsync(network.NameOf(i), usesIptables: true)));
         await Task.WhenAll(engines.Select(e => e.ImportAsync(Image)));
         var hosts = new ContainerHosts(network, [.. engines]);
         var address = await hosts.Swarm.StartFirstAsync("h0", $"{NetworkSwitch.AddressOf(0)}:4242");

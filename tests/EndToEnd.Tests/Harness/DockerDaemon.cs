@@ -12,13 +12,13 @@ internal sealed class DockerDaemon : IAsyncDisposable
     private readonly string[] _arguments;
     private NodeProcess _process;
 
-    private DockerDaemon(string? networkNamespace, bool hasBridge)
+    private DockerDaemon(string? networkNamespace, bool hasBridge, bool usesIptables)
     {
         _networkNamespace = networkNamespace;
         _arguments =
         [
             "--data-root", Path.Combine(_directory, "data"), "--exec-root", Path.Combine(_directory, "exec"),
-            "--pidfile", Path.Combine(_directory, "pid"), "-H", Socket, "--iptables=false", "--storage-driver", "vfs",
+            "--pidfile", Path.Combine(_directory, "pid"), "-H", Socket, usesIptables ? "--iptables=true" : "--iptables=false", "--storage-driver", "vfs",
             .. hasBridge ? (string[])["--bip", "172.31.253.1/24"] : ["--bridge=none"],
         ];
         _process = Start();
@@ -55,9 +55,10 @@ internal sealed class DockerDaemon : IAsyncDisposable
 
     /// <param name="networkNamespace">Where its ports are; null for this machine's own network.</param>
     /// <param name="hasBridge">Containers are on a network, and their ports can be published. In a namespace only: it makes a bridge.</param>
-    public static async Task<DockerDaemon> StartAsync(string? networkNamespace = null, bool hasBridge = false)
+    /// <param name="usesIptables">It does NAT, as overlay networks need. In a namespace only.</param>
+    public static async Task<DockerDaemon> StartAsync(string? networkNamespace = null, bool hasBridge = false, bool usesIptables = false)
     {
-        var daemon = new DockerDaemon(networkNamespace, hasBridge);
+        var daemon = new DockerDaemon(networkNamespace, hasBridge, usesIptables);
         await daemon.AnswersAsync();
         foreach (var client in Clients)
         {

@@ -197,13 +197,15 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
     }
 
     // Whatever a task has started writes to the task's files, unless it wants otherwise.
+    // The engine needs the network daemon to remove containers; it exits by itself afterwards.
     private void KillLeftTasks()
     {
         foreach (var process in Process.GetProcesses())
         {
             using (process)
             {
-                if (new FileInfo($"/proc/{process.Id}/fd/1").LinkTarget?.StartsWith(_directory, StringComparison.Ordinal) == true)
+                if (new FileInfo($"/proc/{process.Id}/fd/1").LinkTarget is { } output && output.StartsWith(_directory, StringComparison.Ordinal)
+                    && Path.GetFileName(output) != "network-daemon.log")
                 {
                     process.Kill();
                 }
