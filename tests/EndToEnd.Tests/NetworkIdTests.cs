@@ -25,7 +25,7 @@ public sealed class NetworkIdTests
         Assert.Equal($"{back} {front}", await node.DoAsync("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.NetworkID}} {{end}}", container));
         Assert.Equal(container, await node.DoAsync("ps", "-q", "--no-trunc", "--filter", $"network={back}"));
         Assert.Equal(container, await node.DoAsync("network", "inspect", "--format", "{{range $id, $_ := .Containers}}{{$id}}{{end}}", "back"));
-        Assert.Contains($"connect {back}", await node.DoAsync("events", "--since", "1h", "--until", "0s", "--filter", $"network={back}"), StringComparison.Ordinal);
+        Assert.Contains($"connect {back}", await node.DoAsync("events", "--since", "1h", "--until=-2s", "--filter", $"network={back}"), StringComparison.Ordinal);
         Assert.Empty(await node.DoAsync("network", "prune", "-f"));
 
         await node.DoAsync("network", "disconnect", back, container);
