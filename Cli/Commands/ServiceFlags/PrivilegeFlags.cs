@@ -1,10 +1,6 @@
 using System.CommandLine;
-using Google.Protobuf;
 using Google.Protobuf.Collections;
 using SwarmOrleans.Contracts;
-using AppArmor = SwarmOrleans.Contracts.Privileges.Types.AppArmorOpts;
-using Seccomp = SwarmOrleans.Contracts.Privileges.Types.SeccompOpts;
-using SELinux = SwarmOrleans.Contracts.Privileges.Types.SELinuxContext;
 
 namespace SwarmOrleans.Cli.Commands;
 
@@ -18,7 +14,7 @@ internal static class PrivilegeFlags
         {
             var credentials = ContainerFlags.Of(s).Privileges?.CredentialSpec;
             ContainerFlags.Of(s).Privileges = new Privileges { CredentialSpec = credentials };
-            Array.ForEach(v, o => Set(ContainerFlags.Of(s).Privileges, f, o));
+            Array.ForEach(v, o => SecurityOptions.Apply(ContainerFlags.Of(s).Privileges, f, o, path => InputFiles.Read(f, path)));
         });
         flags.Map("--sysctl", "sysctl, key=value", s => ContainerFlags.Of(s).Sysctls);
         flags.List("--ulimit", "ulimit, NAME=SOFT[:HARD]", s => ContainerFlags.Of(s).Ulimits, (f, v) => [Ulimits.Parse(f, v)], u => u.Name);
@@ -51,40 +47,4 @@ internal static class PrivilegeFlags
             }
         }
     }
-
-    private static void Set(Privileges privileges, string field, string text)
-    {
-        var (key, value) = KeyValues.Split(text.Replace("no-new-privileges:", "no-new-privileges=", StringComparison.Ordinal));
-        switch (key)
-        {
-            case "no-new-privileges" when value is "" or "true" or "false":
-                privileges.NoNewPrivileges = value != "false";
-                break;
-            case "apparmor" when value is "unconfined":
-                privileges.Apparmor = new AppArmor { Mode = AppArmor.Types.AppArmorMode.Disabled };
-                break;
-            case "seccomp" when value is "unconfined":
-                privileges.Seccomp = new Seccomp { Mode = Seccomp.Types.SeccompMode.Unconfined };
-                break;
-            case "seccomp" when value.Length > 0:
-                privileges.Seccomp = new Seccomp { Mode = Seccomp.Types.SeccompMode.Custom, Profile = ByteString.CopyFrom(InputFiles.Read(field, value)) };
-                break;
-            case "label" when value is "disable":
-                (privileges.SelinuxContext ??= new SELinux()).Disable = true;
-                break;
-            case "label" when value.IndexOf(':', StringComparison.Ordinal) is > 0 and var colon && value[..colon] is "user" or "role" or "type" or "level":
-                Label(privileges.SelinuxContext ??= new SELinux(), value[..colon], value[(colon + 1)..]);
-                break;
-            default:
-                throw new InvalidValueException(field, text, "must be no-new-privileges, seccomp=unconfined|FILE, apparmor=unconfined or label=disable|user:…|role:…|type:…|level:…");
-        }
-    }
-
-    private static void Label(SELinux context, string part, string value) => _ = part switch
-    {
-        "user" => context.User = value,
-        "role" => context.Role = value,
-        "type" => context.Type = value,
-        _ => context.Level = value,
-    };
 }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using SwarmOrleans.Contracts;
 using Protocol = SwarmOrleans.Contracts.PortConfig.Types.Protocol;
 using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
@@ -23,7 +25,7 @@ internal static class Ports
     }
 
     /// <summary>
-    /// <c>[published:]target[/protocol]</c>, where both may be ranges, or <c>published=80,target=8080,protocol=tcp,mode=ingress</c>. A range that is published for
+    /// <c>[[address:]published:]target[/protocol]</c>, where ports may be ranges, or <c>published=80,target=8080,protocol=tcp,mode=ingress</c>. A range that is published for
     /// one target port gives the target all of the range.
     /// </summary>
     public static IReadOnlyList<PortConfig> Parse(string field, string text)
@@ -36,20 +38,36 @@ internal static class Ports
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         var protocol = slash < 0 ? Protocol.Tcp : ProtocolOf(field, text[(slash + 1)..]);
         var parts = (slash < 0 ? text : text[..slash]).Split(':');
-        if (parts.Length > 2)
-        {
-            throw new InvalidValueException(field, text, "is not of the form [published:]target[/protocol]; a service's ports are published on all addresses");
-        }
-
+        var address = parts.Length > 2 ? HostAddress(field, string.Join(':', parts[..^2])) : "";
         var targets = Numbers(field, parts[^1]);
-        var published = parts.Length == 2 && parts[0] is not ("" or "0") ? Numbers(field, parts[0]) : [.. targets.Select(_ => 0U)];
+        var published = parts.Length > 1 && parts[^2] is not ("" or "0") ? Numbers(field, parts[^2]) : [.. targets.Select(_ => 0U)];
         if (targets.Count != published.Count && targets.Count != 1)
         {
             throw new InvalidValueException(field, text, "has ranges of different lengths");
         }
 
-        return [.. published.Select((p, i) => new PortConfig { TargetPort = targets[targets.Count == 1 ? 0 : i], Protocol = protocol, PublishedPort = p })];
+        return [.. published.Select((p, i) => new PortConfig { TargetPort = targets[targets.Count == 1 ? 0 : i], Protocol = protocol, PublishedPort = p, HostIp = address })];
     }
+
+    /// <summary>The canonical form of the address that a port listens on; empty for all addresses.</summary>
+    public static string HostAddress(string field, string text)
+    {
+        var bare = text is ['[', .. var inner, ']'] ? inner : text;
+        if (bare is "" or "0.0.0.0")
+        {
+            return "";
+        }
+
+        // IPAddress also takes "127.1", octal numbers, scopes and ports.
+        return bare.All(c => char.IsAsciiHexDigit(c) || c is '.' or ':') && IPAddress.TryParse(bare, out var address)
+            && (address.AddressFamily == AddressFamily.InterNetworkV6 || address.ToString() == bare)
+            ? address.ToString()
+            : throw new InvalidValueException(field, text, "is not an IP address");
+    }
+
+    /// <summary>The host address and a colon, to put before a port number; empty for all addresses.</summary>
+    public static string AddressPrefix(PortConfig port) =>
+        port.HostIp.Length == 0 ? "" : port.HostIp.Contains(':', StringComparison.Ordinal) ? $"[{port.HostIp}]:" : $"{port.HostIp}:";
 
     /// <summary>How a port is shown: <c>name published -> target/protocol (mode)</c>, with <c>*</c> for a number that is chosen by the node.</summary>
     public static string Format(PortConfig port)
@@ -58,7 +76,7 @@ internal static class Ports
         var published = port.PublishedPort == 0 ? "*" : port.PublishedPort.ToString(CultureInfo.InvariantCulture);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{name}{published} -> {port.TargetPort}/{port.Protocol.ToString().ToLowerInvariant()} ({port.PublishMode.ToString().ToLowerInvariant()})");
+            $"{name}{AddressPrefix(port)}{published} -> {port.TargetPort}/{port.Protocol.ToString().ToLowerInvariant()} ({port.PublishMode.ToString().ToLowerInvariant()})");
     }
 
     /// <summary>Several of them in one cell of a table.</summary>
@@ -93,6 +111,9 @@ internal static class Ports
                 case "published":
                     port.PublishedPort = Number(field, value);
                     break;
+                case "host_ip" or "host-ip":
+                    port.HostIp = HostAddress(field, value);
+                    break;
                 case "protocol":
                     port.Protocol = ProtocolOf(field, value);
                     break;
@@ -105,7 +126,7 @@ internal static class Ports
                     };
                     break;
                 default:
-                    throw new InvalidValueException(field, key, "is unknown; use name, target, published, protocol, mode");
+                    throw new InvalidValueException(field, key, "is unknown; use name, target, published, protocol, mode, host_ip");
             }
         }
 
