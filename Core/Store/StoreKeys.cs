@@ -30,6 +30,14 @@ public static class StoreKeys
         return $"address/{networkId}/{(slash < 0 ? address : address[..slash])}";
     }
 
+    /// <summary>Held by the operation that keeps tasks off a node's copy of a volume.</summary>
+    public static string VolumeLock(string nodeId, string volume) => $"volume/{nodeId}/{volume}";
+
+    /// <summary>The locks that an operation holds in its current phase.</summary>
+    public static IEnumerable<string> VolumeLocks(VolumeOperation operation) => operation is { IsLocking: true }
+        ? operation.NodeIds.SelectMany(node => operation.Volumes.Select(volume => VolumeLock(node, volume))).Distinct()
+        : [];
+
     /// <summary>Held by the network one of whose subnets has the id on the wire.</summary>
     public static string Vxlan(string id) => $"vxlan/{id}";
 

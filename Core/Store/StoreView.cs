@@ -31,6 +31,9 @@ public sealed class StoreView
     /// <summary>Nodes by role and membership.</summary>
     public NodeIndex Nodes => new(this);
 
+    /// <summary>Claims, copies and operations of local volumes.</summary>
+    public LocalVolumeIndex LocalVolumes => new(this);
+
     /// <summary>Sessions by the manager that serves them.</summary>
     public SessionIndex Sessions => new(this);
 

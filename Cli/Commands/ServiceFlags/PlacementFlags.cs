@@ -12,6 +12,11 @@ internal static class PlacementFlags
         flags.List("--placement-pref", "placement preference, spread=node.labels.NAME", s => Of(s).Preferences, Preferences, Format);
         flags.Number("--replicas-max-per-node", "maximum tasks per node; 0 for no limit", (s, _, v) => Of(s).MaxReplicas = v);
         flags.Text(
+            "--volume-affinity",
+            "keep tasks with their local volumes: prefer, require, none or default (the cluster's)",
+            (s, f, v) => Of(s).VolumeAffinity = VolumeAffinities.Parse(f, v));
+        flags.Flag("--share-volumes", "place new replicas with the named volumes of the others", (s, v) => Of(s).ShareVolumes = v);
+        flags.Text(
             "--placement-strategy",
             "placement strategy: spread, binpack (needs a CPU or memory reservation) or default (the cluster's)",
             (s, f, v) => Of(s).Strategy = PlacementStrategies.Parse(f, v));

@@ -9,6 +9,15 @@ public static class NodeCapabilities
     /// <summary>The control API applies setting labels. Only clients check this: the manager that takes the request turns the labels into fields.</summary>
     public static NodeCapability SettingLabels { get; } = new("setting-labels", $"{SettingLabelPrefix}* labels");
 
+    /// <summary>Managers store volume claims, and agents copy volumes. Claims do not depend on the agent.</summary>
+    public static NodeCapability LocalVolumes { get; } = new("local-volumes", "volume claims")
+    {
+        IsUsedByService = spec => spec.Task?.Placement is { VolumeAffinity: not VolumeAffinity.Default } or { ShareVolumes: true },
+    };
+
+    /// <summary>The agent accepts streams, and the manager relays them.</summary>
+    public static NodeCapability Streams { get; } = new("node-streams", "streams to agents");
+
     /// <summary>A mounted <c>docker.sock</c> serves the swarm's API. It does not constrain placement: a worker has no manager API with or without it.</summary>
     public static NodeCapability SwarmSocket { get; } = new("swarm-socket", "the swarm's API on a mounted docker.sock")
     {
@@ -19,6 +28,8 @@ public static class NodeCapabilities
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
         SettingLabels,
+        LocalVolumes,
+        Streams,
         SwarmSocket,
     ];
 

@@ -53,4 +53,13 @@ public enum ObjectKind
 
     /// <summary>The version of the Orleans membership table.</summary>
     SiloTable = 36,
+
+    /// <summary>The node that has a slot's local volume.</summary>
+    VolumeClaim = 37,
+
+    /// <summary>One node's copy of a local volume.</summary>
+    VolumeCopy = 38,
+
+    /// <summary>A move, backup or restore of local volumes.</summary>
+    VolumeOperation = 39,
 }

@@ -18,6 +18,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "ClusterStatus", "GetClusterStatus"),
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
+        (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage"),
 
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
@@ -26,6 +27,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "Doctor", "Diagnose"),
         (Operation.Write, Ours + "Explainer", "PlanService PlanRemoval PlanDrain"),
         (Operation.Write, Ours + "Histories", "NoteServiceEvent"),
+        (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
 
@@ -35,6 +37,7 @@ public static class RpcOperations
 
         (Operation.Administer, Ours + "Access", "CreateAccessToken ListAccessTokens RevokeAccessToken LogIn"),
         (Operation.Administer, Ours + "Backups", "Backup Restore"),
+        (Operation.Administer, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
         (Operation.Administer, Ours + "Logins", "CreateLogin ListLogins RevokeLogin IssueServerCertificate"),
 
         // Protocols between nodes. A manager's own agent uses them on the control socket.
@@ -45,8 +48,10 @@ public static class RpcOperations
         (Operation.Administer, SwarmKit + "RaftMembership", "Join Leave"),
         (Operation.Administer, SwarmKit + "ResourceAllocator", "AttachNetwork DetachNetwork"),
         (Operation.Administer, Ours + "Doctor", "Examine Probe Report"),
+        (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
+        (Operation.Administer, Ours + "NodeStreams", "Open Attach"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
 
     /// <summary>Looks up a method by its full name, <c>/package.Service/Method</c>.</summary>

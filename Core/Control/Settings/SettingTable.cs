@@ -26,6 +26,14 @@ internal static class SettingTable
             (s, v) => Rollback(s).ProgressDeadline = ((Duration?)v)?.Clone(),
             new SettingLabel("rollback-progress-deadline", (s, k, v) => Rollback(s).ProgressDeadline = Durations.Parse(k, v))),
         new(
+            s => s.Task?.Placement is { VolumeAffinity: not VolumeAffinity.Default } placement ? placement.VolumeAffinity : null,
+            (s, v) => Placement(s).VolumeAffinity = (VolumeAffinity?)v ?? VolumeAffinity.Default,
+            new SettingLabel("volume-affinity", (s, k, v) => Placement(s).VolumeAffinity = VolumeAffinities.Parse(k, v))),
+        new(
+            s => s.Task?.Placement is { ShareVolumes: true } ? true : null,
+            (s, v) => Placement(s).ShareVolumes = v is true,
+            new SettingLabel("share-volumes", (s, k, v) => Placement(s).ShareVolumes = Boolean(k, v))),
+        new(
             s => s.Task?.Placement is { Strategy: not Strategy.Default } placement ? placement.Strategy : null,
             (s, v) => Placement(s).Strategy = (Strategy?)v ?? Strategy.Default,
             new SettingLabel("placement-strategy", (s, k, v) => Placement(s).Strategy = PlacementStrategies.Parse(k, v))),

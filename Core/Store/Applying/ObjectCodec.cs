@@ -35,6 +35,9 @@ internal static class ObjectCodec
         ObjectKind.ServiceProgress => ServiceProgress.Parser.ParseFrom(content),
         ObjectKind.SiloMember => SiloMember.Parser.ParseFrom(content),
         ObjectKind.SiloTable => SiloTable.Parser.ParseFrom(content),
+        ObjectKind.VolumeClaim => VolumeClaim.Parser.ParseFrom(content),
+        ObjectKind.VolumeCopy => VolumeCopy.Parser.ParseFrom(content),
+        ObjectKind.VolumeOperation => VolumeOperation.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
 

@@ -48,6 +48,16 @@ internal static class IndexKeys
                 keys.Add((IndexName.NodeByRole, ((int)node.Role).ToString(System.Globalization.CultureInfo.InvariantCulture)));
                 keys.Add((IndexName.NodeByMembership, ((int)(node.Spec?.Membership ?? 0)).ToString(System.Globalization.CultureInfo.InvariantCulture)));
                 break;
+            case VolumeClaim claim:
+                keys.AddRange([(IndexName.ClaimByVolume, claim.Volume), (IndexName.ClaimByNode, claim.NodeId), (IndexName.ClaimByService, claim.Service)]);
+                break;
+            case VolumeCopy copy:
+                keys.AddRange([(IndexName.CopyByVolume, copy.Volume), (IndexName.CopyByNode, copy.NodeId)]);
+                break;
+            case VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation:
+                keys.Add((IndexName.OperationActive, All));
+                keys.AddRange(StoreKeys.VolumeLocks(operation).Select(key => (IndexName.HolderOfKey, key)));
+                break;
             case NodeSession session:
                 keys.Add((IndexName.SessionByManager, session.ManagerId));
                 break;

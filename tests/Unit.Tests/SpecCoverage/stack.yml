@@ -44,6 +44,8 @@ services:
         - swarmorleans.update-progress-deadline=1m
         - swarmorleans.rollback-progress-deadline=1m
         - swarmorleans.placement-strategy=spread
+        - swarmorleans.volume-affinity=require
+        - swarmorleans.share-volumes=true
       resources:
         limits: {cpus: "2", memory: 64m, pids: 9}
         reservations: {cpus: "1", memory: 32m, generic_resources: [{discrete_resource_spec: {kind: gpu, value: 1}}]}
