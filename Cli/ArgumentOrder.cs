@@ -37,6 +37,7 @@ internal static class ArgumentOrder
             else if (command.Subcommands.FirstOrDefault(c => c.Name == word || c.Aliases.Contains(word)) is { } subcommand)
             {
                 command = subcommand;
+                inherited.AddRange(command.Options.Where(o => o.Recursive));
                 arranged.Add(word);
             }
             else if (EndsOptions.TryGetValue(command, out _))

@@ -2,7 +2,10 @@ using System.CommandLine;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using SwarmOrleans.Cli.Commands;
+using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Compose.Shipping;
+using SwarmOrleans.Compose.Yaml;
 
 namespace SwarmOrleans.Cli;
 
@@ -23,6 +26,7 @@ public sealed class SwarmctlCommand
         _root.Add(NodeCommands.Create(globals));
         _root.Add(ServiceCommands.Create(globals));
         _root.Add(StackCommands.Create(globals));
+        _root.Add(ComposeCommands.Create(globals));
         _root.Add(TaskCommands.Create(globals));
         _root.Add(NetworkCommands.Create(globals));
         _root.Add(SecretCommands.Create(globals));
@@ -74,7 +78,7 @@ public sealed class SwarmctlCommand
             await _globals.Error.WriteLineAsync($"Error: {Describe(e)}");
             return Failure;
         }
-        catch (Exception e) when (e is CommandException or InvalidValueException)
+        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException)
         {
             await _globals.Error.WriteLineAsync($"Error: {e.Message}");
             return Failure;

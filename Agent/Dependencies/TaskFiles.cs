@@ -29,13 +29,16 @@ public sealed class TaskFiles
     private readonly DependencySet _dependencies;
     private readonly Func<CancellationToken, Task<NodeDescription>> _describe;
     private readonly string _directory;
+    private readonly ILookup<ShippedArchive?, SecretReference> _archives;
 
     internal TaskFiles(string root, SwarmTask task, DependencySet dependencies, Func<CancellationToken, Task<NodeDescription>> describe)
     {
         (_root, _task, _dependencies, _describe) = (root, task, dependencies, describe);
         _directory = Path.Combine(root, task.Id);
         var container = task.Spec?.Container;
-        Secrets = [.. (container?.Secrets ?? []).Where(s => s.File is not null).Select(s => FileOf(SecretsDirectory, SecretsTarget, s.File.Name))];
+        _archives = (container?.Secrets ?? []).Where(s => s.File is not null).ToLookup(ShippedArchive.Of);
+        Shipped = [.. _archives.Select(a => a.Key).Where(a => a is { IsSeed: false }).Select((a, i) => new TaskFile(Path.Combine(_directory, $"shipped-{i}", ShippedArchive.Root), a!.Destination))];
+        Secrets = [.. _archives[null].Select(s => FileOf(SecretsDirectory, SecretsTarget, s.File.Name))];
         Configs = [.. (container?.Configs ?? []).Where(c => c.File is not null).Select(c => FileOf(ConfigsDirectory, "/", c.File.Name))];
     }
 
@@ -44,6 +47,9 @@ public sealed class TaskFiles
 
     /// <summary>The task's configs.</summary>
     public IReadOnlyList<TaskFile> Configs { get; }
+
+    /// <summary>The files and directories of a Compose project that the task mounts.</summary>
+    public IReadOnlyList<TaskFile> Shipped { get; }
 
     /// <summary>Holds a file a secret, named by its target.</summary>
     public string SecretsDirectory => Path.Combine(_directory, "secrets");
@@ -61,7 +67,7 @@ public sealed class TaskFiles
     /// <exception cref="TaskException">A secret or config is not on this node (yet), a template of one is wrong, or a file cannot be written.</exception>
     public async Task WriteAsync(TaskUsers users, CancellationToken cancellationToken)
     {
-        if (Secrets.Count + Configs.Count == 0)
+        if (Secrets.Count + Configs.Count + Shipped.Count == 0)
         {
             return;
         }
@@ -87,8 +93,13 @@ public sealed class TaskFiles
             {
                 Write(file.Path, target, data, users);
             }
+
+            foreach (var file in Shipped)
+            {
+                ShippedFiles.Extract(Read(new ShippedArchive(IsSeed: false, file.Target)), Path.GetDirectoryName(file.Path)!, users);
+            }
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw new TaskException($"cannot write secrets and configs: {e.Message}", inner: e);
         }
@@ -110,10 +121,16 @@ public sealed class TaskFiles
         }
     }
 
+    internal bool HasSeed(string volume) => _archives.Contains(new ShippedArchive(IsSeed: true, volume));
+
+    /// <summary>Joins the parts of an archive.</summary>
+    internal byte[] Read(ShippedArchive archive) =>
+        [.. _archives[archive].OrderBy(s => s.File.Name, StringComparer.Ordinal).SelectMany(s => Find("secret", s.SecretName, _dependencies.Secret(s.SecretId)).Spec.Data)];
+
     private async Task<List<(TaskFile File, FileTarget Target, ByteString Data)>> ReadAsync(CancellationToken cancellationToken)
     {
         var container = _task.Spec.Container;
-        var secrets = container.Secrets.Where(s => s.File is not null).Select(s => (s.File, Item: Find("secret", s.SecretName, _dependencies.Secret(s.SecretId)))).ToList();
+        var secrets = _archives[null].Select(s => (s.File, Item: Find("secret", s.SecretName, _dependencies.Secret(s.SecretId)))).ToList();
         var configs = container.Configs.Where(c => c.File is not null).Select(c => (c.File, Item: Find("config", c.ConfigName, _dependencies.Config(c.ConfigId)))).ToList();
         var hasTemplates = secrets.Exists(s => s.Item.Spec.Templating is not null) || configs.Exists(c => c.Item.Spec.Templating is not null);
         var templates = new PayloadTemplates(

@@ -14,11 +14,13 @@ internal static class ContainerMounts
 {
     private static readonly Version SubpathApi = new(1, 45);
     private static readonly Version RecursiveApi = new(1, 44);
+    private static readonly Version CreateMountpointApi = new(1, 42);
 
     /// <exception cref="TaskException">The engine is too old for a mount, or options of one cannot be read.</exception>
     public static void Add(HostConfig config, ContainerSpec spec, TaskFiles files, EngineTraits engine)
     {
         config.Mounts = [];
+        config.Binds = [];
 
         // Engines before 26 know further options of file systems in memory in this form only.
         config.Tmpfs = new Dictionary<string, string>();
@@ -29,11 +31,18 @@ internal static class ContainerMounts
                 continue;
             }
 
+            // Older engines create a missing source only for mounts in this form.
+            if (engine.Api < CreateMountpointApi && mount.BindOptions is { Createmountpoint: true, Nonrecursive: false, Readonlyforcerecursive: false } bind
+                && !$"{mount.Source}{mount.Target}".Contains(':', StringComparison.Ordinal))
+            {
+                config.Binds.Add($"{mount.Source}:{mount.Target}:{(mount.Readonly ? "ro" : "rw")}{(PropagationOf(bind) is { } propagation ? $",{propagation}" : "")}");
+                continue;
+            }
+
             config.Mounts.Add(Map(mount, engine));
         }
 
-        config.Binds = [];
-        foreach (var file in files.Secrets.Concat(files.Configs))
+        foreach (var file in files.Secrets.Concat(files.Configs).Concat(files.Shipped))
         {
             if (engine.HasSelinux)
             {
@@ -64,13 +73,17 @@ internal static class ContainerMounts
         engine.Require(RecursiveApi, options.Readonlyforcerecursive, $"mount {target}: bind-recursive=readonly");
         return new BindOptions
         {
-            Propagation = options.Propagation.ToString().ToLowerInvariant(),
+            Propagation = PropagationOf(options),
             NonRecursive = options.Nonrecursive,
             CreateMountpoint = options.Createmountpoint,
             ReadOnlyNonRecursive = options.Readonlynonrecursive,
             ReadOnlyForceRecursive = options.Readonlyforcerecursive,
         };
     }
+
+    // Compose's short syntax names none. The engine's default is rprivate too, except for sources such as / that contain its data root, where it refuses rprivate.
+    private static string? PropagationOf(Contracts.Mount.Types.BindOptions options) =>
+        options is { Createmountpoint: true, Propagation: Contracts.Mount.Types.BindOptions.Types.Propagation.Rprivate } ? null : options.Propagation.ToString().ToLowerInvariant();
 
     private static VolumeOptions Map(Contracts.Mount.Types.VolumeOptions options, EngineTraits engine, string target)
     {

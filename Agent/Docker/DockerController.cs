@@ -42,6 +42,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         // A later step may fail and be retried many times.
         await (_isPulled ? Task.CompletedTask : engine.Images.RunAsync(_spec, cancellationToken));
         _isPulled = true;
+        await engine.Seeder.SeedAsync(_spec, files, cancellationToken);
         await CreateVolumesAsync(cancellationToken);
         var traits = await engine.TraitsAsync(cancellationToken);
         await files.WriteAsync(traits.Users, cancellationToken);

@@ -19,6 +19,8 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
 
     public ImagePull Images { get; } = new(client, logger);
 
+    public VolumeSeeder Seeder { get; } = new(client);
+
     public ApiSockets.ApiSocketMounts ApiMounts { get; } = new(client.Containers, logger);
 
     /// <summary>Limits concurrent container starts.</summary>
@@ -60,6 +62,7 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
     {
         client.Dispose();
         Starts.Dispose();
+        Seeder.Dispose();
         Networks.Dispose();
     }
 }

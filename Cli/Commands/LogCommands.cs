@@ -4,11 +4,10 @@ using System.Text;
 using Grpc.Core;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
-using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl service logs</c> and <c>swarmctl task logs</c>.</summary>
+/// <summary><c>swarmctl service logs</c>, <c>task logs</c> and <c>compose logs</c>.</summary>
 internal sealed class LogCommands
 {
     private readonly Option<bool> _follow = new("--follow", "-f") { Description = "follow log output, including new tasks" };
@@ -19,42 +18,46 @@ internal sealed class LogCommands
     private readonly Argument<string[]> _names;
     private readonly GlobalOptions _globals;
 
-    private LogCommands(GlobalOptions globals, string argument)
+    private LogCommands(GlobalOptions globals, string argument, bool isOptional = false)
     {
         _globals = globals;
-        _names = new Argument<string[]>(argument) { Arity = ArgumentArity.OneOrMore };
+        _names = new Argument<string[]>(argument) { Arity = isOptional ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore };
     }
 
-    public static Command OfServices(GlobalOptions globals) => new LogCommands(globals, "SERVICE").Create("Show the logs of services", async (client, names, stop) =>
+    public static Command OfServices(GlobalOptions globals) => new LogCommands(globals, "SERVICE").Create("Show the logs of services", async (result, names, stop) =>
     {
         var selector = new LogSelector();
         foreach (var name in names)
         {
-            selector.ServiceIds.Add((await Lookup.ServiceAsync(client, name, stop)).Id);
+            selector.ServiceIds.Add((await Lookup.ServiceAsync(globals.Client(result), name, stop)).Id);
         }
 
         return selector;
     });
 
-    public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK").Create("Show the logs of tasks", async (client, names, stop) =>
+    public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK").Create("Show the logs of tasks", async (result, names, stop) =>
     {
         var selector = new LogSelector();
         foreach (var name in names)
         {
-            selector.TaskIds.Add((await Lookup.TaskAsync(client, name, stop)).Id);
+            selector.TaskIds.Add((await Lookup.TaskAsync(globals.Client(result), name, stop)).Id);
         }
 
         return selector;
     });
 
-    private Command Create(string description, Func<ControlRpc.ControlClient, string[], CancellationToken, Task<LogSelector>> select)
+    public static Command OfProject(GlobalOptions globals, Func<ParseResult, string[], CancellationToken, Task<IReadOnlyList<Service>>> find) =>
+        new LogCommands(globals, "SERVICE", isOptional: true).Create(
+            "Show the logs of the project's services", async (result, names, stop) => new LogSelector { ServiceIds = { (await find(result, names, stop)).Select(s => s.Id) } });
+
+    private Command Create(string description, Func<ParseResult, string[], CancellationToken, Task<LogSelector>> select)
     {
         var command = new Command("logs", description) { _names, _follow, _tail, _since, _timestamps, _details };
         command.Aliases.Add("log");
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = _globals.Client(result);
-            var request = new SubscribeLogsRequest { Options = Options(result), Selector = await select(client, result.GetValue(_names)!, cancellationToken) };
+            var request = new SubscribeLogsRequest { Options = Options(result), Selector = await select(result, result.GetValue(_names)!, cancellationToken) };
             using var call = _globals.LogsClient(result).SubscribeLogs(request, cancellationToken: cancellationToken);
             var writers = new LogSourceNames(client, _globals.ShowsIds(result));
             while (await MoveNextAsync(call.ResponseStream, cancellationToken))

@@ -11,6 +11,9 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
 {
     public bool HasConverged => Done == Wanted;
 
+    /// <summary>All tasks have exited with status 0 and are not restarted.</summary>
+    public bool HasCompleted => HasConverged && Slots.All(s => !s.IsDone || s.State == TaskState.Complete);
+
     /// <param name="service">The service.</param>
     /// <param name="tasks">Its tasks that are as its spec says; those of earlier specs do not count.</param>
     public static Convergence Of(Service service, IEnumerable<SwarmTask> tasks)
@@ -18,6 +21,7 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         var spec = service.Spec;
         var isJob = spec.ModeCase is ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob;
         var isGlobal = spec.ModeCase is ServiceSpec.ModeOneofCase.Global or ServiceSpec.ModeOneofCase.GlobalJob;
+        var runsOnce = spec.Task?.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
         var iteration = service.JobStatus?.JobIteration?.Index ?? 0;
 
         // Of the tasks in one place, the one that is to run longest, and of those the one that has the longest way to go.
@@ -25,7 +29,8 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
             .Select(g => g.MinBy(t => ((int)t.DesiredState, (int)t.Status.State))!)
-            .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob))).ToList();
+            .Where(t => isJob || !isGlobal || !HasLeft(t))
+            .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob, runsOnce))).ToList();
         ulong? wanted = spec.ModeCase switch
         {
             ServiceSpec.ModeOneofCase.Replicated => spec.Replicated.Replicas,
@@ -35,8 +40,12 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         return new Convergence((ulong)slots.Count(p => p.IsDone), wanted, slots, isJob);
     }
 
-    private static bool IsDone(SwarmTask task, bool isJob) =>
-        isJob ? task.Status.State == TaskState.Complete : task.Status.State == TaskState.Running && task.DesiredState <= TaskState.Running;
+    // A global service has no task to wait for on a node that was drained or lost.
+    private static bool HasLeft(SwarmTask task) => task.DesiredState >= TaskState.Shutdown && task.Status.State is not (TaskState.Complete or TaskState.Failed or TaskState.Rejected);
+
+    private static bool IsDone(SwarmTask task, bool isJob, bool runsOnce) => task.Status.State == TaskState.Complete
+        ? isJob || (runsOnce && task.DesiredState != TaskState.Remove)
+        : !isJob && task.Status.State == TaskState.Running && task.DesiredState <= TaskState.Running;
 }
 
 /// <summary>One slot of a service, or one node of a global one.</summary>

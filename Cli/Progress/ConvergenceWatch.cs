@@ -10,26 +10,43 @@ internal sealed class ConvergenceWatch(TimeProvider time)
 
     private long? _convergedAt;
 
+    /// <summary>The deployment left the service as it was: the time that its tasks have already run counts, and the result of an earlier update does not.</summary>
+    public bool IsUnchanged { get; init; }
+
     /// <param name="service">The service now.</param>
     /// <param name="tasks">Its tasks that are as its spec says.</param>
     public ConvergenceStatus Observe(Service service, IReadOnlyList<SwarmTask> tasks)
     {
         var progress = Convergence.Of(service, tasks);
-        _convergedAt = progress.HasConverged ? _convergedAt ?? time.GetTimestamp() : null;
-        var left = progress.IsJob || progress.Wanted == 0 || _convergedAt is null ? TimeSpan.Zero : MonitorOf(service) - time.GetElapsedTime(_convergedAt.Value);
-        return service.UpdateStatus?.State switch
+        if (service.Spec.Schedule is not null)
         {
-            State.Paused => new ConvergenceStatus(progress, $"the update is paused: {service.UpdateStatus.Message}", Outcome.Failed),
-            State.RollbackPaused => new ConvergenceStatus(progress, $"the rollback is paused: {service.UpdateStatus.Message}", Outcome.Failed),
+            return new ConvergenceStatus(progress, "the job is scheduled", Outcome.Done);
+        }
+
+        if (service.DependencyWait is { } wait)
+        {
+            return new ConvergenceStatus(progress, wait.Message, wait.Failed ? Outcome.Failed : Outcome.None);
+        }
+
+        _convergedAt = progress.HasConverged ? _convergedAt ?? time.GetTimestamp() : null;
+        var left = progress.HasCompleted || _convergedAt is null || HasBeenStable(service, tasks) ? TimeSpan.Zero : MonitorOf(service) - time.GetElapsedTime(_convergedAt.Value);
+        var update = IsUnchanged && progress.HasConverged ? null : service.UpdateStatus;
+        return update?.State switch
+        {
+            State.Paused => new ConvergenceStatus(progress, $"the update is paused: {update.Message}", Outcome.Failed),
+            State.RollbackPaused => new ConvergenceStatus(progress, $"the rollback is paused: {update.Message}", Outcome.Failed),
             State.Completed when progress.HasConverged => new ConvergenceStatus(progress, "the update is complete", Outcome.Done),
             State.RollbackCompleted when progress.HasConverged && left <= TimeSpan.Zero =>
-                new ConvergenceStatus(progress, $"the service was rolled back: {service.UpdateStatus.Message}", Outcome.RolledBack),
+                new ConvergenceStatus(progress, $"the service was rolled back: {update.Message}", Outcome.RolledBack),
             _ when progress.HasConverged && progress.IsJob => new ConvergenceStatus(progress, "the job is complete", Outcome.Done),
             _ when progress.HasConverged && left <= TimeSpan.Zero => new ConvergenceStatus(progress, "the service has converged", Outcome.Done),
-            State.RollbackStarted => new ConvergenceStatus(progress, $"rolling back: {service.UpdateStatus.Message}", Outcome.None),
+            State.RollbackStarted => new ConvergenceStatus(progress, $"rolling back: {update.Message}", Outcome.None),
             _ => new ConvergenceStatus(progress, progress.HasConverged ? "verifying that the tasks are stable" : "", Outcome.None),
         };
     }
+
+    private bool HasBeenStable(Service service, IReadOnlyList<SwarmTask> tasks) =>
+        IsUnchanged && tasks.Where(t => t.Status.State == TaskState.Running).All(t => time.GetUtcNow() - t.Status.Timestamp?.ToDateTimeOffset() >= MonitorOf(service));
 
     private static TimeSpan MonitorOf(Service service) => service.Spec.Update?.Monitor?.ToTimeSpan() is { } monitor && monitor > TimeSpan.Zero ? monitor : DefaultMonitor;
 }

@@ -14,6 +14,7 @@ internal sealed class FailureWatch(TimeProvider time)
 
     private static readonly TimeSpan DefaultRestart = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReplacementTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, SwarmTask> _failed = new(StringComparer.Ordinal);
     private ulong? _version;
@@ -23,19 +24,22 @@ internal sealed class FailureWatch(TimeProvider time)
     public SwarmTask? First { get; private set; }
 
     /// <returns>Why there is nothing more to wait for; null while there is.</returns>
-    public string? Observe(Service service, IReadOnlyList<SwarmTask> tasks)
+    public string? Observe(Service service, IReadOnlyList<SwarmTask> tasks, IReadOnlyList<SwarmTask> upToDate)
     {
         // A rollback returns to an earlier version: what has failed is of the one that was deployed.
         _version ??= service.SpecVersion?.Index ?? 0;
-        var own = tasks.Where(t => (t.SpecVersion?.Index ?? 0) == _version).ToList();
+        var own = tasks.Where(t => (t.SpecVersion?.Index ?? 0) == _version)
+            .UnionBy(upToDate.Where(t => t.DesiredState != TaskState.Remove && service.JobStatus is null && (service.SpecVersion?.Index ?? 0) == _version), t => t.Id).ToList();
         foreach (var task in own.Where(t => t.Status?.State is TaskState.Failed or TaskState.Rejected).OrderBy(t => t.Status.Timestamp?.ToDateTime()))
         {
             First ??= task;
             _failed.TryAdd(task.Id, task);
         }
 
+        // A slot whose task runs has got over its earlier failures.
+        var running = own.Where(t => t.Status?.State == TaskState.Running).Select(t => (t.Slot, t.Slot == 0 ? t.NodeId : "")).ToHashSet();
         var slots = _failed.Values.GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : "")).ToList();
-        return slots.Any(s => s.Count(t => t.Status.State == TaskState.Rejected) >= MaxRejections) ? "its tasks cannot start"
+        return slots.Any(s => !running.Contains(s.Key) && s.Count(t => t.Status.State == TaskState.Rejected) >= MaxRejections) ? "its tasks cannot start"
             : slots.Any(s => s.Count() >= MaxFailures) ? string.Create(CultureInfo.InvariantCulture, $"its tasks have failed {MaxFailures} times")
             : IsQuiet(service, own) ? "its tasks are not restarted"
             : null;
@@ -44,9 +48,11 @@ internal sealed class FailureWatch(TimeProvider time)
     // Every task of a slot has ended, and the time for the next one is over.
     private bool IsQuiet(Service service, List<SwarmTask> tasks)
     {
-        var isQuiet = _failed.Count > 0 && tasks.GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
+        var isQuiet = tasks.Where(t => t.DesiredState != TaskState.Remove && (t.Slot > 0 || _failed.Count > 0)).GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
             .Any(s => s.All(t => t.Status?.State > TaskState.Running) && s.All(t => t.Status.State != TaskState.Complete));
         _quietSince = isQuiet ? _quietSince ?? time.GetTimestamp() : null;
-        return _quietSince is { } since && time.GetElapsedTime(since) > (service.Spec.Task.Restart?.Delay?.ToTimeSpan() ?? DefaultRestart) + RestartTimeout;
+        var timeout = service.Spec.Task.Restart is { Condition: RestartPolicy.Types.RestartCondition.None } && _failed.Count > 0 ? ReplacementTimeout
+            : (service.Spec.Task.Restart?.Delay?.ToTimeSpan() ?? DefaultRestart) + RestartTimeout;
+        return _quietSince is { } since && time.GetElapsedTime(since) > timeout;
     }
 }

@@ -9,10 +9,20 @@ namespace SwarmOrleans.Cli.Progress;
 internal sealed class StackWait(
     Func<IReadOnlyCollection<string>, CancellationToken, Task<IReadOnlyList<ServiceState>>> read, IStackDisplay display, TimeProvider time)
 {
+    /// <summary>The IDs of the services that the deployment left as they were.</summary>
+    public HashSet<string> Unchanged { get; init; } = [];
+
+    /// <summary>The names of the services that must exit, not just run.</summary>
+    public HashSet<string> Jobs { get; init; } = [];
+
+    /// <summary>The names of the services whose completion another one waits for.</summary>
+    public static IEnumerable<string> JobsAmong(IEnumerable<ServiceSpec> services) =>
+        services.SelectMany(s => s.DependsOn).Where(d => d.Condition == ServiceDependency.Types.Condition.Completed).Select(d => d.Service);
+
     /// <returns>The services that have failed.</returns>
     public async Task<IReadOnlyList<ServiceFailure>> RunAsync(IEnumerable<string> serviceIds, CancellationToken cancellationToken)
     {
-        var waiting = serviceIds.ToDictionary(id => id, _ => new Waiting(new ConvergenceWatch(time), new FailureWatch(time)), StringComparer.Ordinal);
+        var waiting = serviceIds.ToDictionary(id => id, id => new Waiting(new ConvergenceWatch(time) { IsUnchanged = Unchanged.Contains(id) }, new FailureWatch(time)), StringComparer.Ordinal);
         var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var failures = new List<ServiceFailure>();
         while (waiting.Count > 0)
@@ -28,7 +38,7 @@ internal sealed class StackWait(
                     continue;
                 }
 
-                var (status, failure) = watches.Observe(now);
+                var (status, failure) = watches.Observe(now, Jobs.Contains(now.Service.Spec.Annotations.Name), failures);
                 lines[now.Service.Spec.Annotations.Name] = Line(status, watches.Failures);
                 _ = status.Outcome != Outcome.None && waiting.Remove(id);
                 if (failure is not null)
@@ -55,10 +65,17 @@ internal sealed class StackWait(
 
     private sealed record Waiting(ConvergenceWatch Convergence, FailureWatch Failures)
     {
-        public (ConvergenceStatus Observe, ServiceFailure? Failure) Observe(ServiceState now)
+        public (ConvergenceStatus Observe, ServiceFailure? Failure) Observe(ServiceState now, bool isJob, List<ServiceFailure> failures)
         {
-            var givesUp = Failures.Observe(now.Service, now.Tasks);
+            var givesUp = now.Service.DependencyWait is not { } wait ? Failures.Observe(now.Service, now.Tasks, now.UpToDate)
+                : failures.Exists(f => f.Service == wait.Service) ? $"its dependency {wait.Service} has failed"
+                : null;
             var status = Convergence.Observe(now.Service, now.UpToDate);
+            if (isJob && status is { Outcome: Outcome.Done, Progress.HasCompleted: false } && now.Service.Spec is { Schedule: null, Task.Restart.Condition: not RestartPolicy.Types.RestartCondition.Any })
+            {
+                status = status with { Note = "waiting for it to exit", Outcome = Outcome.None };
+            }
+
             if (status.Outcome == Outcome.None && givesUp is not null)
             {
                 status = status with { Note = givesUp, Outcome = Outcome.Failed };
@@ -68,12 +85,6 @@ internal sealed class StackWait(
         }
     }
 }
-
-/// <summary>A service with its tasks.</summary>
-/// <param name="Service">The service.</param>
-/// <param name="Tasks">All of them, old ones too.</param>
-/// <param name="UpToDate">Those that are as its spec says.</param>
-internal sealed record ServiceState(Service Service, IReadOnlyList<SwarmTask> Tasks, IReadOnlyList<SwarmTask> UpToDate);
 
 /// <summary>A service that failed to converge.</summary>
 /// <param name="Service">Its name.</param>

@@ -21,7 +21,7 @@ internal static class SpecDifference
                 continue;
             }
 
-            if (field is { FieldType: FieldType.Message, IsRepeated: false } && (before is not null || after is not null))
+            if (field is { FieldType: FieldType.Message, IsRepeated: false } && (before ?? after) is IMessage)
             {
                 foreach (var line in Of((IMessage?)before, (IMessage?)after, place))
                 {

@@ -3,7 +3,6 @@ using System.Globalization;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Stacks;
-using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 using StacksRpc = SwarmOrleans.Contracts.Stacks;
@@ -21,22 +20,15 @@ internal static class StackCommands
     private static Command Config(GlobalOptions globals)
     {
         var input = new StackInput();
-        var command = new Command("config", "Print the merged stack files, with anchors resolved and variables interpolated");
-        var isRaw = new Option<bool>("--skip-interpolation") { Description = "do not interpolate variables" };
+        var command = new Command("config", "Validate the stack files and print them merged, with anchors resolved and variables interpolated");
+        var isRaw = new Option<bool>("--skip-interpolation") { Description = "do not interpolate variables or validate" };
         input.AddTo(command);
         command.Add(isRaw);
         command.SetAction(async (result, cancellationToken) =>
         {
             var source = await input.ReadAsync(globals, result, cancellationToken);
-            try
-            {
-                var output = globals.Terminal.HasOutput ? globals.Output : globals.Output.Raw;
-                await output.WriteAsync(StackText.Write(source.Contents, result.GetValue(isRaw) ? null : source.ValueOf));
-            }
-            catch (StackFileException e)
-            {
-                throw new CommandException(e.Message);
-            }
+            var output = globals.Terminal.HasOutput ? globals.Output : globals.Output.Raw;
+            await output.WriteAsync(result.GetValue(isRaw) ? StackText.WriteRaw(source.Contents) : StackText.Write(source.Contents, new StackFiles(), source.ValueOf));
         });
         return command;
     }
@@ -78,19 +70,27 @@ internal static class StackCommands
                 var response = await new StacksRpc.StacksClient(globals.Connect(result)).RemoveStackAsync(new RemoveStackRequest { Name = stack }, cancellationToken: cancellationToken);
                 foreach (var change in response.Changes)
                 {
-                    globals.Output.WriteLine(change.Reason.Length > 0 ? $"Kept {change.Kind} {change.Name}: {change.Reason}" : $"Removed {change.Kind} {change.Name}");
+                    globals.Output.WriteLine(StackReport.RemovalLine(change));
                     kept.AddRange(change.Reason.Length > 0 ? [$"{change.Kind} {change.Name}"] : []);
                 }
 
-                while (!result.GetValue(detach) && (await ServicesOfAsync(globals.Client(result), stack, leaving: true, cancellationToken)).Count > 0)
+                if (!result.GetValue(detach))
                 {
-                    await new PollInterval(TimeProvider.System).WaitAsync(cancellationToken);
+                    await WaitForRemovalAsync(globals.Client(result), stack, cancellationToken);
                 }
             }
 
             return kept.Count == 0 ? 0 : throw new CommandException($"cannot remove objects that are in use outside the stack: {string.Join(", ", kept)}");
         });
         return command;
+    }
+
+    public static async Task WaitForRemovalAsync(ControlRpc.ControlClient client, string stack, CancellationToken cancellationToken)
+    {
+        while ((await ServicesOfAsync(client, stack, leaving: true, cancellationToken)).Count > 0)
+        {
+            await new PollInterval(TimeProvider.System).WaitAsync(cancellationToken);
+        }
     }
 
     /// <summary>The services of a stack, or of all for an empty name. Those that are being removed have gone for their users.</summary>

@@ -13,6 +13,11 @@ internal sealed partial class StackFiles : IStackFiles
     // Read-only, close-on-exec and non-blocking: opening a FIFO would otherwise wait for a writer.
     private const int ReadAtOnce = 0x80800;
 
+    /// <summary>The base of a file's relative paths: its directory, or the working directory for standard input and pipes of the shell.</summary>
+    public static string DirectoryOf(string file) => file is StandardInput or "" or "/dev/stdin" || Path.GetDirectoryName(file) is "/dev/fd" or "/proc/self/fd"
+        ? Environment.CurrentDirectory
+        : Path.GetDirectoryName(Path.GetFullPath(file)) ?? "/";
+
     public string PathOf(string stackFile, string path)
     {
         if (path == "~" || path.StartsWith("~/", StringComparison.Ordinal))
@@ -20,8 +25,7 @@ internal sealed partial class StackFiles : IStackFiles
             path = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..];
         }
 
-        var directory = stackFile == StandardInput ? Environment.CurrentDirectory : Path.GetDirectoryName(Path.GetFullPath(stackFile))!;
-        return Path.GetFullPath(path, directory);
+        return Path.GetFullPath(path, DirectoryOf(stackFile));
     }
 
     public byte[] Read(string path, int limit)

@@ -1,8 +1,5 @@
 using System.CommandLine;
-using SwarmOrleans.Compose.Grammars;
-using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Variables;
-using SwarmOrleans.Compose.Yaml;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
@@ -35,23 +32,10 @@ internal sealed class StackInput
     /// <exception cref="CommandException">One of them cannot be read.</exception>
     public async Task<StackSource> ReadAsync(GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
     {
-        var contents = new List<(string File, byte[] Content)>();
-        foreach (var file in result.GetValue(_files)!)
-        {
-            contents.Add((file, await ReadAsync(globals, file, cancellationToken)));
-        }
-
-        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
-        var files = VariableFiles(result, contents[0].File);
-        foreach (var file in files)
-        {
-            foreach (var (name, value) in DotEnv.Parse(file, TextFiles.Decode("--env-file", file, await ReadAsync(globals, file, cancellationToken))))
-            {
-                variables[name] = value;
-            }
-        }
-
-        return new StackSource(contents, files, variables);
+        var contents = await ArgumentFiles.ReadAsync(globals, result.GetValue(_files)!, cancellationToken);
+        var (files, missing) = (VariableFiles(result, contents[0].File), new HashSet<string>(StringComparer.Ordinal));
+        var variables = await ArgumentFiles.ReadVariablesAsync(globals, new DotEnv(Environment.GetEnvironmentVariable, missing), files, cancellationToken);
+        return new StackSource(contents, files, variables.Values, missing);
     }
 
     private string[] VariableFiles(ParseResult result, string stackFile)
@@ -64,35 +48,15 @@ internal sealed class StackInput
         var beside = new StackFiles().PathOf(stackFile, DefaultVariables);
         return !result.GetValue(_noVariables) && File.Exists(beside) ? [beside] : [];
     }
-
-    private static async Task<byte[]> ReadAsync(GlobalOptions globals, string file, CancellationToken cancellationToken)
-    {
-        if (file != StackFiles.StandardInput)
-        {
-            try
-            {
-                return new StackFiles().Read(file, YamlFile.LargestFile);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                throw new CommandException(e.Message);
-            }
-        }
-
-        // One byte more than may be read: a larger input is refused for its size, however large it is.
-        using var input = globals.OpenInput();
-        var content = new byte[YamlFile.LargestFile + 1];
-        var length = await input.ReadAtLeastAsync(content, content.Length, throwOnEndOfStream: false, cancellationToken);
-        return content[..length];
-    }
 }
 
 /// <summary>The stack files' contents and their variables.</summary>
 /// <param name="Contents">Stack files.</param>
 /// <param name="VariableFiles">Files that the variables are from.</param>
 /// <param name="Variables">Those of the files.</param>
+/// <param name="Missing">The unset variables that those files refer to.</param>
 internal sealed record StackSource(
-    IReadOnlyList<(string File, byte[] Content)> Contents, IReadOnlyList<string> VariableFiles, IReadOnlyDictionary<string, string> Variables)
+    IReadOnlyList<(string File, byte[] Content)> Contents, IReadOnlyList<string> VariableFiles, IReadOnlyDictionary<string, string> Variables, IReadOnlyCollection<string> Missing)
 {
     /// <summary>A variable of the shell, else of the files; null when it is not set.</summary>
     public string? ValueOf(string name) => Environment.GetEnvironmentVariable(name) ?? Variables.GetValueOrDefault(name);

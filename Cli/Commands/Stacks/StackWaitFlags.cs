@@ -1,15 +1,14 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Progress;
-using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary>Makes <c>stack deploy</c> wait until each service has converged or failed, unless detached.</summary>
+/// <summary>Makes a deployment wait until each service has converged or failed, unless detached.</summary>
 internal sealed class StackWaitFlags
 {
-    private const int LogLines = 10;
+    private const int LogLines = 30;
 
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(5);
 
@@ -23,19 +22,23 @@ internal sealed class StackWaitFlags
     }
 
     /// <exception cref="CommandException">A service has failed.</exception>
-    public async Task WaitAsync(GlobalOptions globals, ParseResult result, string stack, IReadOnlyCollection<string> serviceIds, CancellationToken cancellationToken)
+    public async Task WaitAsync(GlobalOptions globals, ParseResult result, string stack, IReadOnlyCollection<StackChange> services, CancellationToken cancellationToken)
     {
-        if (result.GetValue(_detach) || serviceIds.Count == 0)
+        if (result.GetValue(_detach) || services.Count == 0)
         {
             return;
         }
 
         var client = globals.Client(result);
-        var wait = new StackWait((ids, stop) => ReadAsync(client, stack, ids, stop), DisplayOf(globals, result.GetValue(_quiet)), TimeProvider.System);
+        var wait = new StackWait((ids, stop) => ReadAsync(client, stack, ids, stop), DisplayOf(globals, result.GetValue(_quiet)), TimeProvider.System)
+        {
+            Unchanged = [.. services.Where(s => s.Action == StackChange.Types.Action.Keep).Select(s => s.Id)],
+            Jobs = [.. StackWait.JobsAmong(services.Select(s => s.NewSpec))],
+        };
         IReadOnlyList<ServiceFailure> failures;
         try
         {
-            failures = await wait.RunAsync(serviceIds, cancellationToken);
+            failures = await wait.RunAsync(services.Select(s => s.Id), cancellationToken);
         }
         catch (Exception e) when (cancellationToken.IsCancellationRequested && e is OperationCanceledException or Grpc.Core.RpcException)
         {
@@ -50,18 +53,14 @@ internal sealed class StackWaitFlags
 
         if (failures.Count > 0)
         {
-            throw new CommandException($"{failures.Count} of {serviceIds.Count} services of stack {stack} have failed: {string.Join(", ", failures.Select(f => f.Service))}");
+            throw new CommandException($"{failures.Count} of {services.Count} services of stack {stack} have failed: {string.Join(", ", failures.Select(f => f.Service))}");
         }
     }
 
     private static async Task<IReadOnlyList<ServiceState>> ReadAsync(ControlRpc.ControlClient client, string stack, IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
     {
-        var services = (await client.ListServicesAsync(new ListServicesRequest { Filters = new() { Labels = { { StackNames.StackLabel, stack } } } }, cancellationToken: cancellationToken)).Services;
-        var (all, upToDate) = (await TasksAsync(false), await TasksAsync(true));
-        return [.. services.Where(s => !s.PendingDelete && ids.Contains(s.Id)).Select(s => new ServiceState(s, [.. all[s.Id]], [.. upToDate[s.Id]]))];
-
-        async Task<ILookup<string, SwarmTask>> TasksAsync(bool onlyUpToDate) =>
-            (await client.ListTasksAsync(new ListTasksRequest { Filters = new() { ServiceIds = { ids }, UpToDate = onlyUpToDate } }, cancellationToken: cancellationToken)).Tasks.ToLookup(t => t.ServiceId);
+        var services = await StackCommands.ServicesOfAsync(client, stack, leaving: false, cancellationToken);
+        return await StackState.ReadAsync(client, [.. services.Where(s => ids.Contains(s.Id))], cancellationToken);
     }
 
     // Beside the standard output, which says what was changed.

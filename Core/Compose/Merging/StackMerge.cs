@@ -4,7 +4,7 @@ namespace SwarmOrleans.Compose.Merging;
 
 /// <summary>
 /// Merges stack files: maps are combined, lists appended, scalars replaced; a null keeps the earlier value. Commands are replaced whole, as are log
-/// options when the driver changes. Ports, volumes, secrets and configs are merged by key.
+/// options when the driver changes. Ports, volumes, secrets and configs are merged by key. <c>!reset</c> and <c>!override</c> work as in Compose.
 /// </summary>
 internal static class StackMerge
 {
@@ -16,10 +16,16 @@ internal static class StackMerge
     // Lists that may be a single value.
     private static readonly HashSet<string> Lists = new(StringComparer.Ordinal) { "env_file", "dns", "dns_search", "tmpfs" };
 
-    public static StackMap Merge(StackMap first, StackMap second) => (StackMap)Merge("", first, second);
+    public static StackMap Read(IReadOnlyList<(string File, byte[] Content)> contents) =>
+        contents.Select(c => YamlFile.Read(c.File, c.Content)).Aggregate((first, second) => (StackMap)Merge("", first.WithoutTags(), second)).WithoutTags();
 
     private static StackValue Merge(string key, StackValue first, StackValue second)
     {
+        if (second.Tag != MergeTag.None)
+        {
+            return second;
+        }
+
         if (first is StackScalar { IsNull: true } || second is StackScalar { IsNull: true })
         {
             return second is StackScalar { IsNull: true } ? first : second;

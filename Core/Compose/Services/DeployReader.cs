@@ -78,9 +78,15 @@ internal static class DeployReader
         }
 
         var (word, attempts) = (restart ?? "").Split(':', 2) is [var first, var second] ? (first, second) : (restart ?? "", "");
+        if (word == "no")
+        {
+            service.NoteCorrection(service.Value("restart")!.Location, "restart: \"no\" runs the service once");
+        }
+
         return word switch
         {
-            "" or "no" => null,
+            "" => null,
+            "no" => new RestartPolicy { Condition = Condition.None },
             "always" or "unless-stopped" => new RestartPolicy { Condition = Condition.Any },
             "on-failure" => new RestartPolicy
             {

@@ -20,24 +20,36 @@ internal sealed class EnvironmentReader(StackDirectory files, Func<string, strin
             var entry = value is StackMap ? service.MapOf("env_file", value) : null;
             var path = entry is null ? service.TextOf("env_file", value) : entry.Text("path") ?? throw new StackFileException(value.Location, "env_file: a path is required");
             var isRequired = entry?.Flag("required") ?? true;
-            entry?.Text("format");
+            var isRaw = entry?.Text("format") == "raw";
             entry?.End();
             foreach (var (name, text) in ReadFile(value.Location, path, isRequired).Select(KeyValues.Split))
             {
-                variables[name] = Fill(name, text);
+                variables[name] = Fill(service, name, text);
+                if (!isRaw && (text is ['"' or '\'', ..] || text.Contains(" #", StringComparison.Ordinal) || text.Contains("${", StringComparison.Ordinal)))
+                {
+                    service.Warnings.Note(value.Location, $"env_file: quotes, comments and ${{…}} stay in the value of {name}; \"swarmctl compose up\" reads {path} as Compose does");
+                }
             }
         }
 
         foreach (var (name, text) in service.Pairs("environment"))
         {
-            variables[name] = Fill(name, text);
+            variables[name] = Fill(service, name, text);
         }
 
         return variables.Select(v => v.Value is null ? v.Key : $"{v.Key}={v.Value}").Order(StringComparer.Ordinal);
     }
 
-    // A variable with a missing or empty value takes its local value. If it is not set locally, only its name is passed on.
-    private string? Fill(string name, string? text) => string.IsNullOrEmpty(text) ? valueOf(name) ?? text : text;
+    // A variable without a value takes its local value. If it is not set locally, only its name is passed on.
+    private string? Fill(MapReader service, string name, string? text)
+    {
+        if (text?.Length == 0 && valueOf(name) is { Length: > 0 })
+        {
+            service.NoteCorrection(service.Location, $"environment: {name} stays empty although it is set here");
+        }
+
+        return text ?? valueOf(name);
+    }
 
     private List<string> ReadFile(SourceLocation location, string path, bool isRequired)
     {

@@ -20,6 +20,8 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
         .Select(v => v is StackMap ? Long(service.MapOf("volumes", v)) : Short(service, v))
         .Concat(service.List("tmpfs", orOne: true).Select(v => service.ParseOf("tmpfs", v, ShortMounts.Tmpfs)));
 
+    public static bool IsAbsolute(string source) => IsOnWindows(source) || source[0] is '/' or '\\';
+
     private Mount Short(MapReader service, StackValue value)
     {
         var text = service.TextOf("volumes", value);
@@ -38,7 +40,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
         var mount = new Mount { Type = isPath ? MountType.Bind : MountType.Volume, Source = parts[0], Target = parts[1] };
         foreach (var mode in parts.Count == 3 ? parts[2].Split(',') : [])
         {
-            SetMode(mount, mode, service.Warnings);
+            SetMode(mount, mode, service);
         }
 
         return Resolve(mount, value.Location);
@@ -66,7 +68,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
     private static bool IsOnWindows(string path) => path is [var drive, ':', ..] && char.IsAsciiLetter(drive);
 
     // Docker ignores what it does not know, such as "z" on a machine without SELinux.
-    private static void SetMode(Mount mount, string mode, Warnings warnings)
+    private static void SetMode(Mount mount, string mode, MapReader service)
     {
         if (Propagations.FirstOrDefault(p => p.Item1 == mode) is { Item1: not null } propagation)
         {
@@ -82,7 +84,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
         }
         else if (mode is not ("z" or "Z" or "cached" or "delegated" or "consistent"))
         {
-            warnings.Ignored($"volumes: the mode {mode}");
+            service.Warnings.Ignored($"volumes: the mode {mode}", service.Location);
         }
     }
 
@@ -100,7 +102,13 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
         map.Text("consistency");
         if (map.Map("bind") is { } bind)
         {
-            mount.BindOptions = new Mount.Types.BindOptions { Propagation = bind.Word("propagation", Propagations) ?? default, Createmountpoint = bind.Flag("create_host_path") ?? false };
+            mount.BindOptions = new Mount.Types.BindOptions { Propagation = bind.Word("propagation", Propagations) ?? default, Createmountpoint = bind.Flag("create_host_path") ?? map.IsProject };
+            if (map.IsProject)
+            {
+                (mount.BindOptions.Nonrecursive, mount.BindOptions.Readonlynonrecursive, mount.BindOptions.Readonlyforcerecursive) = bind.Word(
+                    "recursive", ("enabled", (false, false, false)), ("disabled", (true, false, false)), ("writable", (false, true, false)), ("readonly", (false, false, true))) ?? default;
+            }
+
             bind.Ignore("volumes.bind.", "selinux", "recursive");
             bind.End();
         }
@@ -108,12 +116,13 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
         if (map.Map("volume") is { } volume)
         {
             mount.VolumeOptions = new Mount.Types.VolumeOptions { Nocopy = volume.Flag("nocopy") ?? false, Subpath = volume.Text("subpath") ?? "" };
+            volume.Pairs("labels").ToList().ForEach(label => mount.VolumeOptions.Labels[label.Name] = label.Text ?? "");
             volume.End();
         }
 
         if (map.Map("tmpfs") is { } tmpfs)
         {
-            mount.TmpfsOptions = new Mount.Types.TmpfsOptions { SizeBytes = tmpfs.Parse("size", Sizes.Parse), Mode = tmpfs.Parse("mode", FileModes.Parse) };
+            mount.TmpfsOptions = new Mount.Types.TmpfsOptions { SizeBytes = tmpfs.Parse("size", Sizes.Parse), Mode = map.IsProject ? tmpfs.Mode("mode") ?? 0 : tmpfs.Parse("mode", FileModes.Parse) };
             tmpfs.End();
         }
 
@@ -127,7 +136,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
         if (mount.Type == MountType.Bind)
         {
             mount.Source = mount.Source.Length == 0 ? throw new StackFileException(location, "volumes: a bind mount must have a source")
-                : IsOnWindows(mount.Source) || mount.Source[0] is '/' or '\\' ? mount.Source
+                : IsAbsolute(mount.Source) ? mount.Source
                 : files.PathOf(mount.Source);
         }
         else if (mount.Type == MountType.Volume && mount.Source.Length > 0)

@@ -14,22 +14,19 @@ internal static class PortReader
         {
             Mode = deploy.Word("endpoint_mode", ("vip", EndpointSpec.Types.ResolutionMode.Vip), ("dnsrr", EndpointSpec.Types.ResolutionMode.Dnsrr)) ?? default,
         };
-        endpoint.Ports.AddRange(service.List("ports").SelectMany(v => v is StackMap ? Long(service.MapOf("ports", v)) : Short(service, v)).OrderBy(p => p.PublishedPort));
+        endpoint.Ports.AddRange(service.List("ports").SelectMany(v => Read(service, v)).OrderBy(p => p.PublishedPort));
         return endpoint;
     }
 
-    // An address before the ports belongs to one machine: a service is published on all.
-    private static IReadOnlyList<PortConfig> Short(MapReader service, StackValue value)
+    private static IReadOnlyList<PortConfig> Read(MapReader service, StackValue value)
     {
-        var text = service.TextOf("ports", value);
-        var colon = text.LastIndexOf(':');
-        var before = colon < 0 ? -1 : text.LastIndexOf(':', Math.Max(0, colon - 1), Math.Max(0, colon));
-        if (before >= 0)
+        var ports = value is StackMap ? Long(service.MapOf("ports", value)) : service.ParseOf("ports", value, Ports.Parse);
+        if (ports[0].HostIp.Length > 0)
         {
-            service.Warnings.Ignored($"ports: the address {text[..before]}");
+            service.NoteCorrection(value.Location, $"ports: the port listens only on {ports[0].HostIp}");
         }
 
-        return service.ParseOf("ports", new StackScalar(value.Location, text[(before + 1)..].Replace("$", "$$", StringComparison.Ordinal), true), Ports.Parse);
+        return ports;
     }
 
     private static IReadOnlyList<PortConfig> Long(MapReader map)
@@ -40,9 +37,10 @@ internal static class PortReader
         foreach (var port in ports)
         {
             port.PublishMode = mode;
+            port.HostIp = map.Parse("host_ip", Ports.HostAddress) ?? port.HostIp;
         }
 
-        map.Ignore("ports.", "name", "host_ip", "app_protocol");
+        map.Ignore("ports.", "name", "app_protocol");
         map.End();
         return ports;
     }

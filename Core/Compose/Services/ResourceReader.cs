@@ -22,7 +22,8 @@ internal static class ResourceReader
         {
             requirements.Reservations = Amounts(reservations);
             requirements.Reservations.Generic.AddRange(reservations.List("generic_resources").Select(v => Generic(reservations, v)));
-            reservations.Ignore("deploy.resources.reservations.", "devices");
+            reservations.Ignore("deploy.resources.reservations.", service.IsProject ? [] : ["devices"]);
+            reservations.Has("devices");
             reservations.End();
         }
 

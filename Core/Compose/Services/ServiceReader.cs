@@ -1,5 +1,4 @@
 using SwarmOrleans.Compose.Stacks;
-using SwarmOrleans.Compose.Variables;
 using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
 
@@ -12,24 +11,31 @@ namespace SwarmOrleans.Compose.Services;
 /// <param name="valueOf">Variables for those that are named without a value.</param>
 internal sealed class ServiceReader(string stack, DeclaredObjects declared, StackDirectory files, Func<string, string?> valueOf)
 {
-    // Those of a single machine. What stands here is known and has no effect.
+    // Those of a single machine. They have no effect unless ProjectServiceReader reads them.
     private static readonly string[] Ignored =
     [
-        "annotations", "attach", "blkio_config", "build", "cgroup", "cgroup_parent", "cgroupns_mode", "container_name", "cpu_count", "cpu_percent", "cpu_period", "cpu_quota", "cpu_rt_period",
+        "annotations", "attach", "blkio_config", "build", "cgroup", "cgroup_parent", "cgroupns_mode", "cpu_count", "cpu_percent", "cpu_period", "cpu_quota", "cpu_rt_period",
         "cpu_rt_runtime", "cpu_shares", "cpuset", "depends_on", "develop", "device_cgroup_rules", "devices", "domainname", "expose", "external_links", "gpus", "ipc", "label_file", "links",
         "mac_address", "mem_swappiness", "memswap_limit", "models", "network_mode", "oom_kill_disable", "pid", "platform", "post_start", "pre_start", "pre_stop", "privileged", "profiles",
-        "provider", "pull_policy", "pull_refresh_after", "runtime", "security_opt", "shm_size", "storage_opt", "use_api_socket", "userns_mode", "uts",
+        "provider", "pull_policy", "pull_refresh_after", "runtime", "security_opt", "shm_size", "storage_opt", "use_api_socket", "userns_mode", "uts", "volume_driver", "volumes_from",
     ];
 
     private readonly ContainerReader _containers = new(stack, declared, files, valueOf);
+    private readonly ProjectServiceReader _project = new(stack, files);
 
     public ServiceSpec Read(string key, MapReader service)
     {
-        service.Refuse("extends", "not supported in stack files; merge files by repeating -c");
-        service.Refuse("volumes_from", "declare a top-level volume and mount it in each service");
-        service.Refuse("volume_driver", "set the driver in the top-level volumes section");
-        var image = service.Text("image") is { Length: > 0 } given ? given : throw new StackFileException(service.Location, $"services.{key}: an image is required; stack deploy does not build images");
-        var deploy = service.Map("deploy") ?? new MapReader(new StackMap(service.Location, []), new Interpolation(valueOf), service.Warnings);
+        if (!service.IsProject)
+        {
+            service.Refuse("extends", "not supported in stack files; merge files by repeating -c, or use \"swarmctl compose up\"");
+            service.Refuse("volumes_from", "declare a top-level volume and mount it in each service");
+            service.Refuse("volume_driver", "set the driver in the top-level volumes section");
+        }
+
+        var image = service.IsProject ? _project.ImageOf(key, service)
+            : service.Text("image") is { Length: > 0 } given ? given
+            : throw new StackFileException(service.Location, $"services.{key}: an image is required; stack deploy does not build images");
+        var deploy = service.Map("deploy") ?? service.MapOf("deploy", new StackMap(service.Location, []));
         var limits = deploy.Map("resources");
         var spec = new ServiceSpec
         {
@@ -52,6 +58,11 @@ internal sealed class ServiceReader(string stack, DeclaredObjects declared, Stac
         spec.Annotations.Labels[StackNames.ImageLabel] = image;
         DeployReader.SetMode(spec, deploy, service.Whole("scale"));
         deploy.End();
+        if (service.IsProject)
+        {
+            _project.Apply(spec, service);
+        }
+
         service.Ignore("", Ignored);
         service.End();
         return spec;

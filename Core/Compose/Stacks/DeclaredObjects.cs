@@ -30,6 +30,8 @@ internal sealed class DeclaredObjects
 
     public IEnumerable<Declaration> Configs => _configs.Values;
 
+    public IEnumerable<string> ExternalVolumes => _volumes.Values.Where(v => v.IsExternal).Select(v => v.Name);
+
     /// <summary>The networks that services have asked for; those that none uses are not made.</summary>
     public IEnumerable<Declaration> UsedNetworks => _used.Values;
 

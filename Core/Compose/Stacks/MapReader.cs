@@ -7,7 +7,7 @@ using SwarmOrleans.Compose.Yaml;
 namespace SwarmOrleans.Compose.Stacks;
 
 /// <summary>Reads one YAML mapping and interpolates its values. <see cref="End"/> rejects the keys that were never read.</summary>
-internal sealed class MapReader(StackMap map, Interpolation variables, Warnings warnings)
+internal sealed class MapReader(StackMap map, Interpolation? variables, Warnings warnings)
 {
     private const string Extension = "x-";
 
@@ -16,6 +16,11 @@ internal sealed class MapReader(StackMap map, Interpolation variables, Warnings 
     public SourceLocation Location => map.Location;
 
     public Warnings Warnings => warnings;
+
+    /// <summary>The mapping is part of a Compose project: it is already interpolated, and has the meaning of <c>docker compose</c>.</summary>
+    public bool IsProject => variables is null;
+
+    public static MapReader ForProject(StackMap map, Warnings warnings) => new(map, null, warnings);
 
     /// <summary>The value of a key; null when it is not given, or given without a value.</summary>
     public StackValue? Value(string key)
@@ -36,18 +41,7 @@ internal sealed class MapReader(StackMap map, Interpolation variables, Warnings 
     /// <summary>A value in one of the grammars that flags have too.</summary>
     public T? Parse<T>(string key, Func<string, string, T> parse) => Value(key) is { } value ? ParseOf(key, value, parse) : default;
 
-    public T ParseOf<T>(string key, StackValue value, Func<string, string, T> parse)
-    {
-        var text = TextOf(key, value);
-        try
-        {
-            return parse(key, text);
-        }
-        catch (InvalidValueException e)
-        {
-            throw new StackFileException(value.Location, e.Message);
-        }
-    }
+    public T ParseOf<T>(string key, StackValue value, Func<string, string, T> parse) => StackFileException.At(value.Location, () => parse(key, TextOf(key, value)));
 
     public Duration? Duration(string key) => Parse(key, Durations.Parse);
 
@@ -150,7 +144,7 @@ internal sealed class MapReader(StackMap map, Interpolation variables, Warnings 
 
         try
         {
-            return variables.Apply(scalar.Text, note => warnings.Note(scalar.Location, $"{key}: {note}"));
+            return variables?.Apply(scalar.Text, note => warnings.Note(scalar.Location, $"{key}: {note}")) ?? scalar.Text;
         }
         catch (FormatException e)
         {
@@ -158,15 +152,27 @@ internal sealed class MapReader(StackMap map, Interpolation variables, Warnings 
         }
     }
 
-    /// <summary>Names keys that are known and have no effect in a swarm.</summary>
+    /// <summary>Reports those of the keys that have not been read as having no effect.</summary>
     public void Ignore(string where, params ReadOnlySpan<string> keys)
     {
         foreach (var key in keys)
         {
-            if (Has(key))
+            if (_known.Add(key) && map[key] is not null)
             {
-                warnings.Ignored(where + key);
+                Unsupported(key, where);
             }
+        }
+    }
+
+    /// <summary>Reports a key whose value has no effect.</summary>
+    public void Unsupported(string key, string where = "") => warnings.Ignored(where + key, map.Entries.First(e => e.Key == key).Location);
+
+    /// <summary>Warns about a stack file's value that <c>docker stack deploy</c> reads differently.</summary>
+    public void NoteCorrection(SourceLocation location, string text)
+    {
+        if (!IsProject)
+        {
+            warnings.Note(location, $"{text}, unlike with docker stack deploy");
         }
     }
 

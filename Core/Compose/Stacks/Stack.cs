@@ -22,6 +22,9 @@ public sealed record Stack(
 {
     /// <summary>Where each object stands, by kind and name: <c>service shop_web</c>.</summary>
     public IReadOnlyDictionary<string, SourceLocation> Locations { get; init; } = new Dictionary<string, SourceLocation>();
+
+    /// <summary>The names of the volumes that are declared as external.</summary>
+    public IReadOnlyList<string> ExternalVolumes { get; init; } = [];
 }
 
 /// <summary>A network, secret or config of a stack.</summary>

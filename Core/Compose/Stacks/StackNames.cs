@@ -8,6 +8,9 @@ public static class StackNames
     /// <summary>The label whose value is the stack's name.</summary>
     public const string StackLabel = "com.docker.stack.namespace";
 
+    /// <summary>Takes the place of <see cref="StackLabel"/> on an object that outlives its stack.</summary>
+    public const string RetainedLabel = "swarmorleans.retained-for";
+
     /// <summary>The label with the image as the file names it.</summary>
     public const string ImageLabel = "com.docker.stack.image";
 

@@ -14,9 +14,8 @@ namespace SwarmOrleans.Compose.Stacks;
 public sealed class StackReader(string stack, IStackFiles files, Func<string, string?> valueOf)
 {
     private const int LargestConfig = 1_024_000;
-    private const string DefaultDriver = "overlay";
 
-    private readonly Interpolation _variables = new(valueOf);
+    private readonly Interpolation _variables = new(valueOf) { IsForStack = true };
 
     private StackDirectory? _home;
 
@@ -26,33 +25,44 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     /// <summary>Those of them in whose place there is nothing, since they are not set.</summary>
     public IReadOnlyCollection<string> MissingVariables => _variables.Missing;
 
+    /// <summary>False to validate only: secrets and configs stay empty.</summary>
+    internal bool ReadsContent { get; init; } = true;
+
     /// <summary>Reads files of which later ones add to earlier ones, or take their place.</summary>
     /// <param name="contents">Name and content of each; at least one.</param>
     /// <exception cref="StackFileException">One of them cannot be used.</exception>
     public Stack Read(IReadOnlyList<(string File, byte[] Content)> contents)
     {
         ArgumentNullException.ThrowIfNull(contents);
-        _home = new StackDirectory(files, contents[0].File);
-        var merged = contents.Select(c => YamlFile.Read(c.File, c.Content)).Aggregate(StackMerge.Merge);
-        var warnings = new Warnings();
-        var file = new MapReader(merged, _variables, warnings);
+        return Read(new MapReader(StackMerge.Read(contents), _variables, new Warnings()), new StackDirectory(files, contents[0].File));
+    }
+
+    /// <summary>Reads merged stack files or a loaded Compose project.</summary>
+    internal Stack Read(MapReader file, StackDirectory home)
+    {
+        _home = home;
         CheckVersion(file);
         file.Text("name");
         file.Ignore("", "models");
-        file.Refuse("include", "merge files by repeating -c");
+        file.Refuse("include", "merge files by repeating -c, or use \"swarmctl compose up\"");
         var declared = new DeclaredObjects(stack, file);
         var reader = new ServiceReader(stack, declared, _home, valueOf);
         var services = file.Named("services").Select(s => reader.Read(s.Name, file.MapOf($"services.{s.Name}", s.Value))).ToList();
         file.End();
         declared.EndVolumes();
+
+        // Compose does not read the files of secrets and configs that no enabled service uses.
+        var secrets = services.SelectMany(s => s.Task.Container.Secrets).Select(s => s.SecretName).ToHashSet(StringComparer.Ordinal);
+        var configs = services.SelectMany(s => s.Task.Container.Configs).Select(c => c.ConfigName).ToHashSet(StringComparer.Ordinal);
         return new Stack(
-            [.. declared.UsedNetworks.Select(ReadNetwork)],
-            [.. declared.Secrets.Select(ReadSecret)],
-            [.. declared.Configs.Select(ReadConfig)],
+            [.. declared.UsedNetworks.Select(n => NetworkReader.Read(stack, n))],
+            [.. declared.Secrets.Where(s => !file.IsProject || secrets.Contains(s.Name)).Select(ReadSecret)],
+            [.. declared.Configs.Where(c => !file.IsProject || configs.Contains(c.Name)).Select(ReadConfig)],
             services,
-            warnings.IgnoredKeys,
-            warnings.Notes)
+            file.Warnings.IgnoredKeys,
+            file.Warnings.Notes)
         {
+            ExternalVolumes = [.. declared.ExternalVolumes],
             Locations = file.Named("services").Select(s => (Kind: "service", Name: StackNames.Scoped(stack, s.Name), s.Value.Location))
                 .Concat(declared.UsedNetworks.Select(n => (Kind: "network", n.Name, n.Location)))
                 .Concat(declared.Secrets.Select(s => (Kind: "secret", s.Name, s.Location)))
@@ -65,73 +75,16 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     {
         if (file.Text("version") is { Length: > 0 } version && version.Split('.')[0] != "3")
         {
-            throw new StackFileException(file.Value("version")!.Location, $"version: \"{version}\" is not supported; use 3.0 to 3.13, or omit the version");
+            throw new StackFileException(file.Value("version")!.Location, $"version: \"{version}\" is not supported; use 3.0 to 3.13, omit the version, or use \"swarmctl compose up\"");
         }
-    }
-
-    private StackObject<NetworkSpec> ReadNetwork(Declaration network)
-    {
-        if (network.IsExternal)
-        {
-            return new StackObject<NetworkSpec>(network.Name, null);
-        }
-
-        var map = network.Map;
-        var spec = new NetworkSpec
-        {
-            Annotations = StackNames.Annotations(stack, network.Name, map?.Pairs("labels") ?? []),
-            DriverConfig = new Driver { Name = map?.Text("driver") is { Length: > 0 } driver ? driver : DefaultDriver },
-            Internal = map?.Flag("internal") ?? false,
-            Attachable = map?.Flag("attachable") ?? false,
-            Ipv6Enabled = map?.Flag("enable_ipv6") ?? false,
-            Ipam = ReadIpam(map?.Map("ipam")),
-        };
-        foreach (var (name, text) in map?.Pairs("driver_opts") ?? [])
-        {
-            spec.DriverConfig.Options[name] = text ?? "";
-        }
-
-        map?.Ignore("networks.", "enable_ipv4");
-        map?.End();
-        return new StackObject<NetworkSpec>(network.Name, spec);
-    }
-
-    private static IPAMOptions? ReadIpam(MapReader? map)
-    {
-        if (map is null)
-        {
-            return null;
-        }
-
-        var ipam = new IPAMOptions { Driver = new Driver { Name = map.Text("driver") ?? "" } };
-        foreach (var (name, text) in map.Pairs("options"))
-        {
-            ipam.Driver.Options[name] = text ?? "";
-        }
-
-        foreach (var value in map.List("config"))
-        {
-            var range = map.MapOf("ipam.config", value);
-            var config = new IPAMConfig { Subnet = range.Text("subnet") ?? "", Gateway = range.Text("gateway") ?? "", Range = range.Text("ip_range") ?? "" };
-            foreach (var (name, text) in range.Pairs("aux_addresses"))
-            {
-                config.Reserved[name] = text ?? "";
-            }
-
-            range.End();
-            ipam.Configs.Add(config);
-        }
-
-        map.End();
-        return ipam;
     }
 
     private StackObject<SecretSpec> ReadSecret(Declaration secret) => secret.IsExternal ? new(secret.Name, null) : new(secret.Name, new SecretSpec
     {
         Annotations = StackNames.Annotations(stack, secret.Name, secret.Map?.Pairs("labels") ?? []),
         Driver = ReadDriver(secret.Map),
-        Data = secret.Map?.Text("driver") is { Length: > 0 } ? ByteString.Empty : ReadContent("secret", secret),
         Templating = ReadTemplating(secret.Map),
+        Data = secret.Map?.Text("driver") is { Length: > 0 } ? ByteString.Empty : ReadContent("secret", secret),
     });
 
     private StackObject<ConfigSpec> ReadConfig(Declaration config) => config.IsExternal ? new(config.Name, null) : new(config.Name, new ConfigSpec
@@ -165,9 +118,9 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
         var map = declared.Map ?? throw new StackFileException(declared.Location, $"the {kind} \"{declared.Key}\" has no file");
         var (file, text, variable) = (map.Text("file"), map.Text("content"), map.Text("environment"));
         map.End();
-        if (text is not null)
+        if (text is not null || !ReadsContent)
         {
-            return ByteString.CopyFromUtf8(text);
+            return ByteString.CopyFromUtf8(text ?? "");
         }
 
         if (variable is not null)

@@ -1,54 +1,42 @@
 using SwarmOrleans.Compose.Merging;
+using SwarmOrleans.Compose.Services;
 using SwarmOrleans.Compose.Variables;
 using SwarmOrleans.Compose.Yaml;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
 
 namespace SwarmOrleans.Compose.Stacks;
 
-/// <summary>Prints the merged stack files with anchors resolved and variables interpolated.</summary>
+/// <summary>Prints merged stack files.</summary>
 public static class StackText
 {
     private static readonly string[] WithVariables = ["services", "networks", "volumes", "secrets", "configs"];
 
-    /// <param name="contents">Name and content of each file.</param>
-    /// <param name="valueOf">Variables; null to leave them as they are written.</param>
+    /// <summary>Resolves anchors only.</summary>
     /// <exception cref="StackFileException">A file cannot be read.</exception>
-    public static string Write(IReadOnlyList<(string File, byte[] Content)> contents, Func<string, string?>? valueOf)
+    public static string WriteRaw(IReadOnlyList<(string File, byte[] Content)> contents) => YamlText.Write(StackMerge.Read(contents));
+
+    /// <summary>Validates the files, and resolves variables, environment files and paths, so that the output deploys to the same result from any directory.</summary>
+    /// <exception cref="StackFileException">A file is invalid.</exception>
+    public static string Write(IReadOnlyList<(string File, byte[] Content)> contents, IStackFiles files, Func<string, string?> valueOf)
     {
-        ArgumentNullException.ThrowIfNull(contents);
-        var merged = contents.Select(c => YamlFile.Read(c.File, c.Content)).Aggregate(StackMerge.Merge);
-        var variables = valueOf is null ? null : new Interpolation(valueOf);
-        var root = new YamlMappingNode();
-        foreach (var entry in merged.Entries)
-        {
-            root.Add(entry.Key, Node(entry.Value, WithVariables.Contains(entry.Key) ? variables : null));
-        }
+        var stack = new StackReader("stack", files, valueOf) { ReadsContent = false }.Read(contents);
+        var home = new StackDirectory(files, contents[0].File);
+        var variables = new Interpolation(valueOf) { IsForStack = true };
+        var file = WithVariables.Aggregate(StackMerge.Read(contents), (map, key) => map.Rewrite(key, variables.Apply))
+            .Rewrite("services", all => all.NewMap(all.Children().Zip(stack.Services, (e, spec) => (e.Key, (StackValue?)WithEnvironment((StackMap)e.Value, spec.Task.Container.Env)))))
+            .Rewrite("services.*.volumes.*", mount => mount.Child("type").AsText() == "bind" ? ((StackMap)mount).Rewrite("source", Absolute)
+                : mount.AsText()?.Split(':', 2) is [['.' or '~', ..] source, var rest] ? mount.NewText($"{home.PathOf(source)}:{rest}")
+                : mount)
+            .Rewrite("secrets.*.file", Absolute).Rewrite("configs.*.file", Absolute);
+        return YamlText.Write(WithVariables.Aggregate(file, (map, key) => map.Rewrite(key, TreeInterpolation.Escape)));
 
-        using var text = new StringWriter { NewLine = "\n" };
-        new YamlStream(new YamlDocument(root)).Save(text, assignAnchors: false);
-
-        // Drops the YAML document end marker.
-        return text.ToString().Replace("\n...\n", "\n", StringComparison.Ordinal);
+        StackValue Absolute(StackValue path) => path.AsText() is { Length: > 0 } text && !MountReader.IsAbsolute(text) ? path.NewText(home.PathOf(text)) : path;
     }
 
-    private static YamlNode Node(StackValue value, Interpolation? variables) => value switch
+    private static StackMap WithEnvironment(StackMap service, IEnumerable<string> variables)
     {
-        StackMap map => new YamlMappingNode(map.Entries.SelectMany(e => (YamlNode[])[new YamlScalarNode(e.Key), Node(e.Value, variables)])),
-        StackList list => new YamlSequenceNode(list.Items.Select(i => Node(i, variables))),
-        StackScalar scalar => Scalar(scalar, variables),
-        _ => throw new StackFileException(value.Location, "unknown value type"),
-    };
-
-    private static YamlScalarNode Scalar(StackScalar scalar, Interpolation? variables)
-    {
-        try
-        {
-            return new YamlScalarNode(variables?.Apply(scalar.Text) ?? scalar.Text) { Style = scalar.IsQuoted ? ScalarStyle.DoubleQuoted : ScalarStyle.Any };
-        }
-        catch (FormatException e)
-        {
-            throw new StackFileException(scalar.Location, e.Message);
-        }
+        var written = service["environment"];
+        var isComplete = service["env_file"] is null && written.Children().All(e => e.Value.AsText() is not null)
+            && written.AsItems().All(i => i.AsText()?.Contains('=', StringComparison.Ordinal) != false);
+        return isComplete ? service : service.With("env_file", null).With("environment", service.NewList(variables.Select(service.NewText)));
     }
 }

@@ -3,28 +3,37 @@ using System.Text;
 namespace SwarmOrleans.Compose.Variables;
 
 /// <summary>
-/// Puts the values of variables into a text: <c>$A</c>, <c>${A}</c>, <c>${A:-if unset or empty}</c>, <c>${A-if unset}</c>, <c>${A:+if set}</c>, <c>${A+if set}</c>,
-/// <c>${A:?why it is needed}</c>, <c>${A?why}</c>; the text after the sign may hold variables in braces itself. <c>$$</c> is a dollar sign.
+/// Compose's interpolation: <c>$A</c>, <c>${A}</c>, <c>${A:-if unset or empty}</c>, <c>${A-if unset}</c>, <c>${A:+if not empty}</c>, <c>${A+if set}</c>,
+/// <c>${A:?error}</c> and <c>${A?error}</c>. The text after the operator is interpolated too. <c>$$</c> is a dollar sign.
 /// </summary>
 /// <param name="valueOf">Null for a variable that is not set.</param>
 internal sealed class Interpolation(Func<string, string?> valueOf)
 {
     private const int MaxDepth = 20;
 
-    /// <summary>The variables that were asked for.</summary>
+    // Each line of a .env file can double a value.
+    private const int MaxExpansion = 16 << 20;
+
+    private long _expanded;
+
+    /// <summary>The variables that were referenced.</summary>
     public HashSet<string> Used { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Those that are not set and have no text in their place.</summary>
-    public HashSet<string> Missing { get; } = new(StringComparer.Ordinal);
+    /// <summary>The variables that are not set and have no default.</summary>
+    public HashSet<string> Missing { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>The text with the values in it.</summary>
+    /// <summary>An unset <c>$NAME</c> inside a default stays as it is written: stack files have password hashes there.</summary>
+    public bool IsForStack { get; init; }
+
+    /// <summary>The text that interpolates to <paramref name="text"/>.</summary>
+    public static string Escape(string text) => text.Replace("$", "$$", StringComparison.Ordinal);
+
     /// <param name="text">As written.</param>
     /// <param name="note">Receives warnings about surprising interpolation.</param>
-    /// <exception cref="FormatException">The text is not of one of the forms, or a variable is needed and missing.</exception>
-    public string Apply(string text, Action<string>? note = null) => text.Contains('$', StringComparison.Ordinal) ? Apply(text, note, new StringBuilder()) : text;
+    /// <exception cref="FormatException">The syntax is invalid, or a required variable is not set.</exception>
+    public string Apply(string text, Action<string>? note = null) => text.Contains('$', StringComparison.Ordinal) ? Expand(text, IsForStack ? note : null, 0) : text;
 
-    // The text after a sign stands as it is, other dollar signs too, but for variables in braces.
-    private string Nested(string text, int depth)
+    private string Expand(string text, Action<string>? note, int depth)
     {
         if (depth > MaxDepth)
         {
@@ -32,105 +41,69 @@ internal sealed class Interpolation(Func<string, string?> valueOf)
         }
 
         var result = new StringBuilder();
-        var at = 0;
-        for (var start = text.IndexOf("${", StringComparison.Ordinal); start >= 0; start = text.IndexOf("${", at, StringComparison.Ordinal))
+        for (var at = 0; at < text.Length; at++)
         {
-            var end = EndOf(text, start + 2);
-            result.Append(text, at, start - at).Append(Braced(text[(start + 2)..end], depth));
-            at = end + 1;
-        }
+            switch (text.AsSpan(at))
+            {
+                case ['$', '$', ..]:
+                    result.Append(text[at++]);
+                    if (depth > 0)
+                    {
+                        note?.Invoke("$$ in a default is one dollar sign, as in Compose; docker stack deploy keeps both");
+                    }
 
-        return result.Append(text, at, text.Length - at).ToString();
-    }
-
-    private string Apply(string text, Action<string>? note, StringBuilder result)
-    {
-        var (isValid, hasLostSigns) = (true, false);
-        for (var at = 0; at < text.Length;)
-        {
-            if (text[at] != '$')
-            {
-                result.Append(text[at++]);
+                    break;
+                case ['$', '{', ..]:
+                    var end = EndOf(text, at + 2);
+                    result.Append(Braced(text[(at + 2)..end], note, depth));
+                    at = end;
+                    break;
+                case ['$', ..] when NameAt(text, at + 1) is { Length: > 0 } name:
+                    at += name.Length;
+                    result.Append(Unbraced(name, text.AsSpan(at + 1), note, depth));
+                    break;
+                default:
+                    result.Append(text[at]);
+                    break;
             }
-            else if (at + 1 < text.Length && text[at + 1] == '$')
-            {
-                result.Append('$');
-                at += 2;
-            }
-            else if (at + 1 < text.Length && text[at + 1] == '{')
-            {
-                var end = EndOf(text, at + 2);
-                result.Append(Braced(text[(at + 2)..end], 0));
-                (at, isValid) = (end + 1, true);
-            }
-            else if (Unbraced(text, at + 1) is { Length: > 0 } inner)
-            {
-                result.Append(Braced(inner, 0));
-                (at, isValid) = (at + 1 + inner.Length, true);
-                if (inner.AsSpan().IndexOfAny('-', '?') is > 0 and var sign)
-                {
-                    note?.Invoke($"${inner} is read as ${{{inner}}}; write ${{{inner[..sign].TrimEnd(':')}}}{inner[sign..]} to keep the rest");
-                }
-            }
-            else
-            {
-                // As the stock client does, which looks at the last dollar sign only: a password hash loses its signs.
-                (at, isValid, hasLostSigns) = (at + 1, false, true);
-            }
-        }
-
-        if (!isValid)
-        {
-            throw Invalid(text);
-        }
-
-        if (hasLostSigns)
-        {
-            note?.Invoke($"\"{text}\" loses its dollar signs, and what looks like a variable after them; write $$ for each dollar sign");
         }
 
         return result.ToString();
     }
 
-    // Without braces the stock client takes the same forms as with them, up to the end of the text or a closing brace.
-    private static string Unbraced(string text, int start)
+    private string Unbraced(string name, ReadOnlySpan<char> rest, Action<string>? note, int depth)
     {
-        var name = NameAt(text, start);
-        var after = start + name.Length;
-        var sign = after < text.Length && text[after] == ':' ? after + 1 : after;
-        if (name.Length == 0 || sign >= text.Length || text[sign] is not ('-' or '?'))
+        if (IsForStack && depth > 0 && valueOf(name) is null)
         {
-            return name;
+            note?.Invoke("an unset $NAME in a default is kept as text; compose up replaces it with an empty string");
+            return $"${name}";
         }
 
-        var end = text.IndexOf('}', sign);
-        return end < 0 ? text[start..] : text[start..end];
+        if (rest is ['-' or '?', ..] or [':', '-' or '?', ..])
+        {
+            note?.Invoke($"the text after ${name} is kept, as in Compose; docker stack deploy reads it as a default. Write ${{{name}}}");
+        }
+
+        return ValueOrNothing(name);
     }
 
-    private string Braced(string inner, int depth)
+    private string Braced(string inner, Action<string>? note, int depth)
     {
         var name = NameAt(inner, 0);
-        var rest = inner[name.Length..];
-        if (name.Length == 0)
-        {
-            throw Invalid($"${{{inner}}}");
-        }
-
-        if (rest.Length == 0)
+        if (name.Length > 0 && name.Length == inner.Length)
         {
             return ValueOrNothing(name);
         }
 
-        var countsEmpty = rest[0] == ':';
-        var sign = rest.Length > (countsEmpty ? 1 : 0) ? rest[countsEmpty ? 1 : 0] : ' ';
-        var word = sign == ' ' ? "" : rest[(countsEmpty ? 2 : 1)..];
-        var value = ValueOf(name);
-        var isThere = countsEmpty ? !string.IsNullOrEmpty(value) : value is not null;
-        return sign switch
+        var (countsEmpty, rest) = inner[name.Length..] is [':', .. var after] ? (true, after) : (false, inner[name.Length..]);
+        var value = name.Length > 0 ? ValueOf(name) : throw Invalid($"${{{inner}}}");
+        var isSet = countsEmpty ? !string.IsNullOrEmpty(value) : value is not null;
+        return rest switch
         {
-            '-' => isThere ? value! : Nested(word, depth + 1),
-            '+' => isThere ? Nested(word, depth + 1) : "",
-            '?' => isThere ? value! : throw new FormatException($"the variable {name} must be set{(word.Length > 0 ? $": {Nested(word, depth + 1)}" : "")}"),
+            ['-' or '?', ..] when isSet => value!,
+            ['-', .. var word] => Expand(word, note, depth + 1),
+            ['+', .. var word] => isSet ? Expand(word, note, depth + 1) : "",
+            ['?', .. var word] => throw new FormatException($"the variable {name} must be set{(word.Length > 0 ? $": {Expand(word, note, depth + 1)}" : "")}"),
             _ => throw Invalid($"${{{inner}}}"),
         };
     }
@@ -149,7 +122,9 @@ internal sealed class Interpolation(Func<string, string?> valueOf)
     private string? ValueOf(string name)
     {
         Used.Add(name);
-        return valueOf(name);
+        var value = valueOf(name);
+        _expanded += value?.Length ?? 0;
+        return _expanded <= MaxExpansion ? value : throw new FormatException($"variables expand to more than {MaxExpansion >> 20} MiB");
     }
 
     private static string NameAt(string text, int start)
@@ -163,20 +138,20 @@ internal sealed class Interpolation(Func<string, string?> valueOf)
         return text[start..end];
     }
 
-    // The brace that closes this one, past those of variables inside.
+    // The matching brace, so that a default can be JSON; the last one if the braces are unbalanced.
     private static int EndOf(string text, int start)
     {
         var open = 1;
         for (var at = start; at < text.Length; at++)
         {
-            open += text[at] == '{' && text[at - 1] == '$' ? 1 : text[at] == '}' ? -1 : 0;
+            open += text[at] == '{' ? 1 : text[at] == '}' ? -1 : 0;
             if (open == 0)
             {
                 return at;
             }
         }
 
-        throw Invalid(text);
+        return text.LastIndexOf('}') is var last && last >= start ? last : throw Invalid(text);
     }
 
     private static FormatException Invalid(string text) =>

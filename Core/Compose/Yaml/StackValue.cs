@@ -1,7 +1,23 @@
 namespace SwarmOrleans.Compose.Yaml;
 
 /// <summary>A value of a stack file, with its source location.</summary>
-internal abstract record StackValue(SourceLocation Location);
+internal abstract record StackValue(SourceLocation Location)
+{
+    public MergeTag Tag { get; init; }
+}
+
+/// <summary>How a value is merged with that of an earlier file.</summary>
+internal enum MergeTag
+{
+    /// <summary>By the rule for its key.</summary>
+    None,
+
+    /// <summary><c>!reset</c> removes the key.</summary>
+    Reset,
+
+    /// <summary><c>!override</c> replaces the whole value.</summary>
+    Override,
+}
 
 /// <summary>A single value.</summary>
 /// <param name="Location">Where it stands.</param>

@@ -21,7 +21,14 @@ internal sealed class YamlFile
     /// <param name="file">Its name, for messages.</param>
     /// <param name="content">Text in UTF-8, or in UTF-16 or UTF-32 with a byte-order mark.</param>
     /// <exception cref="StackFileException">It is no YAML, or not a map at its top.</exception>
-    public static StackMap Read(string file, ReadOnlySpan<byte> content)
+    public static StackMap Read(string file, ReadOnlySpan<byte> content) => ReadDocuments(file, content) switch
+    {
+        [var only] => only,
+        var several => throw new StackFileException(several[1].Location, "multiple YAML documents are not supported; use one file for each"),
+    };
+
+    /// <summary>Reads the documents of a file; there is at least one.</summary>
+    public static IReadOnlyList<StackMap> ReadDocuments(string file, ReadOnlySpan<byte> content)
     {
         var start = new SourceLocation(file, 1, 1);
         if (content.Length > LargestFile)
@@ -39,22 +46,17 @@ internal sealed class YamlFile
             throw new StackFileException(start, e.Message);
         }
 
-        return new YamlFile(file).Read(text) is StackMap map ? map : throw new StackFileException(start, "the top level must be a mapping, with keys like \"services:\"");
+        return new YamlFile(file).Read(text).ConvertAll(d => d as StackMap ?? throw new StackFileException(start, "the top level must be a mapping, with keys like \"services:\""));
     }
 
-    private StackValue Read(string text)
+    private List<StackValue> Read(string text)
     {
         try
         {
             new YamlStructureCheck(_file, MaxDepth).Check(text);
             var stream = new YamlStream();
             stream.Load(new StringReader(text));
-            return stream.Documents.Count switch
-            {
-                1 => Convert(stream.Documents[0].RootNode, 0),
-                0 => throw new StackFileException(new SourceLocation(_file, 1, 1), "the file is empty"),
-                _ => throw new StackFileException(At(stream.Documents[1].RootNode.Start), "multiple YAML documents are not supported; use one file for each"),
-            };
+            return stream.Documents.Count > 0 ? [.. stream.Documents.Select(d => Convert(d.RootNode, 0))] : throw new StackFileException(new SourceLocation(_file, 1, 1), "the file is empty");
         }
         catch (YamlException e)
         {
@@ -99,13 +101,15 @@ internal sealed class YamlFile
             throw new StackFileException(location, $"values are nested more than {MaxDepth} deep");
         }
 
-        return node switch
+        StackValue value = node switch
         {
+            YamlScalarNode { Value: { } text } when text.Contains('\0', StringComparison.Ordinal) => throw new StackFileException(location, "the value contains a NUL character"),
             YamlScalarNode scalar => new StackScalar(location, scalar.Value ?? "", scalar.Style is not (ScalarStyle.Any or ScalarStyle.Plain) || scalar.Tag == "tag:yaml.org,2002:str"),
             YamlSequenceNode list => new StackList(location, [.. list.Children.Select(c => Convert(c, depth + 1))]),
             YamlMappingNode map => ConvertMap(location, map, depth),
             _ => throw new StackFileException(location, "unknown value type"),
         };
+        return node.Tag == "!reset" ? value with { Tag = MergeTag.Reset } : node.Tag == "!override" ? value with { Tag = MergeTag.Override } : value;
     }
 
     // The map's own keys win over merged ones, earlier merged ones over later ones.

@@ -24,12 +24,19 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Task?.Container?.SwarmSocket == true,
     };
 
+    /// <summary>Managers deploy Compose projects. Agents look for a project directory and unpack shipped files.</summary>
+    public static NodeCapability Projects { get; } = new("compose-projects", "Compose projects")
+    {
+        IsUsedByTask = task => task.Container?.Secrets.Any(s => ShippedArchive.Of(s) is not null) == true,
+    };
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
         SettingLabels,
         LocalVolumes,
         Streams,
+        Projects,
         SwarmSocket,
     ];
 

@@ -30,6 +30,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
+        (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
 
         // A watch can select the cluster object, which holds the join tokens.
         (Operation.ReadKeys, SwarmKit + "Watch", "Watch"),

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Sockets;
 

@@ -18,7 +18,9 @@ public abstract class CommandLineTest : IAsyncDisposable
     /// <summary>Answers requests for logs.</summary>
     private protected TestLogs Logs { get; } = new();
 
-    public async ValueTask DisposeAsync()
+    private protected TestDirectories Directories { get; } = new();
+
+    public virtual async ValueTask DisposeAsync()
     {
         await World.DisposeAsync();
         GC.SuppressFinalize(this);
@@ -42,7 +44,7 @@ public abstract class CommandLineTest : IAsyncDisposable
         Assert.Contains(message, error, StringComparison.Ordinal);
     }
 
-    private async Task<string> RunAsync(string input, int exitCode, string[] arguments)
+    private protected async Task<string> RunAsync(string input, int exitCode, string[] arguments)
     {
         var (output, error) = (new StringWriter { NewLine = "\n" }, new StringWriter { NewLine = "\n" });
         var service = new ControlService(
@@ -51,7 +53,7 @@ public abstract class CommandLineTest : IAsyncDisposable
         using var planner = new ServicePlanner(World.Store, new RandomIdSource(new Random(3)), World.Time);
         var explainer = new ExplainerService(World.Explanations, planner);
         var stacks = new StackService(new StackDeployments(World.Store, _stackIds, World.Time), new StackRemovals(World.Store), planner);
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, stacks, Logs) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, stacks, Logs, Directories) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();

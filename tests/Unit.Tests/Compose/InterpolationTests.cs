@@ -18,19 +18,18 @@ public sealed class InterpolationTests
     [InlineData("${NONE:-${A}-${NONE:-x}}", "a-x")]
     [InlineData("${A:?needed}", "a")]
     [InlineData("${NONE:-$2y$05$x}", "$2y$05$x")]
-    [InlineData("$A-b/c", "a")]
-    [InlineData("$NONE-b/c", "b/c")]
-    [InlineData("{$A-b}/c", "{a}/c")]
-    [InlineData("x$2y$05$NONE/x", "x2y05/x")]
+    [InlineData("${NONE:-$A$$}", "a$")]
+    [InlineData("${A:-{k:1}}${NONE:-{k:1}}", "a{k:1}")]
+    [InlineData("$A-b/c", "a-b/c")]
+    [InlineData("x$2y$05$NONE/x 5$", "x$2y$05/x 5$")]
     public void Variables_ArePutIn(string text, string expected) => Assert.Equal(expected, New().Apply(text));
 
     [Theory]
     [InlineData("${NONE:?give one}", "the variable NONE must be set: give one")]
     [InlineData("${EMPTY:?}", "the variable EMPTY must be set")]
-    [InlineData("cost: 5$", "\"cost: 5$\" has invalid interpolation syntax; write $$ for a dollar sign")]
     [InlineData("${A", "\"${A\" has invalid interpolation syntax; write $$ for a dollar sign")]
     [InlineData("${1}", "\"${1}\" has invalid interpolation syntax; write $$ for a dollar sign")]
     public void BadUse_IsRefused(string text, string message) => Assert.Equal(message, Assert.Throws<FormatException>(() => New().Apply(text)).Message);
 
-    private static Interpolation New() => new(name => Set.GetValueOrDefault(name));
+    private static Interpolation New() => new(name => Set.GetValueOrDefault(name)) { IsForStack = true };
 }

@@ -29,6 +29,14 @@ public sealed class StackMergeTests
         Assert.Equal([70u, 71u, 72u], Merge("ports: [70, 71]", "ports: [71, 72]").Endpoint.Ports.Select(p => p.TargetPort));
 
     [Fact]
+    public void ResetAndOverride_TakeEarlierValuesAway()
+    {
+        Assert.Empty(Merge("ports: [70]", "ports: !reset []").Endpoint.Ports);
+        Assert.Equal(71u, Merge("ports: [70]", "ports: !override [71]").Endpoint.Ports.Single().TargetPort);
+        Assert.Equal(["B=1"], Merge("environment: [A=1, B=1]", "environment: {A: !reset null}").Task.Container.Env);
+    }
+
+    [Fact]
     public void KeyWithoutValue_LeavesTheEarlierOne() => Assert.Equal("me", Merge("user: me", "user:").Task.Container.User);
 
     [Fact]

@@ -11,7 +11,8 @@ internal static class StackCleanup
     {
         var view = store.Current;
         var former = request.Secrets.SelectMany(s => FormerOf(view, request.Name, new Secret { Spec = s }, StackPayloads.ContentOf))
-            .Concat(request.Configs.SelectMany(c => FormerOf(view, request.Name, new Config { Spec = c }, StackPayloads.ContentOf))).ToList();
+            .Concat(request.Configs.SelectMany(c => FormerOf(view, request.Name, new Config { Spec = c }, StackPayloads.ContentOf)))
+            .UnionBy(ShippedBefore(view, request), item => item.Id).ToList();
         if (former.Count == 0)
         {
             return [];
@@ -36,6 +37,11 @@ internal static class StackCleanup
         where T : class, IStoreObject, new() =>
         StackPayloads.Family<T>(view, contentOf(present).Annotations.Name)
             .Where(item => StackLabels.BelongsTo(stack, contentOf(item).Annotations) && !contentOf(item).IsSame(contentOf(present)));
+
+    // The archives of mounts that a Compose project no longer has.
+    private static IEnumerable<IStoreObject> ShippedBefore(StoreView view, DeployStackRequest request) => request.RetainedServices.Count == 0 ? []
+        : view.All<Secret>().Where(s => StackLabels.BelongsTo(request.Name, s.Spec.Annotations) && s.Spec.Annotations.Labels.ContainsKey(ShippedArchive.SourceLabel)
+            && request.Secrets.All(wanted => wanted.Data != s.Spec.Data));
 
     private static IEnumerable<ServiceSpec> SpecsOf(StoreView view, Service service) =>
         new[] { service.Spec, service.PreviousSpec }.Concat(view.Find<ServiceProgress>(service.Id)?.Revisions.Select(r => r.Spec) ?? []).OfType<ServiceSpec>();

@@ -51,7 +51,7 @@ public sealed class StackDeployments(
     public Task<IReadOnlyList<string>> PinImagesAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return request.PinAsync(store.Current, resolveImage, cancellationToken);
+        return request.PinAsync(store.Current, resolveImage, time, cancellationToken);
     }
 
     /// <summary>Deploys on a trial, where nothing is in the way of the request.</summary>

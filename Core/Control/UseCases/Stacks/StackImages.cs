@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
+using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 using When = SwarmOrleans.Contracts.DeployStackRequest.Types.ResolveImage;
 
 namespace SwarmOrleans.Control;
@@ -16,30 +17,34 @@ public delegate Task<(string Digest, IReadOnlyList<Platform> Platforms)> ImageRe
 /// <summary>Pins the images of a stack to what their registries have, so that all nodes run the same one.</summary>
 internal static class StackImages
 {
-    private const int MaxConcurrency = 8;
+    private const int MaxConcurrency = 32;
 
     /// <summary>Pins them where the request asks for it. An image whose registry does not say keeps its tag, which each node resolves by itself.</summary>
     /// <returns>Why images were not pinned.</returns>
-    public static async Task<IReadOnlyList<string>> PinAsync(this DeployStackRequest request, StoreView view, ImageResolver? resolve, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<string>> PinAsync(this DeployStackRequest request, StoreView view, ImageResolver? resolve, TimeProvider time, CancellationToken cancellationToken)
     {
         var images = request.Services.Where(s => s.Task?.Container is not null && MustAsk(request.ResolveImage, view, s)).ToLookup(s => s.Task.Container.Image);
+        var timeout = request.ResolveTimeout is { Seconds: > 0 and < 3600 } given ? TimeSpan.FromSeconds(given.Seconds) : Timeout.InfiniteTimeSpan;
         var warnings = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken }, async (services, stop) =>
         {
+            using var deadline = new CancellationTokenSource(timeout, time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
             try
             {
                 var (digest, platforms) = await (resolve ?? throw UseCaseException.Precondition("image resolution is unavailable on this manager"))(
-                    services.Key, services.First().Task.Container.PullOptions?.RegistryAuth ?? "", stop);
+                    services.Key, services.First().Task.Container.PullOptions?.RegistryAuth ?? "", either.Token).WaitAsync(either.Token);
                 foreach (var task in services.Select(s => s.Task))
                 {
                     task.Container.Image = $"{services.Key}@{digest}";
                     task.Placement ??= new Placement();
-                    task.Placement.Platforms.AddRange(platforms);
+                    task.Placement.Platforms.AddRange(task.Placement.Platforms.Count == 0 ? platforms : []);
                 }
             }
-            catch (UseCaseException e)
+            catch (Exception e) when (e is UseCaseException || (e is OperationCanceledException && deadline.IsCancellationRequested))
             {
-                warnings.Add($"image {services.Key} is not pinned to a digest, so nodes may run different versions: {e.Message}");
+                var cause = e is UseCaseException ? e.Message : $"the registry did not answer within {timeout.TotalSeconds} s";
+                warnings.Add($"image {services.Key} is not pinned to a digest, so nodes may run different versions: {cause}");
             }
         });
         return [.. warnings.Order(StringComparer.Ordinal)];
@@ -48,7 +53,7 @@ internal static class StackImages
     /// <summary>Leaves a service the image that it has when that is the wanted one, pinned by an earlier deployment or by another client.</summary>
     public static void Keep(ServiceSpec old, ServiceSpec next)
     {
-        if (next.Task?.Container is not { } container || old.Task?.Container is not { } former || !former.Image.StartsWith($"{container.Image}@", StringComparison.Ordinal))
+        if (next.Task?.Container is not { PullPolicy: not PullPolicy.Never } container || old.Task?.Container is not { } former || !former.Image.StartsWith($"{container.Image}@", StringComparison.Ordinal))
         {
             return;
         }
@@ -63,8 +68,9 @@ internal static class StackImages
 
     private static bool MustAsk(When when, StoreView view, ServiceSpec spec) => ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && when switch
     {
-        When.Always => true,
-        When.Changed => ImageReference.TryParse(view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
+        _ when spec.Task.Container.PullPolicy == PullPolicy.Never => false,
+        When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
+        When.Always or When.Changed => ImageReference.TryParse(view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
         _ => false,
     };
 }

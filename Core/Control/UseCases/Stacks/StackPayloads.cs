@@ -33,12 +33,12 @@ internal static class StackPayloads
         var name = content.Annotations.Name;
         var family = Family<T>(view, name).ToList();
         var plain = family.FirstOrDefault(item => DisplayNames.Of(item).Equals(name, StringComparison.OrdinalIgnoreCase));
-        if (plain is not null && !StackLabels.BelongsTo(stack, contentOf(plain).Annotations))
+        if (plain is not null && !StackLabels.IsManagedBy(stack, contentOf(plain).Annotations))
         {
             throw new UseCaseException(UseCaseError.AlreadyExists, $"{plain.Kind.ToString().ToLowerInvariant()} {name} already exists and does not belong to stack {stack}");
         }
 
-        var same = family.FirstOrDefault(item => StackLabels.BelongsTo(stack, contentOf(item).Annotations) && contentOf(item).IsSame(content));
+        var same = family.FirstOrDefault(item => StackLabels.IsManagedBy(stack, contentOf(item).Annotations) && contentOf(item).IsSame(content));
         return same is not null ? (same, false) : (create(plain is null ? name : Marked(name, content, plain.Id)), true);
     }
 

@@ -14,6 +14,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     private readonly Dictionary<string, string> _networks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Id, string Name)> _secrets = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Id, string Name)> _configs = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _recreated = [.. request.RecreatedServices];
 
     /// <exception cref="UseCaseException">A spec is invalid, or a name is taken by what does not belong to the stack.</exception>
     public StackPlan Plan(StoreView view)
@@ -42,9 +43,18 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
                 view, request.Name, new Config { Spec = spec }, StackPayloads.ContentOf, name => new Config { Id = ids.Of(ObjectKind.Config, name), Spec = Named(spec, name) }), spec.Annotations, c => c.Spec.Annotations);
         }
 
-        var services = request.Services.Select(s => PlanService(view, s)).OfType<PlannedService>().ToList();
+        var services = PlanServices(view);
+        if (StackRestarts.After(services, request.RestartLinks) is { Count: > 0 } restarted)
+        {
+            _recreated.UnionWith(restarted);
+            _changes.RemoveAll(c => c.Kind == "service");
+            services = PlanServices(view);
+        }
+
         return new StackPlan(_new, _relabelled, services, request.Prune ? PlanRemovals(view) : [], _changes);
     }
+
+    private List<PlannedService> PlanServices(StoreView view) => [.. request.Services.Select(s => PlanService(view, s)).OfType<PlannedService>()];
 
     private void PlanNetwork(StoreView view, NetworkSpec spec)
     {
@@ -64,6 +74,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         else
         {
             RecordChange(StackChange.Types.Action.Keep, "network", name, stored.Id);
+            _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
         }
 
         _networks[name] = stored.Id;
@@ -119,10 +130,12 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         {
             spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
             Keep(stored.Spec, spec);
+            spec.Task.ForceUpdate += _recreated.Contains(name) ? 1u : 0;
             ServiceChange.Check(stored.Spec, spec);
         });
         var isSame = stored.Spec.Equals(spec);
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
+        _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
     }
 
@@ -142,7 +155,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         foreach (var network in spec.Task?.Networks ?? [])
         {
             network.Target = _networks.TryGetValue(network.Target, out var id) ? id
-                : view.FindByName<Network>(network.Target)?.Id ?? throw UseCaseException.NotFound("network", network.Target);
+                : view.FindByName<Network>(network.Target)?.Id ?? throw Missing("network", network.Target);
         }
 
         if (spec.Task?.RuntimeCase != TaskSpec.RuntimeOneofCase.Container)
@@ -153,14 +166,14 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         foreach (var secret in spec.Task.Container.Secrets)
         {
             (secret.SecretId, secret.SecretName) = _secrets.TryGetValue(secret.SecretName, out var own) ? own
-                : (view.FindByName<Secret>(secret.SecretName)?.Id ?? throw UseCaseException.NotFound("secret", secret.SecretName), secret.SecretName);
+                : (view.FindByName<Secret>(secret.SecretName)?.Id ?? throw Missing("secret", secret.SecretName, " FILE"), secret.SecretName);
         }
 
         foreach (var config in spec.Task.Container.Configs)
         {
             var asked = config.ConfigName;
             (config.ConfigId, config.ConfigName) = _configs.TryGetValue(config.ConfigName, out var own) ? own
-                : (view.FindByName<Config>(config.ConfigName)?.Id ?? throw UseCaseException.NotFound("config", config.ConfigName), config.ConfigName);
+                : (view.FindByName<Config>(config.ConfigName)?.Id ?? throw Missing("config", config.ConfigName, " FILE"), config.ConfigName);
             if (config.TargetCase == ConfigReference.TargetOneofCase.Runtime && spec.Task.Container.Privileges?.CredentialSpec is { } credentials && credentials.Config == asked)
             {
                 credentials.Config = config.ConfigId;
@@ -168,9 +181,12 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         }
     }
 
+    private static UseCaseException Missing(string kind, string name, string arguments = "") =>
+        new(UseCaseError.NotFound, $"external {kind} {name} not found; create it with \"swarmctl {kind} create {name}{arguments}\"");
+
     private List<Service> PlanRemovals(StoreView view)
     {
-        var staying = request.Services.Select(s => s.Annotations.Name).ToHashSet(StringComparer.Ordinal);
+        var staying = request.Services.Select(s => s.Annotations.Name).Concat(request.RetainedServices).ToHashSet(StringComparer.Ordinal);
         var removed = view.All<Service>().Where(s => !s.PendingDelete && StackLabels.BelongsTo(request.Name, s.Spec.Annotations) && !staying.Contains(s.Spec.Annotations.Name)).ToList();
         removed.ForEach(s => RecordChange(StackChange.Types.Action.Remove, "service", s.Spec.Annotations.Name, s.Id, s.Spec));
         return removed;

@@ -1,0 +1,80 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Variables;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>The options of <c>swarmctl compose</c> that say which project is meant, and Compose's file discovery.</summary>
+internal sealed class ProjectInput(GlobalOptions globals)
+{
+    private static readonly string[] FileNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+    private static readonly string[] OverrideNames = ["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"];
+
+    private readonly Option<string[]> _files = new("--file", "-f") { Description = "Compose file, or - for standard input; several files are merged in order", Recursive = true };
+    private readonly Option<string?> _name = new("--project-name", "-p") { Description = "project name, which is also the stack's name", Recursive = true };
+    private readonly Option<string?> _directory = new("--project-directory") { Description = "base of relative paths; the directory of the first file by default", Recursive = true };
+    private readonly Option<string[]> _profiles = new("--profile") { Description = "enable the services of a profile, or * for all", Recursive = true };
+    private readonly Option<string[]> _variables = new("--env-file") { Description = "file of variables for interpolation; .env in the project directory by default", Recursive = true };
+    private readonly Option<string[]> _ignored = new("--ignore") { Description = "leave out a key that would be refused, such as cpuset", HelpName = "KEY", Recursive = true };
+
+    public void AddTo(Command command) => Array.ForEach<Option>([_files, _name, _directory, _profiles, _variables, _ignored], command.Add);
+
+    public IReadOnlyList<string> IgnoredKeys(ParseResult result) => [.. (result.GetValue(_ignored) ?? []).SelectMany(keys => Split(keys, ","))];
+
+    /// <summary>With <c>-p</c> or its variable, no file is needed.</summary>
+    public async Task<string> ReadNameAsync(ParseResult result, CancellationToken cancellationToken) =>
+        (result.GetValue(_name) ?? Environment.GetEnvironmentVariable(ProjectReader.NameVariable)) is { Length: > 0 } name ? name
+        : (await OpenAsync(result, [], cancellationToken)).ReadName();
+
+    /// <summary>False if the project is known by its name only.</summary>
+    public bool HasFiles(ParseResult result) => result.GetValue(_files) is { Length: > 0 } || result.GetValue(_name) is null || Discover(DirectoryOf(result.GetValue(_directory), [])) is not null;
+
+    public async Task<ProjectReader> OpenAsync(ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
+    {
+        var (files, directory) = (result.GetValue(_files) ?? [], result.GetValue(_directory));
+        var given = result.GetValue(_variables) is { Length: > 0 } named ? named : Split(Environment.GetEnvironmentVariable("COMPOSE_ENV_FILES"), ",");
+        var missing = new HashSet<string>(StringComparer.Ordinal);
+
+        // The .env of the working directory can name the files, and takes precedence over that of their directory.
+        var start = DirectoryOf(directory, files);
+        var variables = await ReadVariablesAsync(Environment.GetEnvironmentVariable, given.Length > 0 ? given : DotEnvIn(start));
+        files = files.Length > 0 ? files : Split(variables.ValueOf("COMPOSE_FILE"), variables.ValueOf("COMPOSE_PATH_SEPARATOR") ?? ":") is { Length: > 0 } listed ? listed
+            : Discover(start) ?? throw new CommandException($"cannot find {string.Join(", ", FileNames)} in {start} or its parents; name a file with -f");
+        directory = DirectoryOf(directory, files);
+        variables = await ReadVariablesAsync(variables.ValueOf, given.Length > 0 || directory == start ? [] : DotEnvIn(directory));
+        var source = new ProjectSource(await ArgumentFiles.ReadAsync(globals, files, cancellationToken), directory, variables.ValueOf)
+        {
+            Name = result.GetValue(_name),
+            Profiles = result.GetValue(_profiles) is { Length: > 0 } profiles ? profiles : Split(variables.ValueOf("COMPOSE_PROFILES"), ","),
+            Services = services,
+            IgnoredKeys = IgnoredKeys(result),
+            MissingVariables = missing,
+        };
+        return new ProjectReader(source, new StackFiles());
+
+        Task<DotEnv> ReadVariablesAsync(Func<string, string?> outer, string[] paths) => ArgumentFiles.ReadVariablesAsync(globals, new DotEnv(outer, missing), paths, cancellationToken);
+    }
+
+    private static string[] Split(string? text, string separator) => text?.Split(separator, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+
+    private static string[] DotEnvIn(string directory) => FirstIn(directory, [".env"]);
+
+    private static string[] FirstIn(string directory, string[] names) => [.. names.Select(n => Path.Combine(directory, n)).Where(File.Exists).Take(1)];
+
+    private static string DirectoryOf(string? given, string[] files) =>
+        Path.TrimEndingDirectorySeparator(given is { Length: > 0 } ? Path.GetFullPath(given) : StackFiles.DirectoryOf(files.FirstOrDefault(StackFiles.StandardInput)));
+
+    private static string[]? Discover(string start)
+    {
+        for (var directory = start; Directory.Exists(directory); directory = Path.GetDirectoryName(directory))
+        {
+            if (FirstIn(directory, FileNames) is [var file])
+            {
+                return [file, .. FirstIn(directory, OverrideNames)];
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,91 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Shipping;
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Contracts;
+using ControlRpc = SwarmOrleans.Contracts.Control;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>Collects from the cluster what <see cref="MountPlanner"/> needs, and runs it.</summary>
+internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, Project project, IReadOnlyList<ServiceState> deployed)
+{
+    private readonly ControlRpc.ControlClient _client = globals.Client(result);
+
+    public bool Ships { get; init; }
+
+    public bool Relocates { get; init; }
+
+    public static async Task<Config?> FindRecordAsync(ControlRpc.ControlClient client, string project, CancellationToken cancellationToken) =>
+        (await client.ListConfigsAsync(new ListConfigsRequest { Filters = new() { Labels = { { StackNames.RetainedLabel, project } } } }, cancellationToken: cancellationToken))
+        .Configs.FirstOrDefault(c => c.Spec.Annotations.Name == MountRecord.NameOf(project));
+
+    /// <returns>The project's stack with the shipped files and the record, and the plan's lines.</returns>
+    public async Task<(Stack Stack, IReadOnlyList<PlacementNote> Notes)> PlanAsync(CancellationToken cancellationToken)
+    {
+        var (stack, files) = (project.Stack, new ProjectFiles());
+        var record = new MountRecord(Relocates ? null : (await FindRecordAsync(_client, project.Name, cancellationToken))?.Spec.Annotations.Labels);
+        var mounts = BindMount.Of(project, record, files);
+        if (mounts.Count == 0 && NodePinning.EngineUser(stack.Services) is null)
+        {
+            return (stack, []);
+        }
+
+        var nodes = (await _client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, StringComparer.Ordinal);
+        var isPlaced = record.NodeId is not null;
+        var site = SiteOf(record, nodes, await LocateAsync(record, mounts, nodes, cancellationToken));
+        var (secrets, notes) = new MountPlanner(project, mounts, record, site, files).Plan();
+        if (record.NodeId is { } id && !IsUsable(nodes.GetValueOrDefault(id)))
+        {
+            var problem = $"services of project {project.Name} must run on node {site.NodeName}, which is not ready and active";
+            StackReport.Warn(globals, [isPlaced ? $"{problem}; --relocate-mounts chooses another" : throw new CommandException($"{problem}; activate it, or pass --ship")]);
+        }
+
+        return (stack with
+        {
+            Secrets = [.. stack.Secrets, .. secrets.Select(s => new StackObject<SecretSpec>(s.Annotations.Name, s))],
+            Configs = [.. stack.Configs, new(MountRecord.NameOf(project.Name), record.ToSpec(project.Name))],
+        }, notes);
+    }
+
+    private static bool IsUsable(Node? node) => node is { Status.State: NodeStatus.Types.State.Ready, Spec.Availability: NodeSpec.Types.Availability.Active };
+
+    private static string NameOf(Dictionary<string, Node> nodes, string id) => nodes.TryGetValue(id, out var node) ? Lookup.NameOf(node) : id;
+
+    // A guess could put an empty volume in the place of a node's data, so every node that is asked must answer.
+    private async Task<IReadOnlyList<DirectoryReport>> LocateAsync(MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, CancellationToken cancellationToken)
+    {
+        if (Ships || (record.HasCopies && record.Directory is null))
+        {
+            return [];
+        }
+
+        var request = new LocateDirectoryRequest
+        {
+            Path = project.Directory,
+            Identity = DirectoryProbe.IdentityOf(project.Directory),
+            DataPaths = { mounts.Where(m => m is { IsOfProject: true, IsWritableDirectory: true }).Select(m => m.Source).Distinct() },
+            NodeId = record.NodeId ?? "",
+        };
+        var reports = (await new ProjectDirectories.ProjectDirectoriesClient(globals.Connect(result)).LocateDirectoryAsync(request, cancellationToken: cancellationToken)).Nodes;
+        return mounts.Exists(m => m.IsOfProject) && !reports.Any(r => r.HasDirectory) && reports.FirstOrDefault(r => r.Error.Length > 0) is { } silent
+            ? throw new CommandException($"cannot look for {project.Directory} on node {NameOf(nodes, silent.NodeId)}: {silent.Error}; try again, or pass --ship")
+            : reports;
+    }
+
+    private ProjectSite SiteOf(MountRecord record, Dictionary<string, Node> nodes, IReadOnlyList<DirectoryReport> reports)
+    {
+        var located = reports.Where(r => r.HasDirectory).Select(r => r.NodeId).ToList();
+        var tasks = deployed.SelectMany(s => s.Latest).Where(t => t.NodeId.Length > 0).ToLookup(t => t.NodeId, StringComparer.Ordinal);
+        var id = record.NodeId ?? nodes.Values.OrderByDescending(n => (located.Contains(n.Id), IsUsable(n), tasks[n.Id].Count(), n.Role == NodeRole.Manager))
+            .ThenBy(n => n.Id, StringComparer.Ordinal).FirstOrDefault()?.Id ?? "";
+        return new ProjectSite(id, NameOf(nodes, id), located.Contains(id))
+        {
+            Deployed = Relocates ? [] : [.. deployed.Select(s => s.Service.Spec)],
+            Elsewhere = [.. tasks.Where(node => node.Key != id).SelectMany(node => node).Select(t => t.ServiceAnnotations?.Name ?? "").Distinct()],
+            ForeignData = reports.Where(r => !r.HasDirectory).SelectMany(r => r.DataPaths, (r, path) => (path, Node: NameOf(nodes, r.NodeId))).DistinctBy(d => d.path).ToDictionary(),
+        };
+    }
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Registries;
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Yaml;
+using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
+using StacksRpc = SwarmOrleans.Contracts.Stacks;
+
+namespace SwarmOrleans.Cli.Commands.Stacks;
+
+/// <summary>The flags and steps that <c>stack deploy</c> and <c>compose up</c> share: send the request, report the changes, wait.</summary>
+internal sealed class StackDeployment(GlobalOptions globals, string resolveImage)
+{
+    // As scripts expect of a plan.
+    private const int HasChanges = 2;
+
+    private readonly StackWaitFlags _wait = new();
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "show the changes without applying them; exits with status 2 if there are any" };
+    private readonly Option<bool> _login = new("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };
+    private readonly Option<string> _resolve = new("--resolve-image")
+    {
+        Description = "when to query the registry and pin images to their digests: never, changed or always",
+        DefaultValueFactory = _ => resolveImage,
+    };
+
+    public void AddTo(Command command)
+    {
+        _resolve.AcceptOnlyFromAmong("never", "changed", "always");
+        Array.ForEach<Option>([_dryRun, _login, _resolve], command.Add);
+        _wait.AddTo(command);
+    }
+
+    public async Task<DeployStackRequest> RequestAsync(ParseResult result, string name, Stack stack, CancellationToken cancellationToken)
+    {
+        var request = new DeployStackRequest
+        {
+            Name = name,
+            Networks = { stack.Networks.Select(n => n.Spec).OfType<NetworkSpec>() },
+            Secrets = { stack.Secrets.Select(s => s.Spec).OfType<SecretSpec>() },
+            Configs = { stack.Configs.Select(c => c.Spec).OfType<ConfigSpec>() },
+            Services = { stack.Services },
+            DryRun = result.GetValue(_dryRun),
+            ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(result.GetValue(_resolve)!, ignoreCase: true),
+        };
+        if (result.GetValue(_login))
+        {
+            await AddRegistryAuthAsync(request, cancellationToken);
+        }
+
+        return request;
+    }
+
+    /// <returns>The exit status.</returns>
+    public async Task<int> RunAsync(ParseResult result, DeployStackRequest request, Stack stack, IEnumerable<PlacementNote> notes, CancellationToken cancellationToken)
+    {
+        await CapabilityCheck.RequireAsync(globals.Client(result), request.Services.SelectMany(s => CapabilityCheck.NeededFor(null, s)), cancellationToken);
+        var response = await DeployAsync(new StacksRpc.StacksClient(globals.Connect(result)), request, stack.Locations, cancellationToken);
+        response.Placement.AddRange(notes);
+        StackReport.Warn(globals, response.Warnings.Concat(StackReport.UncheckedTags(request, response)));
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(response);
+        }
+        else
+        {
+            StackReport.Write(globals.Output, response, request.DryRun);
+        }
+
+        if (request.DryRun)
+        {
+            return response.Changes.Any(c => c.Action != Action.Keep || c.Reason.Length > 0) ? HasChanges : 0;
+        }
+
+        await _wait.WaitAsync(globals, result, request.Name, [.. response.Changes.Where(c => c.Kind == "service" && c.Action != Action.Remove)], cancellationToken);
+        return 0;
+    }
+
+    // Prefixes a manager's error with the object's source location.
+    private static async Task<DeployStackResponse> DeployAsync(
+        StacksRpc.StacksClient client, DeployStackRequest request, IReadOnlyDictionary<string, SourceLocation> locations, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.DeployStackAsync(request, cancellationToken: cancellationToken);
+        }
+        catch (RpcException e) when (locations.GetValueOrDefault(SubjectOf(e)) is { } location)
+        {
+            throw new CommandException($"{location}: {e.Status.Detail}");
+        }
+    }
+
+    // Managers of earlier releases name the object only at the start of the message.
+    private static string SubjectOf(RpcException error) => ErrorInfo.Of(error)?.Subject ?? error.Status.Detail.Split(": ")[0];
+
+    private static async Task AddRegistryAuthAsync(DeployStackRequest request, CancellationToken cancellationToken)
+    {
+        var credentials = RegistryCredentials.OfUser();
+        foreach (var container in request.Services.Select(s => s.Task.Container))
+        {
+            if (await credentials.FindAsync(container.Image, cancellationToken) is { } found)
+            {
+                container.PullOptions = new ContainerSpec.Types.PullOptions { RegistryAuth = found };
+            }
+        }
+    }
+}

@@ -1,0 +1,19 @@
+using SwarmOrleans.Contracts;
+using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
+
+namespace SwarmOrleans.Cli.Progress;
+
+/// <summary>A service with its tasks.</summary>
+/// <param name="Service">The service.</param>
+/// <param name="Tasks">All of them, old ones too.</param>
+/// <param name="UpToDate">Those that are as its spec says.</param>
+internal sealed record ServiceState(Service Service, IReadOnlyList<SwarmTask> Tasks, IReadOnlyList<SwarmTask> UpToDate)
+{
+    /// <summary>The newest task of each slot.</summary>
+    public IEnumerable<SwarmTask> Latest => Tasks.Where(t => t.DesiredState != TaskState.Remove).GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
+        .Select(slot => slot.MaxBy(t => (t.DesiredState < TaskState.Shutdown, t.Meta?.CreatedAt))!);
+
+    /// <summary>The service will not converge by itself: its update is paused, or a task has ended without success and was not replaced.</summary>
+    public bool HasStopped => Service.Spec.Schedule is null && !Convergence.Of(Service, UpToDate).HasConverged && (Service.UpdateStatus?.State is State.Paused or State.RollbackPaused
+        || Latest.Any(t => t.DesiredState >= TaskState.Shutdown && t.Status.State != TaskState.Complete && (t.Slot > 0 || t.Status.State is TaskState.Failed or TaskState.Rejected)));
+}

@@ -1,0 +1,50 @@
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Compose.Shipping;
+
+/// <summary>A bind mount of a project's service.</summary>
+/// <param name="Service">The spec that has the mount.</param>
+/// <param name="Mount">The mount in that spec.</param>
+/// <param name="Source">The absolute source.</param>
+/// <param name="Name">The source relative to the project if it belongs to it; otherwise absolute.</param>
+/// <param name="Type">What the source is on the client's machine.</param>
+internal sealed record BindMount(ServiceSpec Service, Mount Mount, string Source, string Name, SourceType Type)
+{
+    // Every node has its own, and a task wants that of its node.
+    private static readonly string[] SystemPaths = ["/etc/localtime", "/etc/timezone", "/etc/machine-id", "/usr/share/zoneinfo", "/lib/modules", "/proc", "/sys", "/dev"];
+
+    public bool IsOfProject => Name[0] == '.';
+
+    public bool IsWritableDirectory => !Mount.Readonly && Type is SourceType.Directory or SourceType.Missing;
+
+    /// <summary>An absolute source inside the project directory, as with <c>${PWD}</c>, belongs to the project if it exists at the first deployment.</summary>
+    public static List<BindMount> Of(Project project, MountRecord record, IProjectFiles files)
+    {
+        var relative = project.RelativeSources.ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. from service in project.Stack.Services
+               from mount in service.Task.Container.Mounts
+               where mount.Type == Mount.Types.Type.Bind && !DockerSocketMount.Matches(mount)
+               let source = Path.TrimEndingDirectorySeparator(mount.Source)
+               where relative.Contains(source) || !SystemPaths.Any(p => IsWithin(source, p))
+               let name = RelativeName(project.Directory, source)
+               let type = relative.Contains(source) || IsWithin(source, project.Directory) ? files.TypeOf(source) : SourceType.Missing
+               let isOwn = relative.Contains(source) || record[name] is not null || (type != SourceType.Missing && record[source] is null)
+               select new BindMount(service, mount, source, isOwn ? name : source, type),
+        ];
+    }
+
+    public static bool IsWithin(string path, string directory) => path == directory || path.StartsWith($"{directory}/", StringComparison.Ordinal);
+
+    public bool Overlaps(BindMount other) => IsWithin(Source, other.Source) || IsWithin(other.Source, Source);
+
+    public MountException Refusal(string reason) => new($"cannot mount {Name} in service {Service.Annotations.Name}: {reason}");
+
+    private static string RelativeName(string directory, string source) =>
+        Path.GetRelativePath(directory, source) switch { ("." or ".." or ['.', '.', '/', ..]) and var outside => outside, var inside => $"./{inside}" };
+}
+
+/// <summary>A bind mount cannot be deployed without risk to its data.</summary>
+internal sealed class MountException(string message) : Exception(message);

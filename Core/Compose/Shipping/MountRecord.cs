@@ -1,0 +1,70 @@
+using Google.Protobuf;
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Compose.Shipping;
+
+/// <summary>
+/// How and where a project's bind mounts were first deployed. It is kept in the labels of a config, which change in the services' transaction and, like the data,
+/// outlive the stack.
+/// </summary>
+internal sealed class MountRecord(IDictionary<string, string>? stored = null)
+{
+    private const string MountPrefix = "mount:";
+
+    private readonly Dictionary<string, string> _labels = new(stored ?? new Dictionary<string, string>(), StringComparer.Ordinal);
+
+    /// <summary>The node of the services that cannot move.</summary>
+    public string? NodeId
+    {
+        get => _labels.GetValueOrDefault("node");
+        set => _labels["node"] = value!;
+    }
+
+    /// <summary>The project directory on that node.</summary>
+    public string? Directory
+    {
+        get => _labels.GetValueOrDefault("directory");
+        set => _labels["directory"] = value!;
+    }
+
+    public bool IsEmpty => _labels.Count == 0;
+
+    /// <summary>Some source was copied to the cluster.</summary>
+    public bool HasCopies => _labels.ContainsValue(nameof(MountKind.Shipped)) || _labels.ContainsValue(nameof(MountKind.Volume));
+
+    /// <param name="source">A path relative to the project, or an absolute one of the host.</param>
+    public MountKind? this[string source]
+    {
+        get => Enum.TryParse<MountKind>(_labels.GetValueOrDefault(MountPrefix + source), out var kind) ? kind : null;
+        set => _labels[MountPrefix + source] = $"{value}";
+    }
+
+    public static string NameOf(string project) => StackNames.Scoped(project, "bind-mounts");
+
+    public ConfigSpec ToSpec(string project)
+    {
+        _labels[StackNames.RetainedLabel] = project;
+        return new ConfigSpec
+        {
+            Annotations = new Annotations { Name = NameOf(project), Labels = { _labels } },
+            Data = ByteString.CopyFromUtf8("The labels of this config record the bind mounts of a Compose project.\n"),
+        };
+    }
+}
+
+/// <summary>What a bind mount becomes. The names are stored.</summary>
+internal enum MountKind
+{
+    /// <summary>A bind mount on the project's node.</summary>
+    Bound,
+
+    /// <summary>A read-only copy for each task.</summary>
+    Shipped,
+
+    /// <summary>A local volume that starts as a copy.</summary>
+    Volume,
+
+    /// <summary>A bind mount on whichever node runs the task.</summary>
+    AnyNode,
+}

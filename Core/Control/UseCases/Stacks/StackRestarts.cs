@@ -1,0 +1,21 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Follows a request's restart links.</summary>
+internal static class StackRestarts
+{
+    /// <summary>The services that restart because the tasks of a direct or indirect dependency are replaced.</summary>
+    public static HashSet<string> After(IEnumerable<PlannedService> planned, IEnumerable<RestartLink> links)
+    {
+        var dependants = links.ToLookup(l => l.Dependency, l => l.Service, StringComparer.Ordinal);
+        var restarted = new HashSet<string>(StringComparer.Ordinal);
+        var queue = new Queue<string>(planned.Where(p => !p.Spec.Task.Equals(p.Stored?.Spec.Task)).Select(p => p.Spec.Annotations.Name));
+        while (queue.TryDequeue(out var dependency))
+        {
+            dependants[dependency].Where(restarted.Add).ToList().ForEach(queue.Enqueue);
+        }
+
+        return restarted;
+    }
+}

@@ -1,0 +1,151 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using SwarmOrleans.Agent;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.CommandLine;
+
+public sealed class ComposeMountTests : ComposeTest
+{
+    private const string Database = "db: {image: x, restart: always, volumes: ['./data:/data', 'v:/v']}, backup: {image: x, restart: always, volumes: ['v:/v']}, web: {image: x, restart: always}";
+
+    [Fact]
+    public async Task ProjectOnANode_IsBoundThere_EvenAfterItsRemoval()
+    {
+        Directories.Root = "";
+        Services(Database, "volumes: {v: }");
+
+        Says("Mount ./data at /data in shop_db: bound on node n1", await DoAsync(Up));
+
+        Assert.True(TaskOf("db").Container.Mounts[0].BindOptions.Createmountpoint);
+        Assert.Equal(["node.id==node1", "node.id==node1", ""], Constraints("db", "backup", "web"));
+        await DoAsync("stack", "rm", "shop");
+        Directories.Root = "/another-machine";
+        await FailsAsync($"it is bound from {Files.Root} on node n1", Up);
+    }
+
+    [Fact]
+    public async Task WritableDirectory_StaysAVolumeWithItsFirstSeed_UntilRelocated()
+    {
+        Services(Database, "volumes: {v: }");
+        Files.Write("data/rows", "1");
+        await DoAsync(Up);
+        Files.Write("data/rows", "2");
+        Directories.Root = "";
+
+        Says("Nothing has changed.", await DoAsync(Up));
+
+        Assert.Equal(("shop_data-eb6285d7", "1"), (TaskOf("db").Container.Mounts[0].Source, await File.ReadAllTextAsync($"{Unpack("db")}/rows", TestContext.Current.CancellationToken)));
+        Says("bound on node n1", await DoAsync([.. Up, "--relocate-mounts"]));
+    }
+
+    [Fact]
+    public async Task ReadOnlyDirectory_IsShippedWithModesAndLinks()
+    {
+        Services("web: {image: x, restart: always, volumes: ['./site:/site:ro']}");
+        var (script, large) = (Files.Write("site/bin/run", ""), Noise(1 << 20));
+        File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        File.CreateSymbolicLink($"{Files.Root}/site/link", "..");
+        Files.Write("site/.large", large);
+        await DoAsync(Up);
+
+        var copy = Unpack("web");
+
+        Assert.Equal((File.GetUnixFileMode(script), ".."), (File.GetUnixFileMode($"{copy}/bin/run"), new FileInfo($"{copy}/link").LinkTarget));
+        Assert.Equal(large, await File.ReadAllTextAsync($"{copy}/.large", TestContext.Current.CancellationToken));
+        File.SetLastWriteTimeUtc(script, DateTime.UnixEpoch);
+        Says("Nothing has changed.", await DoAsync(Up));
+        Files.Write("site/.large", "");
+        Says("Changed service shop_web", await DoAsync(Up));
+        Services("web: {image: x, restart: always, volumes: ['./site:/site']}");
+        await FailsAsync("would become a volume", Up);
+    }
+
+    [Fact]
+    public async Task OverlappingSources_ShareOneVolume()
+    {
+        Services("a: {image: x, volumes: ['./data/in/new:/in:ro']}, b: {image: x, volumes: ['./data:/data']}");
+
+        await DoAsync(Up);
+
+        var inner = TaskOf("a").Container.Mounts.Single();
+        Assert.Equal((TaskOf("b").Container.Mounts[0].Source, "in/new", true), (inner.Source, inner.VolumeOptions.Subpath, inner.Readonly));
+        Assert.True(Directory.Exists($"{Unpack("a")}/in/new"));
+    }
+
+    [Theory]
+    [InlineData("/var/run/docker.sock:/s:ro", "node.id==node1", "mounts docker.sock")]
+    [InlineData("/srv/shared:/s", "", "bound on node n1")]
+    public async Task ServicesThatNeedOneHost_StayTogether(string mount, string others, string reason)
+    {
+        Services($"a: {{image: x, volumes: ['{mount}']}}, b: {{image: x, volumes: ['{mount}']}}, c: {{image: x, volumes: ['/etc/localtime:/etc/localtime']}}");
+
+        Says(reason, await DoAsync(Up));
+
+        Assert.Equal(["node.id==node1", "node.id==node1", others], Constraints("a", "b", "c"));
+        Assert.False(TaskOf("a").Container.SwarmSocket);
+    }
+
+    [Theory]
+    [InlineData("'./app.db:/db'", "it is writable and not a text file")]
+    [InlineData("'./a:/a:ro', './a/b:/b'", "would not show what is written to ./a/b")]
+    [InlineData("{type: bind, source: ./none, target: /n}", "the source does not exist")]
+    [InlineData("'./large:/l'", "at most 16 MiB")]
+    [InlineData("'./noise:/n:ro'", "exceed 4 MiB compressed")]
+    [InlineData("'./broken:/b'", "is a broken symbolic link")]
+    [InlineData("'./data:/d'", "node n1 has other data")]
+    public Task SourceThatCannotBeShipped_IsRefused(string mounts, string reason)
+    {
+        Services($"a: {{image: x, volumes: [{mounts}]}}");
+        Files.Write("app.db", "SQLite\0");
+        Files.Write("noise", mounts.Contains("noise", StringComparison.Ordinal) ? Noise(5 << 20) : "");
+        Files.Write($"node{Files.Root}/data/rows", "1");
+        File.CreateSymbolicLink($"{Files.Root}/broken", "unmounted");
+        Directories.Root = $"{Files.Root}/node";
+        using (var large = File.OpenWrite(Files.Write("large/file", "")))
+        {
+            large.SetLength(1L << 30);
+        }
+
+        return FailsAsync(reason, Up);
+    }
+
+    [Fact]
+    public async Task BindMountOfAStack_IsNotReplacedByAVolume()
+    {
+        await DoAsync("stack", "deploy", "-d", "-c", Services(Database, "volumes: {v: }"), "shop");
+        await FailsAsync("the running service binds", Up);
+    }
+
+    [Theory]
+    [InlineData("content/../../out")]
+    [InlineData("content/link/out")]
+    [InlineData("content/link")]
+    public void ArchiveThatLeadsOutside_IsRejected(string name)
+    {
+        using var archive = new MemoryStream();
+        using (var tar = new TarWriter(new GZipStream(archive, CompressionLevel.Fastest)))
+        {
+            tar.WriteEntry(new GnuTarEntry(TarEntryType.Directory, "content"));
+            tar.WriteEntry(new GnuTarEntry(TarEntryType.SymbolicLink, "content/link") { LinkName = Files.Root });
+            tar.WriteEntry(new GnuTarEntry(TarEntryType.Directory, name));
+        }
+
+        Says("invalid path", Assert.Throws<TaskException>(() => ShippedFiles.Extract(archive.ToArray(), $"{Files.Root}/copy", TaskUsers.Same)).Message);
+    }
+
+    private static string Noise(int length)
+    {
+        var bytes = new byte[length];
+        new Random(1).NextBytes(bytes);
+        return Convert.ToBase64String(bytes);
+    }
+
+    private IEnumerable<string> Constraints(params string[] keys) => keys.Select(k => string.Concat(TaskOf(k).Placement.Constraints));
+
+    private string Unpack(string key)
+    {
+        ShippedFiles.Extract([.. TaskOf(key).Container.Secrets.SelectMany(s => World.Store.Current.Find<Secret>(s.SecretId)!.Spec.Data)], $"{Files.Root}/copy", TaskUsers.Same);
+        return $"{Files.Root}/copy/{ShippedArchive.Root}";
+    }
+}
