@@ -25,7 +25,12 @@ internal static class ArgumentOrder
                 break;
             }
 
-            if (word.Length > 1 && word[0] == '-')
+            if (word == Commands.StartFlags.Schedule && next is ['@', ..])
+            {
+                // On its own, @daily would be read as a response file.
+                arranged.Add($"{word}={words[++at]}");
+            }
+            else if (word.Length > 1 && word[0] == '-')
             {
                 arranged.Add(Separate(command, inherited, word));
                 if (next is not null && TakesNext(command, inherited, word, next))

@@ -35,6 +35,7 @@ internal static class NodeCommand
                 ? uri
                 : Refused<Uri>(given, "--engine-addr: must be an address like unix:///var/run/docker.sock or tcp://HOST:PORT"),
         };
+        var access = new HostAccessFlags();
         var dataPath = DataPathAddress();
         var dataPort = DataPathPort();
         var stopTasks = new Option<bool>("--stop-tasks-on-exit") { Description = "stop tasks when the daemon exits; by default they keep running and are adopted at the next start" };
@@ -56,7 +57,7 @@ internal static class NodeCommand
         var level = new Option<LogLevel>("--log-level", "-l") { Description = "minimum log level", DefaultValueFactory = _ => LogLevel.Information };
         var root = new RootCommand("Run a SwarmOrleans node: a worker or a manager.")
         {
-            stateDirectory, hostname, listenRemote, advertise, listenControl, joinAddress, joinToken, force, election, autolock, unlockKey, executor, engine,
+            stateDirectory, hostname, listenRemote, advertise, listenControl, joinAddress, joinToken, force, election, autolock, unlockKey, executor, engine, access.Allow, access.Devices,
             dataPath, dataPort, stopTasks, dockerApi, localApi, dockerName, dockerGroup, dockerSocket, plainRegistry, standby, metrics, web, webCertificate, webKey, level,
         };
         root.Validators.Add(given =>
@@ -95,6 +96,7 @@ internal static class NodeCommand
                 ElectionTimeoutMs = result.GetValue(election),
                 Executor = result.GetValue(executor),
                 Engine = result.GetValue(engine)!,
+                HostAccess = access.Parse(result),
                 DataPathAddress = result.GetValue(dataPath)!,
                 DataPathPort = result.GetValue(dataPort),
                 StopTasksOnExit = result.GetValue(stopTasks),

@@ -100,6 +100,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TimeProvider.System,
             _logger,
             cancellationToken);
+        (executor as DockerExecutor)?.Allow(options.HostAccess);
         var docker = options.Engine.Scheme == "unix" ? executor as DockerExecutor : null;
         await using var overlay = docker is null ? null : OverlayOf(state, security);
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;

@@ -57,6 +57,9 @@ internal sealed record NodeOptions
 
     public required Uri Engine { get; init; }
 
+    /// <summary>What tasks may use of the host; null for nothing.</summary>
+    public Contracts.HostAccessOffer? HostAccess { get; init; }
+
     /// <summary>IPv4 address at which other nodes reach this one's containers; empty for the one that its managers see.</summary>
     public string DataPathAddress { get; init; } = "";
 

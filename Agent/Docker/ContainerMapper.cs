@@ -79,6 +79,7 @@ internal static class ContainerMapper
             GroupAdd = [.. spec.Groups],
             ReadonlyRootfs = spec.ReadOnly,
             Init = spec.Init,
+            ShmSize = spec.ShmSize,
             CapAdd = [.. spec.CapabilityAdd],
             CapDrop = [.. spec.CapabilityDrop],
             SecurityOpt = [.. ContainerPrivileges.Of(spec.Privileges)],
@@ -93,6 +94,7 @@ internal static class ContainerMapper
             Ulimits = [.. spec.Ulimits.Select(u => new Ulimit { Name = u.Name, Soft = u.Soft, Hard = u.Hard })],
             LogConfig = LogsOf(task.LogDriver ?? task.Spec.LogDriver)!,
         };
+        ContainerHostAccess.Add(config, spec.HostAccess);
         Limit(config, task.Spec.Resources);
         ContainerMounts.Add(config, spec, files, engine);
         return config;

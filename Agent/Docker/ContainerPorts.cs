@@ -15,7 +15,7 @@ internal static class ContainerPorts
 
     /// <summary>Where they are published; the engine chooses a number where none is given.</summary>
     public static Dictionary<string, IList<PortBinding>> Bindings(SwarmTask task) => HostPorts.Of(task).GroupBy(KeyOf).ToDictionary(
-        group => group.Key, IList<PortBinding> (group) => [.. group.Select(p => new PortBinding { HostPort = p.PublishedPort == 0 ? "" : Spell(p.PublishedPort) })]);
+        group => group.Key, IList<PortBinding> (group) => [.. group.Select(p => new PortBinding { HostIP = p.HostIp, HostPort = p.PublishedPort == 0 ? "" : Spell(p.PublishedPort) })]);
 
     /// <summary>What the engine says of a running container; one entry a port, though the engine binds IPv4 and IPv6 apart.</summary>
     public static PortStatus StatusOf(IDictionary<string, IList<PortBinding>>? ports)
@@ -27,6 +27,7 @@ internal static class ContainerPorts
             {
                 if (Parse(key, binding.HostPort) is { } port)
                 {
+                    port.HostIp = binding.HostIP is null or "0.0.0.0" or "::" ? "" : binding.HostIP;
                     published.Add(port);
                 }
             }

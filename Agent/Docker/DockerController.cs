@@ -39,6 +39,11 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
             TaskOverlay.RequireNone(task);
         }
 
+        if (HostAccessRules.MissingFlags(_spec.HostAccess, engine.Allowed) is { } flags)
+        {
+            throw new TaskException($"host access is not allowed: swarmd runs without {flags}");
+        }
+
         // A later step may fail and be retried many times.
         await (_isPulled ? Task.CompletedTask : engine.Images.RunAsync(_spec, cancellationToken));
         _isPulled = true;

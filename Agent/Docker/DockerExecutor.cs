@@ -64,8 +64,16 @@ public sealed partial class DockerExecutor : IExecutor
     }
 
     /// <inheritdoc />
-    public async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        EngineFacts.Describe(await _engine.GetInfoAsync(cancellationToken), await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
+    public async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var description = EngineFacts.Describe(
+            await _engine.GetInfoAsync(cancellationToken), await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
+        description.HostAccess = _engine.Allowed is { } allowed ? HostDevices.Offer(allowed, HostDevices.HostRoot()) : null;
+        return description;
+    }
+
+    /// <summary>Sets the host access that tasks may have; none by default.</summary>
+    public void Allow(HostAccessOffer? allowed) => _engine.Allowed = allowed;
 
     /// <inheritdoc />
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;

@@ -17,6 +17,9 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
 
     public EngineNetworks Networks { get; } = new(client, api);
 
+    /// <summary>The host access that tasks may have.</summary>
+    public Contracts.HostAccessOffer? Allowed { get; set; }
+
     public ImagePull Images { get; } = new(client, logger);
 
     public VolumeSeeder Seeder { get; } = new(client);

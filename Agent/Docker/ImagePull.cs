@@ -3,10 +3,11 @@ using Docker.DotNet.Models;
 using Microsoft.Extensions.Logging;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
 using ImageReference = SwarmOrleans.Contracts.ImageReference;
+using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
 namespace SwarmOrleans.Agent.Docker;
 
-/// <summary>Pulls a task's image at each start, because a tag may have moved. Falls back to the local copy if the pull fails.</summary>
+/// <summary>Follows a task's pull policy. By default it pulls at each start, because a tag may have moved, and falls back to the local copy if the pull fails.</summary>
 internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 {
     // Set to 1, nothing is looked up that is here already, as dockerd does it with the same variable.
@@ -17,16 +18,22 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     /// <exception cref="TaskException">The image is not here and cannot be had.</exception>
     public async Task RunAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
-        if ((IsFixed(spec.Image) || Environment.GetEnvironmentVariable(OfflineVariable) == "1") && await IsHereAsync(spec.Image, cancellationToken))
+        var prefersLocal = spec.PullPolicy == PullPolicy.Default ? Environment.GetEnvironmentVariable(OfflineVariable) == "1" : spec.PullPolicy != PullPolicy.Always;
+        if ((IsFixed(spec.Image) || prefersLocal) && await IsHereAsync(spec.Image, cancellationToken))
         {
             return;
+        }
+
+        if (spec.PullPolicy == PullPolicy.Never)
+        {
+            throw new TaskException($"image {spec.Image} is not on this node, and the pull policy is never");
         }
 
         try
         {
             await PullAsync(spec, cancellationToken);
         }
-        catch (TaskException e)
+        catch (TaskException e) when (spec.PullPolicy != PullPolicy.Always)
         {
             if (!await IsHereAsync(spec.Image, cancellationToken))
             {

@@ -43,6 +43,11 @@ public sealed class ProcessExecutor(string directory, string hostname, TimeProvi
                 $"the process executor cannot publish port {port.TargetPort} as {port.PublishedPort}: a process binds host ports directly, so both numbers must be the same");
         }
 
+        foreach (var port in HostPorts.Of(task).Where(p => p.HostIp.Length > 0))
+        {
+            throw new TaskException($"the process executor cannot restrict port {port.TargetPort} to {port.HostIp}: a process chooses its own listen address");
+        }
+
         return new ProcessController(task, files, Path.Combine(directory, task.Id), OutputLimit.Of(task), _starting, time);
     }
 

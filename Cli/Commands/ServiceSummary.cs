@@ -30,6 +30,7 @@ internal static class ServiceSummary
                 .Add(" Completed", Text.Time(rebalance.CompletedAt)).Add(" Message", rebalance.Message);
         }
 
+        SettingsSummary.AddStart(summary, service);
         AddPorts(summary, service);
         AddTemplate(summary.Head("Template"), spec.Task);
         summary.WriteTo(output);
@@ -47,6 +48,7 @@ internal static class ServiceSummary
     {
         summary.Head(" Container").Add("  Image", task.Container?.Image).Add("  Command", Quote(task.Container?.Command))
             .Add("  Args", Quote(task.Container?.Args)).Add("  Env", Quote(task.Container?.Env)).Add("  User", task.Container?.User);
+        SettingsSummary.AddHost(summary, task.Container ?? new ContainerSpec());
         foreach (var mount in task.Container?.Mounts ?? [])
         {
             summary.Add("  Mount", $"{Text.Upper(mount.Type).ToLowerInvariant()} {mount.Source} {mount.Target}");

@@ -50,7 +50,8 @@ internal static class DockerText
         // Several ports lead to one, or each to one of its own.
         public bool TryAdd(PortConfig port)
         {
-            if (port.Protocol != first.Protocol || port.PublishedPort - _published > 1 || port.TargetPort - _target > 1 || (_target != first.TargetPort && port.TargetPort <= _target))
+            if (port.Protocol != first.Protocol || port.HostIp != first.HostIp
+                || port.PublishedPort - _published > 1 || port.TargetPort - _target > 1 || (_target != first.TargetPort && port.TargetPort <= _target))
             {
                 return false;
             }
@@ -59,7 +60,8 @@ internal static class DockerText
             return true;
         }
 
-        public override string ToString() => $"*:{Format(first.PublishedPort, _published)}->{Format(first.TargetPort, _target)}/{first.Protocol.ToString().ToLowerInvariant()}";
+        public override string ToString() =>
+            $"{(first.HostIp.Length == 0 ? "*:" : Ports.AddressPrefix(first))}{Format(first.PublishedPort, _published)}->{Format(first.TargetPort, _target)}/{first.Protocol.ToString().ToLowerInvariant()}";
 
         private static string Format(uint from, uint to) => to > from ? string.Create(CultureInfo.InvariantCulture, $"{from}-{to}") : from.ToString(CultureInfo.InvariantCulture);
     }

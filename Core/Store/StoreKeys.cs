@@ -41,6 +41,13 @@ public static class StoreKeys
     /// <summary>Held by the network one of whose subnets has the id on the wire.</summary>
     public static string Vxlan(string id) => $"vxlan/{id}";
 
+    /// <summary>Held by every service whose rollout has not started and depends on the service with that name.</summary>
+    public static string WaitsFor(string serviceName)
+    {
+        ArgumentNullException.ThrowIfNull(serviceName);
+        return $"waits-for/{serviceName.ToLowerInvariant()}";
+    }
+
     /// <summary>Held by the network that has the subnet.</summary>
     public static string SubnetItself(Subnet subnet) => $"subnet/{subnet}";
 

@@ -46,15 +46,19 @@ internal static class NetworkItems
         }
 
         var item = new NetworkService { Id = service.Id };
-        item.Ports.AddRange((service.Endpoint?.Ports ?? []).Where(p => p is { PublishMode: PublishMode.Ingress, PublishedPort: > 0 }));
-        if (service.Spec.Networks().Any(n => networks.Contains(n.Target)))
+        foreach (var port in (service.Endpoint?.Ports ?? []).Where(p => p is { PublishMode: PublishMode.Ingress, PublishedPort: > 0 }))
+        {
+            (port.HostIp.Length == 0 ? item.Ports : item.BoundPorts).Add(port);
+        }
+
+        if (service.ActiveSpec().Networks().Any(n => networks.Contains(n.Target)))
         {
             item.Name = service.Spec.Annotations?.Name ?? "";
             item.Addresses.AddRange((service.Endpoint?.VirtualIps ?? []).Where(v => networks.Contains(v.NetworkId))
                 .Select(v => new NetworkAddress { NetworkId = v.NetworkId, Address = WithoutPrefix(v.Addr) }));
         }
 
-        return item.Ports.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
+        return item.Ports.Count + item.BoundPorts.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
     }
 
     /// <summary>Null for a task that is unassigned, terminated or irrelevant to the agent.</summary>

@@ -90,7 +90,9 @@ internal sealed class PlanRun : IAsyncDisposable
         await FollowAsync();
         await _store.CommitAllAsync([.. _store.Current.Tasks.OfService(_serviceId).Select(Act).OfType<StoreTransaction>()], cancellationToken);
         await FollowAsync();
-        return result.WakeAt;
+
+        // A schedule never runs out of timers.
+        return _store.Current.Find<Service>(_serviceId)?.Spec.Schedule is null ? result.WakeAt : null;
     }
 
     private async Task FollowAsync()

@@ -96,7 +96,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
             {
                 change.Plan = change.Action == StackChange.Types.Action.Remove
                     ? new ServicePlan { Stops = (ulong)view.Tasks.OfService(change.Id).Count(t => !t.HasEnded()) }
-                    : await RunAsync(trial, clock, trial.Current.Find<Service>(change.Id)!, bounds, cancellationToken);
+                    : await RunAsync(trial, clock, await WithoutDependenciesAsync(trial, change.Id, cancellationToken), bounds, cancellationToken);
                 change.Plan.Service = null;
             }
 
@@ -141,6 +141,19 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
         };
         PlanWriter.Describe(plan, run.Fates, trial.Current, start, bounds.MaxListed);
         return plan;
+    }
+
+    // The plan of a stack assumes that its services come up, and so that dependencies are met.
+    private static async Task<Service> WithoutDependenciesAsync(TrialStore trial, string id, CancellationToken cancellationToken)
+    {
+        if (trial.Current.Find<Service>(id) is { DependencyWait: not null } waiting)
+        {
+            var free = waiting.Clone();
+            free.Spec.DependsOn.Clear();
+            await trial.CommitAsync(new StoreTransaction().Update(free), cancellationToken);
+        }
+
+        return trial.Current.Find<Service>(id)!;
     }
 
     // A reconciler makes all tasks of a service at once: what is beyond the bound must not be asked of it.

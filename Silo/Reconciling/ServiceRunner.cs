@@ -21,7 +21,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         for (var step = 0; step < MaxSteps; step++)
         {
             var (view, begin) = (store.Current, time.GetUtcNow());
-            var decision = Decide(view, serviceId);
+            var decision = ServiceReconciler.Reconcile(InputOf(view, serviceId));
             _awaitedStops.Set(serviceId, decision.AwaitedStops);
             if (decision.IsEmpty)
             {
@@ -50,7 +50,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         return new ReconcileResult(0, time.GetUtcNow() + TimeSpan.FromMilliseconds(200));
     }
 
-    private ServiceDecision Decide(StoreView view, string serviceId) => ServiceReconciler.Reconcile(new ServiceInput
+    private ServiceInput InputOf(StoreView view, string serviceId) => new()
     {
         ServiceId = serviceId,
         Service = view.Find<Service>(serviceId),
@@ -62,10 +62,11 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         TasksOnNode = view.Tasks.OfNode,
         FindNetwork = view.Find<Network>,
         FindPortHolder = PublishedPorts.HolderIn(view, serviceId),
+        FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),
         Now = time.GetUtcNow(),
         Ids = ids,
-    });
+    };
 
     // The progress row is checked and written by every transaction: a second activation's one conflicts.
     private static StoreTransaction Transaction(StoreView view, string serviceId, ServiceDecision decision)

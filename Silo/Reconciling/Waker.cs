@@ -65,8 +65,13 @@ public sealed partial class Waker(
             }
         }
 
+        keys.UnionWith([.. keys.SelectMany(key => WaitingFor(batch.View, key))]);
         return keys;
     }
+
+    private static IEnumerable<ReconcileKey> WaitingFor(StoreView view, ReconcileKey key) => view.Find<Service>(key.Id)?.Spec?.Annotations is { } named
+        ? view.Services.HoldingKey(StoreKeys.WaitsFor(named.Name)).Select(s => ReconcileKey.Service(s.Id))
+        : [];
 
     private Task FollowAsync(CancellationToken cancellationToken) => store.FollowAsync(
         view => MarkAll(view, cancellationToken),
@@ -138,7 +143,8 @@ public sealed partial class Waker(
     private static bool IsForPlacement(Node old, Node now) =>
         old.Role != now.Role || old.Status?.Addr != now.Status?.Addr || !Equals(old.Spec?.Annotations, now.Spec?.Annotations)
         || old.Description?.Hostname != now.Description?.Hostname || !Equals(old.Description?.Platform, now.Description?.Platform)
-        || !Equals(old.Description?.Engine, now.Description?.Engine);
+        || !Equals(old.Description?.Engine, now.Description?.Engine) || !Equals(old.Description?.HostAccess, now.Description?.HostAccess)
+        || !Equals(old.Description?.Capabilities, now.Description?.Capabilities);
 
     private void Mark(StoreView view, ReconcileKey key, ulong version, CancellationToken cancellationToken, bool isNews = false)
     {

@@ -38,6 +38,11 @@ internal static class MacvlanContainers
             throw new TaskException($"host-mode port {port.TargetPort} needs a published port number while this node uses macvlan; drain the node once to convert it");
         }
 
+        if (HostPorts.Of(task).FirstOrDefault(p => p.HostIp.Contains(':', StringComparison.Ordinal)) is { } bound)
+        {
+            throw new TaskException($"host-mode port {bound.TargetPort} cannot listen on an IPv6 address while this node uses macvlan; drain the node once to convert it");
+        }
+
         container.HostConfig!.DNS = [LocalNetwork.Of(task.Networks.First(LocalTask.IsOverlay).Network).Gateways.Split('/')[0]];
         container.HostConfig.PortBindings = null!;
     }

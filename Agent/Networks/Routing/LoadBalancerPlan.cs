@@ -21,7 +21,7 @@ internal static class LoadBalancerPlan
             }
 
             // The ingress address comes first. A task that is about to be replaced may have none.
-            Publish(config, service.Ports, [.. open.Where(t => t.Addresses.Count > 0 && !encrypted.Contains(t.Addresses[0].NetworkId)).Select(t => t.Addresses[0].Address)]);
+            Publish(config, service.Ports.Concat(service.BoundPorts), [.. open.Where(t => t.Addresses.Count > 0 && !encrypted.Contains(t.Addresses[0].NetworkId)).Select(t => t.Addresses[0].Address)]);
         }
     }
 
@@ -33,8 +33,10 @@ internal static class LoadBalancerPlan
             var (protocol, chain) = (group.Key, "");
 
             // A port that is taken already would make nft refuse the whole change.
-            foreach (var port in group.Where(p => config.Outside.Add("ports", $"{protocol} . {p.PublishedPort}")))
+            foreach (var bindings in group.GroupBy(p => p.PublishedPort).Where(g => config.Published.Add((protocol, g.Key))))
             {
+                var port = bindings.First();
+                Listen(config, protocol, bindings);
                 if (chain.Length == 0)
                 {
                     chain = $"p_{protocol}_{port.PublishedPort}";
@@ -48,6 +50,25 @@ internal static class LoadBalancerPlan
                 {
                     config.UdpPorts.Add(port.PublishedPort);
                 }
+            }
+        }
+    }
+
+    private static void Listen(RouterConfig config, string protocol, IEnumerable<PortConfig> bindings)
+    {
+        foreach (var port in bindings)
+        {
+            var key = $"{protocol} . {port.PublishedPort}";
+            config.Outside.Add(port.HostIp.Length == 0 ? "ports" : "bound_ports", key);
+            if (Subnet.TryParseAddress(port.HostIp) is not { } address)
+            {
+                continue;
+            }
+
+            config.Outside.Add("bound", $"{Subnet.Format(address)} . {key}");
+            if (port.Protocol == PortConfig.Types.Protocol.Udp)
+            {
+                config.UdpAddresses[port.PublishedPort] = [.. config.UdpAddresses.GetValueOrDefault(port.PublishedPort, []), address];
             }
         }
     }

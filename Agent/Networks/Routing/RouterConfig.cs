@@ -22,6 +22,12 @@ internal sealed class RouterConfig(RouterSelf self)
     /// <summary>Addresses of all load balancer backends.</summary>
     public HashSet<string> Backends { get; } = [];
 
+    /// <summary>The published ports.</summary>
+    public HashSet<(string Protocol, uint Port)> Published { get; } = [];
+
+    /// <summary>The host addresses of the UDP ports that have any.</summary>
+    public Dictionary<uint, uint[]> UdpAddresses { get; } = [];
+
     /// <summary>The published UDP ports.</summary>
     public HashSet<uint> UdpPorts { get; } = [];
 

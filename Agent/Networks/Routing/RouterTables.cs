@@ -104,21 +104,25 @@ internal static class RouterTables
 
     /// <summary>
     /// On the host. Published ports lead into the router. The VXLAN port accepts packets from nodes only: never forwarded ones, and never from a container,
-    /// which can forge a node's address.
+    /// which can forge a node's address. A port with a host address (<c>bound</c>) is closed to packets that are routed to a loopback address or straight to the router.
     /// </summary>
     /// <param name="router">The router's address on the uplink.</param>
     public static string Outside(string router) => $$"""
         table ip swarmorleans {
           set ports { type inet_proto . inet_service; }
+          set bound { type ipv4_addr . inet_proto . inet_service; }
+          set bound_ports { type inet_proto . inet_service; }
           set nodes { type ipv4_addr; }
           set port { type inet_service; }
           chain targets {
             type nat hook prerouting priority dstnat - 10;
             fib daddr type local meta l4proto . th dport @ports dnat to {{router}}
+            ip daddr != 127.0.0.0/8 ip daddr . meta l4proto . th dport @bound fib daddr type local dnat to {{router}}
           }
           chain own_targets {
             type nat hook output priority -110;
             fib daddr type local meta l4proto . th dport @ports dnat to {{router}}
+            ip daddr . meta l4proto . th dport @bound fib daddr type local dnat to {{router}}
           }
           chain sources {
             type nat hook postrouting priority srcnat - 10;
@@ -131,6 +135,7 @@ internal static class RouterTables
           chain passed_on {
             type filter hook forward priority filter - 10;
             udp dport @port @th,96,24 77 ip daddr @nodes drop
+            ip daddr {{router}} ct state new ct status & dnat == 0 meta l4proto . th dport @bound_ports drop
           }
           chain taken_in {
             type filter hook input priority filter - 10;

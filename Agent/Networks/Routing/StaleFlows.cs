@@ -10,7 +10,8 @@ internal sealed class StaleFlows(RouterConfig? old, RouterConfig now)
 {
     private readonly uint _router = now.Self.RouterEnd;
 
-    public bool HavePortsChanged => old is null || !old.UdpPorts.SetEquals(now.UdpPorts);
+    public bool HavePortsChanged => old is null || !old.UdpPorts.SetEquals(now.UdpPorts)
+        || now.UdpPorts.Any(port => !old.UdpAddresses.GetValueOrDefault(port, []).SequenceEqual(now.UdpAddresses.GetValueOrDefault(port, [])));
 
     /// <summary>Null if no entry can be stale.</summary>
     /// <param name="old">The previous state; null if it is unknown.</param>
@@ -21,9 +22,10 @@ internal sealed class StaleFlows(RouterConfig? old, RouterConfig now)
     public bool InRouter(UdpFlow flow) => (flow.Backend != flow.Destination && IsRemoved(Subnet.Format(flow.Backend))) || (flow.Destination == _router && !now.UdpPorts.Contains(flow.Port));
 
     /// <summary>A flow into the router for a port that is closed, or one past the router for a port that has just been published.</summary>
-    public bool OnHost(UdpFlow flow) => flow.Backend == _router
-        ? !now.UdpPorts.Contains(flow.Port)
-        : now.UdpPorts.Contains(flow.Port) && old?.UdpPorts.Contains(flow.Port) != true;
+    public bool OnHost(UdpFlow flow) => flow.Backend == _router ? !Listens(now, flow) : Listens(now, flow) && !Listens(old, flow);
+
+    private static bool Listens(RouterConfig? config, UdpFlow flow) =>
+        config?.UdpPorts.Contains(flow.Port) == true && config.UdpAddresses.GetValueOrDefault(flow.Port)?.Contains(flow.Destination) != false;
 
     private bool IsRemoved(string backend) => !now.Backends.Contains(backend) && old?.Backends.Contains(backend) != false;
 }

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary>Networks that a service's tasks are attached to. They are looked up, since a spec has their ids.</summary>
 internal sealed class NetworkFlags(bool isUpdate)
 {
-    private const string Form = "NAME or name=,alias=,driver-opt=key=value";
+    private const string Form = "NAME or name=,alias=,ip=,driver-opt=key=value";
 
     private readonly Option<string[]> _all = new("--network") { Description = $"network to attach tasks to, {Form}{(isUpdate ? "; replaces all" : "")}" };
     private readonly Option<string[]> _removed = new("--network-rm") { Description = "detach from a network" };

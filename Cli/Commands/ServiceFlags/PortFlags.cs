@@ -7,7 +7,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary>Ports that a service publishes, and how its name is resolved.</summary>
 internal static class PortFlags
 {
-    private const string Long = "publish a port, [published:]target[/protocol] or published=,target=,protocol=,mode=";
+    private const string Long = "publish a port, [[address:]published:]target[/protocol] or published=,target=,protocol=,mode=,host_ip=";
 
     public static void AddTo(SpecFlags flags)
     {
@@ -51,7 +51,7 @@ internal static class PortFlags
         var namesMode = text.Contains("mode=", StringComparison.Ordinal);
         foreach (var named in Ports.Parse(field, text))
         {
-            var found = Of(spec).Ports.Where(p => p.TargetPort == named.TargetPort && p.Protocol == named.Protocol
+            var found = Of(spec).Ports.Where(p => p.TargetPort == named.TargetPort && p.Protocol == named.Protocol && (named.HostIp.Length == 0 || p.HostIp == named.HostIp)
                 && (named.PublishedPort == 0 || p.PublishedPort == named.PublishedPort) && (!namesMode || p.PublishMode == named.PublishMode)).ToList();
             if (found.Count == 0)
             {

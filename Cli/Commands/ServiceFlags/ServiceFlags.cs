@@ -13,6 +13,8 @@ internal sealed class ServiceFlags
         _flags = new SpecFlags(isUpdate);
         ContainerFlags.AddTo(_flags);
         PrivilegeFlags.AddTo(_flags);
+        HostFlags.AddTo(_flags);
+        StartFlags.AddTo(_flags);
         HealthFlags.AddTo(_flags);
         MountFlags.AddTo(_flags);
         PortFlags.AddTo(_flags);
@@ -27,7 +29,11 @@ internal sealed class ServiceFlags
     public void AddTo(Command command) => _flags.AddTo(command);
 
     /// <summary>Changes <paramref name="spec"/> by the flags that were given.</summary>
-    public void Apply(ParseResult result, ServiceSpec spec) => _flags.Apply(result, spec);
+    public void Apply(ParseResult result, ServiceSpec spec)
+    {
+        _flags.Apply(result, spec);
+        SettingValues.RemoveEmpty(spec);
+    }
 
     private static Driver LogDriver(ServiceSpec spec) => spec.Task.LogDriver ??= new Driver();
 

@@ -23,12 +23,15 @@ internal static class Attachments
                 case "alias":
                     attachment.Aliases.Add(value);
                     break;
+                case "ip":
+                    attachment.Addresses.Add(value);
+                    break;
                 case "driver-opt":
                     var (name, setting) = KeyValues.Parse(field, [value]).Single();
                     attachment.DriverAttachmentOpts[name] = setting;
                     break;
                 default:
-                    throw new InvalidValueException(field, key, "is unknown; use name, alias, driver-opt");
+                    throw new InvalidValueException(field, key, "is unknown; use name, alias, driver-opt, ip");
             }
         }
 

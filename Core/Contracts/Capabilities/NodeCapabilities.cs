@@ -37,6 +37,13 @@ public static class NodeCapabilities
         LocalVolumes,
         Streams,
         Projects,
+        new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
+        new("depends-on", "service dependencies") { IsUsedByService = spec => spec.DependsOn.Count > 0 },
+        new("schedule", "scheduled jobs") { IsUsedByService = spec => spec.Schedule is not null },
+        new("fixed-address", "fixed task addresses") { IsUsedByService = spec => spec.Task?.Networks.Any(n => n.Addresses.Count > 0) == true },
+        new("host-access", "host access") { IsUsedByTask = task => task.Container?.HostAccess is not null },
+        new("shm-size", "a /dev/shm size") { IsUsedByTask = task => task.Container?.ShmSize > 0 },
+        new("pull-policy", "a pull policy") { IsUsedByTask = task => task.Container is { PullPolicy: not ContainerSpec.Types.PullPolicy.Default } },
         SwarmSocket,
     ];
 

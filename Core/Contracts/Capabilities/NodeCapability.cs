@@ -11,8 +11,12 @@ public sealed record NodeCapability(string Name, string Feature)
     /// <summary>Matches the task specs that every manager, and also the task's agent, needs the capability for.</summary>
     public Func<TaskSpec, bool> IsUsedByTask { get; init; } = _ => false;
 
+    /// <summary>Matches the published ports that every manager, and also the task's agent, needs the capability for.</summary>
+    public Func<PortConfig, bool> IsUsedByPort { get; init; } = _ => false;
+
     /// <summary>Whether the service or its tasks use the feature.</summary>
-    public bool IsUsedBy(ServiceSpec? spec) => spec is not null && (IsUsedByService(spec) || (spec.Task is { } task && IsUsedByTask(task)));
+    public bool IsUsedBy(ServiceSpec? spec) =>
+        spec is not null && (IsUsedByService(spec) || (spec.Task is { } task && IsUsedByTask(task)) || spec.Endpoint?.Ports.Any(IsUsedByPort) == true);
 
     /// <summary>Whether the node advertises the capability.</summary>
     public bool IsSupportedBy(Node? node) => node?.Description?.Capabilities.Contains(Name) == true;

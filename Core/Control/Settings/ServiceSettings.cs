@@ -23,6 +23,12 @@ internal static class ServiceSettings
         {
             RefuseUnknownLabels(spec, stored);
             ApplyLabels(spec, stored, keepSettings);
+            SettingValues.RemoveEmpty(spec);
+            if (spec.Schedule is not null)
+            {
+                // With the usual default, one failing run would restart forever.
+                spec.Task.Restart ??= new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+            }
         }
 
         ServiceSpecValidator.Validate(spec);
@@ -69,9 +75,9 @@ internal static class ServiceSettings
         var labelsDecide = keepSettings || setting.Labels.Any(l => l.ValueIn(spec) != l.ValueIn(stored));
         if (labelsDecide && (value is null || value.Equals(storedValue)))
         {
-            // A value that came from a label goes with that label; one that came from a flag stays.
+            // A value that came from a label goes with that label; one that came from a flag stays, unless the file has a key for it.
             var wasLabelled = setting.Labels.Any(l => l.ValueIn(stored) is not null);
-            var initial = wasLabelled ? null : keepSettings ? storedValue : value;
+            var initial = keepSettings && SettingRows.WithComposeKey.Contains(setting) ? value : wasLabelled ? null : keepSettings ? storedValue : value;
             if (!Equals(initial, value))
             {
                 setting.Set(spec, initial);

@@ -37,6 +37,8 @@ internal static class SettingTable
             s => s.Task?.Placement is { Strategy: not Strategy.Default } placement ? placement.Strategy : null,
             (s, v) => Placement(s).Strategy = (Strategy?)v ?? Strategy.Default,
             new SettingLabel("placement-strategy", (s, k, v) => Placement(s).Strategy = PlacementStrategies.Parse(k, v))),
+        .. SettingRows.Schedule,
+        .. SettingRows.WithComposeKey,
     ];
 
     private static RebalancePolicy Rebalance(ServiceSpec spec) => spec.Rebalance ??= new RebalancePolicy();
@@ -47,7 +49,7 @@ internal static class SettingTable
 
     private static Placement Placement(ServiceSpec spec) => spec.Task.Placement ??= new Placement();
 
-    private static bool Boolean(string key, string value) => value switch
+    public static bool Boolean(string key, string value) => value switch
     {
         "true" => true,
         "false" => false,

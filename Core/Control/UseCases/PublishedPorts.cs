@@ -23,6 +23,17 @@ public static class PublishedPorts
     public static void Take(StoreTransaction transaction, StoreView view, Service service, PortCursor cursor)
     {
         ArgumentNullException.ThrowIfNull(service);
+        var active = service.Endpoint;
+        Allocate(transaction, view, service, cursor);
+        if (service is { DependencyWait: not null, PreviousSpec: not null })
+        {
+            // The spec reserves its ports, but the running tasks keep theirs until the update starts.
+            service.Endpoint = active;
+        }
+    }
+
+    private static void Allocate(StoreTransaction transaction, StoreView view, Service service, PortCursor cursor)
+    {
         var (spec, endpoint) = (service.Spec.Endpoint, service.Endpoint);
         if (ServicePorts.IsAllocated(spec, endpoint) && !ServicePorts.HostPortsDiffer(spec, endpoint))
         {

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Control;
 
@@ -27,6 +28,14 @@ internal static class ServiceChange
         }
     }
 
+    /// <summary>A new service.</summary>
+    public static Service Create(string id, ServiceSpec spec, Timestamp now)
+    {
+        var service = new Service { Id = id, Spec = spec, SpecVersion = new ObjectVersion() };
+        Begin(null, service, isRollback: false, now);
+        return service;
+    }
+
     /// <summary>The service after the update: with the given spec, or with its previous one.</summary>
     /// <exception cref="UseCaseException">There is no previous one.</exception>
     public static Service Apply(Service stored, ServiceSpec spec, bool isRollback, Timestamp now)
@@ -47,7 +56,7 @@ internal static class ServiceChange
             next.UpdateStatus = null;
         }
 
-        BeginIteration(next, now);
+        Begin(stored, next, isRollback, now);
         return next;
     }
 
@@ -56,19 +65,22 @@ internal static class ServiceChange
     {
         var leaving = stored.Clone();
         leaving.PendingDelete = true;
+        leaving.DependencyWait = null;
         leaving.Spec?.Task?.Container?.Secrets.Clear();
         leaving.Spec?.Task?.Container?.Configs.Clear();
         return leaving;
     }
 
-    /// <summary>A job whose spec was set runs from its beginning (JOB-2).</summary>
-    public static void BeginIteration(Service service, Timestamp now)
+    /// <summary>A spec that was set waits for its dependencies. A job then runs from its beginning (JOB-2), unless it has a schedule.</summary>
+    public static void Begin(Service? stored, Service service, bool isRollback, Timestamp now)
     {
-        if (Services.IsJob(service.Spec))
+        DependencyGate.Apply(stored, service, isRollback);
+        ScheduledRuns.Apply(stored, service, isRollback, now);
+        if (Services.IsJob(service.Spec) && (stored is null || service.Spec.Schedule is null))
         {
             service.JobStatus = new JobStatus
             {
-                JobIteration = new ObjectVersion { Index = (service.JobStatus?.JobIteration?.Index ?? 0) + 1 },
+                JobIteration = new ObjectVersion { Index = stored is null ? 0 : (service.JobStatus?.JobIteration?.Index ?? 0) + 1 },
                 LastExecution = now,
             };
         }

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -13,6 +14,7 @@ internal static class ServiceReferences
     public static bool Any(ServiceSpec spec) =>
         spec.Endpoint is { Ports.Count: > 0 }
         || Networks(spec).Any()
+        || spec.DependsOn.Count > 0
         || spec.Task.Container is { Secrets.Count: > 0 } or { Configs.Count: > 0 };
 
     /// <summary>Adds the conditions to the transaction.</summary>
@@ -43,6 +45,11 @@ internal static class ServiceReferences
             {
                 throw UseCaseException.Invalid(
                     $"networks: Service cannot be explicitly attached to the ingress network \"{network.Spec.Annotations.Name}\"");
+            }
+
+            if (network.DriverName() == NetworkFacts.Host && spec.Endpoint?.Ports.FirstOrDefault(p => p.HostIp.Length > 0) is { } bound)
+            {
+                throw UseCaseException.Invalid($"endpoint: port {bound.TargetPort} cannot have a host address in the host network, where the program chooses its own");
             }
 
             if (network.PendingDelete)

@@ -53,7 +53,8 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
         if (request.RollbackTo > 0)
         {
             ManagerCapabilities.Require(view, service.Spec, next.Spec);
-            ServiceChange.BeginIteration(next, Timestamp.FromDateTimeOffset(time.GetUtcNow()));
+            ServiceChange.Begin(service, next, isRollback: true, Timestamp.FromDateTimeOffset(time.GetUtcNow()));
+            ServiceDependencies.Link(transaction, view, next);
             PublishedPorts.Take(transaction, view, next, PublishedPorts.OtherCursor(view, next));
             ServiceReferences.Require(transaction, view, next.Spec);
         }

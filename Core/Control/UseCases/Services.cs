@@ -20,13 +20,8 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     public async Task<Service> CreateAsync(ServiceSpec? spec, CancellationToken cancellationToken)
     {
         spec = ServiceSettings.Resolve(store.Current, spec, stored: null, keepSettings: false);
-        var service = new Service { Id = ids.NewId(), Spec = spec, SpecVersion = new ObjectVersion() };
-        if (IsJob(spec))
-        {
-            service.JobStatus = new JobStatus { JobIteration = new ObjectVersion(), LastExecution = Now() };
-        }
-
-        if (!ServiceReferences.Any(spec))
+        var service = ServiceChange.Create(ids.NewId(), spec, Now());
+        if (!ServiceReferences.Any(spec) && store.Current.Services.HoldingKey(StoreKeys.WaitsFor(spec.Annotations.Name)).Count == 0)
         {
             requireSupported?.Invoke(store.Current, null, spec);
             service.Endpoint = ServicePorts.EndpointWith(null, spec.Endpoint, []);
@@ -52,6 +47,8 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
                 requireSupported?.Invoke(view, null, spec);
                 var next = service.Clone();
                 var transaction = new StoreTransaction();
+                ServiceDependencies.Link(transaction, view, next);
+                FixedAddresses.Require(view, next);
                 PublishedPorts.Take(transaction, view, next, cursor);
                 cursor = PublishedPorts.OtherCursor(view, next);
                 return ServiceReferences.Require(transaction.Create(next), view, spec);
@@ -110,6 +107,8 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
             {
                 next = Updated(view, request);
                 var transaction = new StoreTransaction();
+                ServiceDependencies.Link(transaction, view, next);
+                FixedAddresses.Require(view, next);
                 PublishedPorts.Take(transaction, view, next, cursor);
                 cursor = PublishedPorts.OtherCursor(view, next);
                 return ServiceReferences.Require(transaction.Update(next), view, next.Spec);
@@ -151,7 +150,8 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     private Service Updated(StoreView view, UpdateServiceRequest request)
     {
         var id = request.ServiceId;
-        var spec = ServiceSettings.Resolve(view, request.Spec, view.Find<Service>(id)?.Spec, request.KeepSettings);
+        var old = view.Find<Service>(id)?.Spec;
+        var spec = ServiceSettings.Resolve(view, request.KeepSettings ? DockerApiUpdates.Restore(request.Spec, old) : request.Spec, old, request.KeepSettings);
         var stored = Find(view, id);
         if (stored.PendingDelete)
         {

@@ -48,6 +48,11 @@ internal static class ProcessTasks
     {
         foreach (var (index, port) in (spec.Endpoint?.Ports ?? []).Index())
         {
+            if (port is { PublishMode: PortConfig.Types.PublishMode.Host, HostIp.Length: > 0 })
+            {
+                return $"endpoint.ports[{index}].host_ip: {Reason}, which choose their own listen address: remove {port.HostIp}, {Alternative}";
+            }
+
             if (port.PublishMode == PortConfig.Types.PublishMode.Host && port.PublishedPort != port.TargetPort)
             {
                 return $"endpoint.ports[{index}].published_port: {Reason}, which have no port mapping: it must be {port.TargetPort}, the target port, {Alternative}";

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Control.Validation;
 
@@ -23,6 +24,8 @@ public static class ServiceSpecValidator
         ValidateUpdates(spec);
         ValidateEndpoint(spec.Endpoint);
         ValidateRebalance(spec);
+        HostSettingsValidator.Validate(spec);
+        StartSettingsValidator.Validate(spec);
     }
 
     internal static void NotNegative(Duration? duration, string field)
@@ -121,7 +124,7 @@ public static class ServiceSpecValidator
                 throw InvalidEndpoint("port published with ingress mode can't be used with dnsrr mode");
             }
 
-            if (port.PublishedPort != 0 && !published.Add((port.PublishedPort, port.Protocol)))
+            if (port.PublishedPort != 0 && !published.Add((port.PublishedPort, port.Protocol)) && !ServicePorts.SharesNumber(endpoint!.Ports, port))
             {
                 throw InvalidEndpoint($"duplicate published port {port.PublishedPort} provided");
             }

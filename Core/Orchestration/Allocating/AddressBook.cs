@@ -10,6 +10,8 @@ namespace SwarmOrleans.Orchestration;
 public sealed class AddressBook(Action<string> freed)
 {
     private readonly Dictionary<string, NetworkAddresses> _networks = [];
+    private readonly HashSet<(string NetworkId, uint? Address)> _fixed = [];
+    private readonly Dictionary<string, Service> _fixing = [];
 
     /// <summary>Applies a network change; <paramref name="now"/> is null for a removal. Returns true if addresses have become available.</summary>
     public bool SetNetwork(string id, Network? now)
@@ -29,6 +31,11 @@ public sealed class AddressBook(Action<string> freed)
         if (old is null && now is null)
         {
             return;
+        }
+
+        if ((now ?? old) is Service service)
+        {
+            SetFixed(service.Id, (Service?)now);
         }
 
         var (before, after) = (HeldAddresses.Of(old), HeldAddresses.Of(now));
@@ -61,7 +68,7 @@ public sealed class AddressBook(Action<string> freed)
             return null;
         }
 
-        return (wanted.Length > 0 ? addresses.Take(wanted) : addresses.TakeNext(end)) is { } taken ? new HeldAddress(networkId, taken) : null;
+        return (wanted.Length > 0 ? addresses.Take(wanted) : TakeDynamic(networkId, addresses, end)) is { } taken ? new HeldAddress(networkId, taken) : null;
     }
 
     /// <summary>Releases an address.</summary>
@@ -78,4 +85,38 @@ public sealed class AddressBook(Action<string> freed)
 
     /// <summary>Number of addresses that objects have in a network.</summary>
     public long InUse(string networkId) => _networks.GetValueOrDefault(networkId)?.Pools.Sum(p => p.InUse) ?? 0;
+
+    /// <summary>The addresses that a service asks for. They are never allocated dynamically, even while it has no task.</summary>
+    internal static IEnumerable<(string NetworkId, uint? Address)> FixedBy(Service service) =>
+        (service.Spec?.Task?.Networks ?? []).Concat(service.ActiveSpec()?.Task?.Networks ?? []).SelectMany(n => n.Addresses.Select(a => (n.Target, Subnet.TryParseAddress(a))));
+
+    private void SetFixed(string id, Service? service)
+    {
+        if (service is not null && FixedBy(service).Any())
+        {
+            _fixing[id] = service;
+        }
+        else if (!_fixing.Remove(id))
+        {
+            return;
+        }
+
+        var before = _fixed.ToList();
+        _fixed.Clear();
+        _fixed.UnionWith(_fixing.Values.SelectMany(FixedBy));
+        before.FindAll(a => !_fixed.Contains(a)).ForEach(a => freed(a.NetworkId));
+    }
+
+    private string? TakeDynamic(string networkId, NetworkAddresses addresses, AddressEnd end)
+    {
+        List<string>? skipped = null;
+        string? next;
+        while ((next = addresses.TakeNext(end)) is not null && _fixed.Count > 0 && _fixed.Contains((networkId, Subnet.TryParseAddress(next))))
+        {
+            (skipped ??= []).Add(next);
+        }
+
+        skipped?.ForEach(address => addresses.Release(address));
+        return next;
+    }
 }

@@ -27,7 +27,7 @@ public sealed class PortAllocator(PortRange range, PortCursor cursor, PortHolder
         var own = new HashSet<(Protocol, uint)>();
         foreach (var port in wanted.Where(p => p.PublishedPort != 0))
         {
-            if (Refusal(port, own) is { } refusal)
+            if (Refusal(port, wanted, own) is { } refusal)
             {
                 return PortAllocation.Refused(refusal);
             }
@@ -56,7 +56,7 @@ public sealed class PortAllocator(PortRange range, PortCursor cursor, PortHolder
         return PortAllocation.Of(ports);
     }
 
-    private string? Refusal(PortConfig port, HashSet<(Protocol, uint)> own)
+    private string? Refusal(PortConfig port, IReadOnlyList<PortConfig> wanted, HashSet<(Protocol, uint)> own)
     {
         var number = port.PublishedPort.ToString(CultureInfo.InvariantCulture);
         if (!PortRange.All.Contains(port.PublishedPort))
@@ -64,7 +64,7 @@ public sealed class PortAllocator(PortRange range, PortCursor cursor, PortHolder
             return $"port '{number}' is outside the range {PortRange.All}";
         }
 
-        if (!own.Add((port.Protocol, port.PublishedPort)))
+        if (!own.Add((port.Protocol, port.PublishedPort)) && !ServicePorts.SharesNumber(wanted, port))
         {
             return $"port '{number}' is published twice";
         }

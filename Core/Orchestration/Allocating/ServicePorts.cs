@@ -3,7 +3,7 @@ using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Reconciles the ports of a service's spec with its endpoint. Within a service, a port is identified by name, protocol and target port.</summary>
+/// <summary>Reconciles the ports of a service's spec with its endpoint. Within a service, a port is identified by name, protocol, target port and host address.</summary>
 public static class ServicePorts
 {
     /// <summary>
@@ -68,6 +68,14 @@ public static class ServicePorts
         return endpoint;
     }
 
+    /// <summary>True if the ports with the number of <paramref name="port"/> differ in their host addresses and nothing else, which lets them share it.</summary>
+    internal static bool SharesNumber(IEnumerable<PortConfig> ports, PortConfig port)
+    {
+        var addresses = new HashSet<string>();
+        return ports.Where(p => p.Protocol == port.Protocol && p.PublishedPort == port.PublishedPort)
+            .All(p => p.HostIp.Length > 0 && addresses.Add(p.HostIp) && p.TargetPort == port.TargetPort && p.PublishMode == port.PublishMode);
+    }
+
     private static bool HasNumberToCome(PortConfig port) => port is { PublishMode: PublishMode.Ingress, PublishedPort: 0 };
 
     private static bool Serves(PortConfig has, PortConfig port) => port.PublishMode switch
@@ -90,5 +98,5 @@ public static class ServicePorts
         return sticky;
     }
 
-    private static bool IsSame(PortConfig a, PortConfig b) => a.Name == b.Name && a.Protocol == b.Protocol && a.TargetPort == b.TargetPort;
+    private static bool IsSame(PortConfig a, PortConfig b) => a.Name == b.Name && a.Protocol == b.Protocol && a.TargetPort == b.TargetPort && a.HostIp == b.HostIp;
 }

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Orchestration;
 internal static class ServiceVips
 {
     /// <summary>False if the service has no VIP, needs none and is not waiting for one.</summary>
-    public static bool Concern(Service service) => service.Spec.Networks().Count > 0 || service.Spec.Endpoint.NeedsIngress()
+    public static bool Concern(Service service) => service.ActiveSpec().Networks().Count > 0 || service.ActiveSpec().Endpoint.NeedsIngress()
         || service is { Endpoint.VirtualIps.Count: > 0 } or { WaitsFor.Length: > 0 };
 
     /// <summary>Networks in which a service has one: those of its tasks, and the ingress network if it publishes a port through it.</summary>
@@ -15,7 +15,7 @@ internal static class ServiceVips
     /// <param name="ingress">The ingress network.</param>
     public static IReadOnlyList<string> Wanted(Service service, Func<string, Network?> find, Network? ingress)
     {
-        var spec = service.Spec;
+        var spec = service.ActiveSpec();
         if (spec?.Endpoint?.Mode == EndpointSpec.Types.ResolutionMode.Dnsrr)
         {
             return [];
@@ -42,7 +42,7 @@ internal static class ServiceVips
         next.WaitsFor = "";
         var had = next.Endpoint?.VirtualIps.ToList() ?? [];
         next.Endpoint ??= new Endpoint();
-        next.Endpoint.Spec = next.Spec.Endpoint;
+        next.Endpoint.Spec = next.ActiveSpec().Endpoint;
         next.Endpoint.VirtualIps.Clear();
         foreach (var id in wanted)
         {

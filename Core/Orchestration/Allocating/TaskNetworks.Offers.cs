@@ -12,7 +12,7 @@ public sealed partial class TaskNetworks
 
     private bool NeedsNetworks(SwarmTask task) =>
         task.Spec?.Networks.Count > 0 || task.Endpoint?.Spec.NeedsIngress() == true
-        || (_services.Count > 0 && _services.TryGetValue(task.ServiceId, out var service) && service.Spec.Networks().Count > 0);
+        || (_services.Count > 0 && _services.TryGetValue(task.ServiceId, out var service) && service.ActiveSpec().Networks().Count > 0);
 
     private void Offer(SwarmTask task)
     {
@@ -124,7 +124,7 @@ public sealed partial class TaskNetworks
 
     private IEnumerable<NetworkAttachmentConfig> Wanted(SwarmTask task, Service? service)
     {
-        var configs = task.Spec is { Networks.Count: > 0 } spec ? spec.Networks : service?.Spec.Networks() ?? [];
+        var configs = task.Spec is { Networks.Count: > 0 } spec ? spec.Networks : service?.ActiveSpec().Networks() ?? [];
         return task.Endpoint?.Spec.NeedsIngress() == true
             ? configs.Prepend(new NetworkAttachmentConfig { Target = _ingress?.Id ?? "" })
             : configs;

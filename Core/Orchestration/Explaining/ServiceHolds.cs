@@ -17,6 +17,7 @@ internal static class ServiceHolds
             return [new Hold { Kind = Kind.Removal, Text = "the service is being removed: waiting for its tasks to stop", Count = (ulong)work.Tasks.Count }];
         }
 
+        AddWaits(holds, work.Service);
         AddUpdate(holds, work);
         AddStarts(holds, work);
         AddRestartsExhausted(holds, work);
@@ -24,6 +25,20 @@ internal static class ServiceHolds
         AddRebalance(holds, work);
         AddNodes(holds, work);
         return [.. holds.OfType<Hold>()];
+    }
+
+    private static void AddWaits(List<Hold?> holds, Service service)
+    {
+        if (service.DependencyWait is { } wait)
+        {
+            holds.Add(new Hold { Kind = Kind.Dependency, Text = wait.Message, ExampleTaskId = wait.FailedTaskId });
+        }
+
+        if (service.ScheduleStatus is ({ NextDue: not null } or { Error.Length: > 0 }) and var schedule)
+        {
+            var text = schedule.Error.Length > 0 ? schedule.Error : string.Create(CultureInfo.InvariantCulture, $"the next run is due at {schedule.NextDue?.ToDateTimeOffset():u}");
+            holds.Add(new Hold { Kind = Kind.Schedule, Text = text, Until = schedule.NextDue });
+        }
     }
 
     private static void AddUpdate(List<Hold?> holds, Workspace work)

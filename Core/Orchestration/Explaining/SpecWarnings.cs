@@ -10,7 +10,7 @@ public static class SpecWarnings
     public static IReadOnlyList<string> Of(ServiceSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        string?[] warnings = [EndlessRestarts(spec.Task?.Restart), UselessDelay("update", spec.Update), UselessDelay("rollback", spec.Rollback)];
+        string?[] warnings = [EndlessRestarts(spec.Task?.Restart), UselessDelay("update", spec.Update), UselessDelay("rollback", spec.Rollback), EndlessRun(spec)];
         return [.. warnings.OfType<string>()];
     }
 
@@ -32,6 +32,11 @@ public static class SpecWarnings
                 $"restart: a failing task restarts indefinitely: with a delay of {Text(delay)}, {policy.MaxAttempts} restarts never fall into a window of {Text(window)}; lengthen or remove the window")
             : null;
     }
+
+    private static string? EndlessRun(ServiceSpec spec) =>
+        spec is { Schedule.Overlap: not JobSchedule.Types.Overlap.Replace, Task.Restart: { MaxAttempts: 0, Condition: not RestartPolicy.Types.RestartCondition.None } }
+            ? "restart: a failing run restarts indefinitely, and no later run starts meanwhile; set a maximum of restart attempts"
+            : null;
 
     private static string? UselessDelay(string field, UpdateConfig? config) =>
         config is { Parallelism: 0 } && config.Delay.Or(TimeSpan.Zero) is var delay && delay > TimeSpan.Zero

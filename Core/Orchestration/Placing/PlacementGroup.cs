@@ -125,7 +125,8 @@ internal sealed class PlacementGroup
             ConstraintFilter.For(task),
             PlatformFilter.For(task),
             EngineFilter.For(task.Spec, engines),
-            CapabilityFilter.For(task.Spec, NodeCapabilities.All),
+            CapabilityFilter.For(task.Spec, NodeCapabilities.All, task.Endpoint?.Spec),
+            HostAccessFilter.For(task.Spec),
             HostPorts.Length == 0 ? null : new HostPortFilter(HostPorts),
             MaxReplicasFilter.For(task, Service),
             VolumeMounts is null ? null : new VolumeFilter(volumes, VolumeMounts),
@@ -146,8 +147,9 @@ internal sealed class PlacementGroup
         var plugins = StaticFilters.OfType<PluginFilter>().FirstOrDefault()?.Key;
         var engine = StaticFilters.OfType<EngineFilter>().FirstOrDefault()?.Key;
         var capabilities = StaticFilters.OfType<CapabilityFilter>().FirstOrDefault()?.Key;
+        var access = StaticFilters.OfType<HostAccessFilter>().FirstOrDefault()?.Key;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{string.Join('\n', placement?.Constraints ?? [])}\0{string.Join('\n', placement?.Platforms ?? [])}\0{plugins}\0{engine}\0{capabilities}\0{string.Join('\n', Descriptors)}");
+            $"{string.Join('\n', placement?.Constraints ?? [])}\0{string.Join('\n', placement?.Platforms ?? [])}\0{plugins}\0{engine}\0{capabilities}\0{access}\0{string.Join('\n', Descriptors)}");
     }
 }

@@ -8,7 +8,7 @@ internal static class GlobalJobStep
     public static void Run(Workspace work)
     {
         NodeTasks.RemoveOfGoneNodes(work);
-        JobFacts.RetireOthers(work, keepsHistory: false);
+        JobFacts.RetireOthers(work, keepsHistory: work.Service.Spec.Schedule is not null);
         foreach (var task in work.Tasks)
         {
             var node = work.NodeOf(task);

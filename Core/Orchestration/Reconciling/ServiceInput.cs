@@ -35,6 +35,9 @@ public sealed class ServiceInput
     /// <summary>The network with that ID, or null. Called only for services with one task per node.</summary>
     public Func<string, Network?> FindNetwork { get; init; } = _ => null;
 
+    /// <summary>The input of the service with that name, or null. Called only while a rollout waits for dependencies.</summary>
+    public Func<string, ServiceInput?> FindDependency { get; init; } = _ => null;
+
     /// <summary>The time that the decision is made for.</summary>
     public required DateTimeOffset Now { get; init; }
 

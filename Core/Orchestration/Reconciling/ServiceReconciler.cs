@@ -19,8 +19,16 @@ public static class ServiceReconciler
         }
 
         RevisionStep.Run(work);
+        if (!DependencyStep.Run(work, input.FindDependency))
+        {
+            return work.Finish();
+        }
+
         switch (input.Service.Spec.ModeCase)
         {
+            case ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob when work.Service.Spec.Schedule is not null:
+                ScheduleStep.Run(work);
+                break;
             case ServiceSpec.ModeOneofCase.Replicated:
                 Replicated(work);
                 break;

@@ -26,6 +26,12 @@ internal sealed class UpdateStep
 
     public static void Run(Workspace work, List<SlotView> slots)
     {
+        if (work.Service.DependencyWait is not null)
+        {
+            work.Progress.Update = null;
+            return;
+        }
+
         Predicate<SwarmTask> isDirty = work.IsDirty;
         var dirty = slots.FindAll(s => Array.Exists(s.Updatable, isDirty));
         var run = work.Progress.Update;

@@ -21,6 +21,7 @@ internal sealed class Workspace
     private SwarmTask[]? _tasks;
     private Service? _service;
     private bool _serviceChanged;
+    private bool _usesPreviousSpec;
     private DirtyCheck? _dirty;
 
     public Workspace(ServiceInput input)
@@ -211,6 +212,13 @@ internal sealed class Workspace
         return Service;
     }
 
+    /// <summary>The following steps see the previous spec, at the current scale. The stored spec does not change.</summary>
+    public void UsePreviousSpec()
+    {
+        (_service, _usesPreviousSpec) = (Service.Clone(), true);
+        (_service.Spec, _service.SpecVersion) = (RollbackTarget.AtScaleOf(_service.Spec, _service.PreviousSpec), _service.PreviousSpecVersion);
+    }
+
     public void Wake(DateTimeOffset at)
     {
         if (WakeAt is null || at < WakeAt)
@@ -223,6 +231,11 @@ internal sealed class Workspace
     /// <param name="removesService">The service's object goes.</param>
     public ServiceDecision Finish(bool isGone = false, bool removesService = false)
     {
+        if (_usesPreviousSpec)
+        {
+            (Service.Spec, Service.SpecVersion) = (_input.Service!.Spec, _input.Service.SpecVersion);
+        }
+
         Starts.Flush();
         Restarts.Flush();
         var isChanged = _created.Count + _changed.Count + _removed.Count > 0 || _serviceChanged || removesService

@@ -20,6 +20,7 @@ internal static class IndexKeys
                 CollectReferences(service.Spec?.Task, keys, IndexName.ServiceBySecret, IndexName.ServiceByConfig);
                 CollectNetworks(service, keys);
                 CollectPorts(service, keys);
+                CollectDependencyWait(service, keys);
                 CollectAddresses(service, keys);
                 if (service.Spec?.ModeCase is ServiceSpec.ModeOneofCase.Global or ServiceSpec.ModeOneofCase.GlobalJob)
                 {
@@ -109,6 +110,26 @@ internal static class IndexKeys
         foreach (var (networkId, address) in HeldAddresses.Of(item))
         {
             AddOnce(keys, IndexName.HolderOfKey, StoreKeys.Address(networkId, address));
+        }
+    }
+
+    // The previous spec still starts tasks, so what it refers to is in use.
+    private static void CollectDependencyWait(Service service, List<(IndexName Index, string Key)> keys)
+    {
+        if (service.DependencyWait is null)
+        {
+            return;
+        }
+
+        CollectReferences(service.PreviousSpec?.Task, keys, IndexName.ServiceBySecret, IndexName.ServiceByConfig);
+        foreach (var network in service.PreviousSpec?.Task?.Networks ?? [])
+        {
+            AddOnce(keys, IndexName.ServiceByNetwork, network.Target);
+        }
+
+        foreach (var dependency in service.Spec.DependsOn)
+        {
+            AddOnce(keys, IndexName.HolderOfKey, StoreKeys.WaitsFor(dependency.Service));
         }
     }
 

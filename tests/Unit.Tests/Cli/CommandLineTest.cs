@@ -57,6 +57,6 @@ public abstract class CommandLineTest : IAsyncDisposable
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();
-        return (exitCode == 0 ? output : error).ToString().TrimEnd('\n');
+        return (exitCode == SwarmctlCommand.Failure ? error : output).ToString().TrimEnd('\n');
     }
 }

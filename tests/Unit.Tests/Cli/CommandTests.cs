@@ -170,7 +170,7 @@ public sealed class CommandTests : CommandLineTest
     [Theory]
     [InlineData("--ports", "80", "name:port")]
     [InlineData("--ports", "http:eighty", "is not a port")]
-    [InlineData("--publish", "1:2:3", "[published:]target")]
+    [InlineData("--publish", "1:2:3", "is not an IP address")]
     [InlineData("--publish", "80/icmp", "must be tcp, udp or sctp")]
     [InlineData("--publish", "target=80,mode=both", "must be ingress or host")]
     [InlineData("--publish", "target=80,speed=1", "\"speed\" is unknown")]

@@ -73,7 +73,7 @@ public sealed class GrammarTests
         Assert.Equal(expected, string.Join(' ', Ports.Parse("--publish", text).Select(p => $"{p.PublishedPort}:{p.TargetPort}/{p.Protocol}")));
 
     [Theory]
-    [InlineData("127.0.0.1:80:80", "published on all addresses")]
+    [InlineData("127.1:80:80", "is not an IP address")]
     [InlineData("80-82:80-81", "different lengths")]
     [InlineData("82-80", "is a descending port range")]
     [InlineData("0", "between 1 and 65535")]

@@ -96,7 +96,7 @@ public sealed class SpecCoverageTests : CommandLineTest
         return specs;
     }
 
-    private static ServiceSpec ThroughDockerJson(ServiceSpec spec)
+    internal static ServiceSpec ThroughDockerJson(ServiceSpec spec)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))

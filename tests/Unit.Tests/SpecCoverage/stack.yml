@@ -56,6 +56,25 @@ services:
   global: {image: nginx, credential_spec: {file: f}, deploy: {mode: global}}
   job: {image: nginx, credential_spec: {registry: r}, deploy: {mode: replicated-job}}
   global-job: {image: nginx, deploy: {mode: global-job}}
+  gpu: {image: nginx, deploy: {labels: [swarmorleans.gpus=all]}}
+  backup:
+    image: nginx
+    deploy:
+      mode: replicated-job
+      labels:
+        - swarmorleans.schedule=@daily
+        - swarmorleans.schedule-time-zone=UTC
+        - swarmorleans.schedule-overlap=queue
+        - swarmorleans.schedule-deadline=1h
+        - swarmorleans.schedule-history=3
+        - swarmorleans.depends-on=all_web:healthy:optional
+        - swarmorleans.privileged=true
+        - swarmorleans.pid=host
+        - swarmorleans.ipc=host
+        - swarmorleans.device=/dev/fuse
+        - swarmorleans.gpus=driver=nvidia,device=0,capabilities=compute,options=a=b
+        - swarmorleans.shm-size=1g
+        - swarmorleans.pull-policy=never
 volumes:
   data: {driver: local, driver_opts: {a: b}}
 secrets:

@@ -83,38 +83,30 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         var transaction = new StoreTransaction();
         var now = Timestamp.FromDateTimeOffset(time.GetUtcNow());
         var ports = new Dictionary<(PortConfig.Types.Protocol, uint), string>();
-        foreach (var (stored, spec, id) in plan.Services)
+        var written = plan.Services.Select(s => s.Stored is null ? ServiceChange.Create(s.Id, s.Spec, now) : ServiceChange.Apply(s.Stored, s.Spec, isRollback: false, now)).ToList();
+        var removed = plan.Removed.Select(ServiceChange.MarkForRemoval).ToList();
+        ServiceDependencies.Link(transaction, view, [.. written, .. removed]);
+        FixedAddresses.Require(view, [.. written, .. removed]);
+        foreach (var ((stored, spec, _), next) in plan.Services.Zip(written))
         {
             StackObjects.Check("service", spec.Annotations, () => requireSupported?.Invoke(view, stored?.Spec, spec));
-            var next = stored is null ? New(id, spec, now) : ServiceChange.Apply(stored, spec, isRollback: false, now);
             PublishedPorts.Take(transaction, view, next, _cursor);
             RequireOwnPorts(ports, next);
             ServiceReferences.Require(stored is null ? transaction.Create(next) : transaction.Update(next), view, spec);
         }
 
         plan.Relabelled.ToList().ForEach(item => transaction.Update(item));
-        plan.Removed.ToList().ForEach(s => transaction.Update(ServiceChange.MarkForRemoval(s)));
+        removed.ForEach(s => transaction.Update(s));
         return transaction;
-    }
-
-    private static Service New(string id, ServiceSpec spec, Timestamp now)
-    {
-        var service = new Service { Id = id, Spec = spec, SpecVersion = new ObjectVersion() };
-        if (Services.IsJob(spec))
-        {
-            service.JobStatus = new JobStatus { JobIteration = new ObjectVersion(), LastExecution = now };
-        }
-
-        return service;
     }
 
     // The store's view does not know what the transaction itself takes.
     private static void RequireOwnPorts(Dictionary<(PortConfig.Types.Protocol, uint), string> taken, Service service)
     {
-        foreach (var port in (service.Endpoint?.Ports ?? []).Where(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress && p.PublishedPort != 0))
+        foreach (var port in (service.Endpoint?.Ports ?? []).Concat(service.Spec.Endpoint?.Ports ?? []).Where(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress && p.PublishedPort != 0))
         {
             var name = service.Spec.Annotations.Name;
-            if (!taken.TryAdd((port.Protocol, port.PublishedPort), name))
+            if (!taken.TryAdd((port.Protocol, port.PublishedPort), name) && taken[(port.Protocol, port.PublishedPort)] != name)
             {
                 throw UseCaseException.Invalid($"port '{port.PublishedPort}' is published by the services {taken[(port.Protocol, port.PublishedPort)]} and {name} of the stack");
             }

@@ -13,13 +13,18 @@ internal sealed class CapabilityFilter(IReadOnlyList<NodeCapability> required)
     /// <summary>Equal for filters that accept the same nodes.</summary>
     public string Key => string.Join('\n', required.Select(c => c.Name));
 
-    public static CapabilityFilter? For(TaskSpec? spec, IEnumerable<NodeCapability> known) =>
-        spec is not null && known.Where(c => c.IsUsedByTask(spec)).ToList() is { Count: > 0 } used ? new CapabilityFilter(used) : null;
+    public static CapabilityFilter? For(TaskSpec? spec, IEnumerable<NodeCapability> known, EndpointSpec? endpoint = null) =>
+        spec is not null && known.Where(c => c.IsUsedByTask(spec) || endpoint?.Ports.Any(c.IsUsedByPort) == true).ToList() is { Count: > 0 } used
+            ? new CapabilityFilter(used)
+            : null;
 
     public override bool Passes(NodeLoad node) => required.All(c => c.IsSupportedBy(node.Node));
 
-    public override string Describe(NodeLoad node) =>
-        $"its agent does not support {Features(required.Where(c => !c.IsSupportedBy(node.Node)))}; run a current swarmd on it";
+    public override string Describe(NodeLoad node) => Refusal(node.Node) ?? "";
+
+    /// <summary>Null if the node can run the task.</summary>
+    public string? Refusal(Node? node) =>
+        Features(required.Where(c => !c.IsSupportedBy(node))) is { Length: > 0 } missing ? $"its agent does not support {missing}; run a current swarmd on it" : null;
 
     private static string Features(IEnumerable<NodeCapability> capabilities) => string.Join(", ", capabilities.Select(c => c.Feature));
 }

@@ -167,7 +167,7 @@ public sealed class RouterPlanTests
     [InlineData("192.168.7.9\nE")]
     public void NodeThatSaysNoPlainAddress_IsLeftOut(string address) => Assert.Equal(["n1", "n2"], State(Node("n9", 9, address)).Nodes.Keys);
 
-    private static RouterConfig? Plan(NetworkState state, params LocalTask[] tasks) => RouterPlan.Of(state, tasks, "n1", HostLink.Ethernet);
+    internal static RouterConfig? Plan(NetworkState state, params LocalTask[] tasks) => RouterPlan.Of(state, tasks, "n1", HostLink.Ethernet);
 
     private static RouterConfig Unconverted(params LocalTask[] tasks) => RouterPlan.Of(State(), tasks, "n1", HostLink.Ethernet, new MacvlanDevices("", 'n'))!;
 

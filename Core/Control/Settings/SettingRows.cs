@@ -1,0 +1,56 @@
+using Google.Protobuf.Collections;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The rows of <see cref="SettingTable"/> that are one field with one label.</summary>
+internal static class SettingRows
+{
+    public static IEnumerable<ServiceSetting> Schedule { get; } =
+    [
+        Text("schedule", s => s.Schedule?.Cron, (s, v) => ScheduleOf(s).Cron = v),
+        Text("schedule-time-zone", s => s.Schedule?.TimeZone, (s, v) => ScheduleOf(s).TimeZone = v),
+        Value("schedule-overlap", s => s.Schedule?.Overlap, (s, v) => ScheduleOf(s).Overlap = v, SettingValues.Overlap),
+        Value("schedule-history", s => s.Schedule?.HistoryLimit, (s, v) => ScheduleOf(s).HistoryLimit = v, SettingValues.HistoryLimit),
+        Row("schedule-deadline", s => s.Schedule?.Deadline, (s, v) => ScheduleOf(s).Deadline = ((Duration?)v)?.Clone(), Durations.Parse),
+    ];
+
+    public static IEnumerable<ServiceSetting> WithComposeKey { get; } =
+    [
+        List("depends-on", s => s.DependsOn, s => s.DependsOn, (k, v) => CsvFields.Parse(k, v).Select(d => Dependencies.Parse(k, d.Trim()))),
+        Value("privileged", s => s.Task?.Container?.HostAccess?.Privileged, (s, v) => AccessOf(s).Privileged = v, SettingTable.Boolean),
+        Value("pid", s => s.Task?.Container?.HostAccess?.HostPid, (s, v) => AccessOf(s).HostPid = v, SettingValues.IsHostNamespace),
+        Value("ipc", s => s.Task?.Container?.HostAccess?.HostIpc, (s, v) => AccessOf(s).HostIpc = v, SettingValues.IsHostNamespace),
+        List("device", s => s.Task?.Container?.HostAccess?.Devices, s => AccessOf(s).Devices, (k, v) => CsvFields.Parse(k, v).Select(d => Devices.Parse(k, d.Trim()))),
+        List("gpus", s => s.Task?.Container?.HostAccess?.Gpus, s => AccessOf(s).Gpus, (k, v) => [Gpus.Parse(k, v)]),
+        Value("shm-size", s => s.Task?.Container?.ShmSize, (s, v) => ContainerOf(s).ShmSize = v, Sizes.Parse),
+        Value("pull-policy", s => s.Task?.Container?.PullPolicy, (s, v) => ContainerOf(s).PullPolicy = v, PullPolicies.Parse),
+    ];
+
+    private static JobSchedule ScheduleOf(ServiceSpec spec) => spec.Schedule ??= new JobSchedule();
+
+    private static HostAccess AccessOf(ServiceSpec spec) => ContainerOf(spec).HostAccess ??= new HostAccess();
+
+    private static ContainerSpec ContainerOf(ServiceSpec spec) => spec.Task.Container ?? throw UseCaseException.Invalid("task: container settings need a container spec");
+
+    private static ServiceSetting Row(string label, Func<ServiceSpec, object?> get, Action<ServiceSpec, object?> set, Func<string, string, object> parse) =>
+        new(get, set, new SettingLabel(label, (s, k, v) => set(s, parse(k, v))));
+
+    private static ServiceSetting Text(string label, Func<ServiceSpec, string?> get, Action<ServiceSpec, string> set) =>
+        Row(label, s => get(s) is { Length: > 0 } text ? text : null, (s, v) => set(s, (string?)v ?? ""), (k, v) => v.Length > 0 ? v : throw new InvalidValueException(k, v, "must not be empty"));
+
+    private static ServiceSetting Value<T>(string label, Func<ServiceSpec, T?> get, Action<ServiceSpec, T> set, Func<string, string, T> parse)
+        where T : struct => Row(label, s => get(s) is { } value && !value.Equals(default(T)) ? value : null, (s, v) => set(s, (T?)v ?? default), (k, v) => parse(k, v));
+
+    private static ServiceSetting List<T>(string label, Func<ServiceSpec, RepeatedField<T>?> get, Func<ServiceSpec, RepeatedField<T>> list, Func<string, string, IEnumerable<T>> parse) => Row(
+        label,
+        s => get(s) is { Count: > 0 } items ? items.Clone() : null,
+        (s, v) =>
+        {
+            list(s).Clear();
+            list(s).AddRange((IEnumerable<T>?)v ?? []);
+        },
+        parse);
+}
