@@ -16,5 +16,11 @@ public sealed class SimulationTests
     public void Cutoff_OneNodeDuringAnUpdate_TasksLeaveAllChoicesBeforeTheyStop() => new Campaign("cutoff", seed => new CutOff(seed).Run()).Run("1-40");
 
     [Fact]
+    public void Schedule_ThroughLeaderChanges_RunsEachDueTimeOnce() => new Campaign("schedule", seed => new ScheduledJob().Run(seed)).Run("1-10");
+
+    [Fact]
+    public void Dependencies_ThroughLeaderChanges_MigrateFirst() => new Campaign("dependencies", seed => new Migration().Run(seed)).Run("1-10");
+
+    [Fact]
     public void OneSeed_IsOneRun() => Assert.Equal(new Scenario(Plot.Modes, 7).Run(), new Scenario(Plot.Modes, 7).Run());
 }

@@ -22,6 +22,11 @@ internal sealed class NodeUse
             return $"it is {_node.Status?.State} and {_node.Spec.Availability}";
         }
 
+        if (task.Spec.Container?.HostAccess?.Privileged == true && _node.Description.HostAccess?.Privileged != true)
+        {
+            return "it does not allow privileged tasks";
+        }
+
         var others = _tasks.Where(t => t.Id != task.Id).ToList();
         var placement = task.Spec.Placement;
         if (placement?.Constraints.FirstOrDefault(c => !Satisfies(_node, c)) is { } broken)

@@ -27,6 +27,7 @@ internal static class SimMachines
             Hostname = nodeId,
             Platform = new Platform { Os = "linux", Architecture = "x86_64" },
             Resources = resources,
+            HostAccess = number % 2 == 0 ? new HostAccessOffer { Privileged = true } : null,
             Engine = new EngineDescription { EngineVersion = "1" },
         };
     }

@@ -12,7 +12,7 @@ namespace SwarmOrleans.Tests.Simulation.World;
 /// <summary>A cluster of managers and agents on one thread and in virtual time; everything random comes from the seed.</summary>
 internal sealed class SimWorld
 {
-    public SimWorld(SimScheduler scheduler, int seed, int managers, int agents, InjectedBug bug = InjectedBug.None, bool hasNetworks = false)
+    public SimWorld(SimScheduler scheduler, int seed, int managers, int agents, InjectedBug bug = InjectedBug.None, bool hasNetworks = false, IChecker? checker = null)
     {
         Saboteur = new Saboteur(bug, Keyring);
         Group = new SimGroup(scheduler, seed, managers, Saboteur);
@@ -21,7 +21,7 @@ internal sealed class SimWorld
         Commits = new CommitWatch(
             new SwarmStore(new SwarmStoreOptions { ManagerId = "observer", BootId = "observer", Keyring = Keyring, TimeProvider = Time }),
             new ClusterState(() => Time.Elapsed),
-            Checkers());
+            checker is null ? Checkers() : [.. Checkers(), checker]);
         Group.OnAgreed = (index, entry) =>
         {
             if (entry.Payload is not null)

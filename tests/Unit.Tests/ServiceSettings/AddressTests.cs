@@ -1,0 +1,96 @@
+using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Tests.Unit.Agent.Networks;
+using SwarmOrleans.Tests.Unit.Control;
+using SwarmOrleans.Tests.Unit.SpecCoverage;
+
+namespace SwarmOrleans.Tests.Unit.ServiceSettings;
+
+/// <summary>Host addresses of ports, fixed addresses of tasks, and what an update through the Docker API keeps.</summary>
+public sealed class AddressTests : ReconciledTest
+{
+    [Fact]
+    public async Task BoundPort_IsHiddenFromEarlierAgents_AndListensOnItsAddressesOnly()
+    {
+        await CreateAsync("-p 127.0.0.1:53:53/udp -p 192.0.2.1:53:53/udp -p 0.0.0.0:80:80");
+        var item = NetworkItems.Of(Named("a"), new HashSet<string>())!;
+        Assert.Equal(80U, Assert.Single(item.Service.Ports).PublishedPort);
+        var task = NetworkWorld.TaskItem("t2", "n2", "10.1.0.6");
+        item.Service.Id = task.Task.ServiceId;
+        var plan = RouterPlanTests.Plan(NetworkWorld.State(item, task))!;
+        Assert.Equal(["tcp . 80"], plan.Outside.Elements["ports"]);
+        Assert.Equal(["127.0.0.1 . udp . 53", "192.0.2.1 . udp . 53"], plan.Outside.Elements["bound"]);
+
+        item.Service.BoundPorts.RemoveAt(1);
+        var stale = StaleFlows.Between(plan, RouterPlanTests.Plan(NetworkWorld.State(item, task))!)!;
+        bool IsStale(string address) => stale.OnHost(new UdpFlow(Subnet.TryParseAddress(address)!.Value, 53, plan.Self.RouterEnd));
+        Assert.Equal((true, false), (IsStale("192.0.2.1"), IsStale("127.0.0.1")));
+    }
+
+    [Fact]
+    public async Task DynamicPort_GetsTheAddressOfAnUpdate()
+    {
+        await CreateAsync("-p 80");
+        await ServiceAsync("update a -p 127.0.0.1::80");
+        Assert.Equal("127.0.0.1", Assert.Single(Named("a").Endpoint.Ports).HostIp);
+    }
+
+    [Fact]
+    public async Task DockerUpdate_KeepsWhatItsClientCannotSend()
+    {
+        await CreateAsync("-p 127.0.0.1:80:80 -p 192.0.2.1:80:80 --network name=net,ip=10.9.0.2 --privileged -l swarmorleans.pid=host --device /dev/a --gpus 1 "
+            + "--shm-size 1g --pull-policy never --depends-on b:healthy:optional --schedule @daily --schedule-deadline 1m");
+        var before = Named("a").Spec;
+        await DockerUpdateAsync(_ => { });
+        Assert.Equal(before, Named("a").Spec);
+        await DockerUpdateAsync(s => s.Annotations.Labels.Clear());
+        Assert.True(Named("a").Spec.Task.Container.HostAccess is { Privileged: true, HostPid: false });
+        await DockerUpdateAsync(s => s.Endpoint = new EndpointSpec { Ports = { ControlWorld.Port(81), ControlWorld.Port(90, target: 90) } });
+        Assert.Equal(["127.0.0.1:81", "192.0.2.1:81", ":90"], Named("a").Spec.Endpoint.Ports.Select(p => $"{p.HostIp}:{p.PublishedPort}"));
+    }
+
+    [Fact]
+    public async Task FixedAddress_IsNotAllocatedToOthers_WhileItsServiceExists()
+    {
+        await CreateAsync("--network name=net,ip=10.9.0.2");
+        var (book, network) = (new AddressBook(_ => { }), World.Store.Current.FindByName<Network>("net")!.Clone());
+        (network.DriverState, network.Ipam) = (new Driver { Name = "overlay" }, network.Spec.Ipam);
+        book.SetNetwork(network.Id, network);
+        book.Set(null, Named("a"));
+        Assert.Null(book.Take(network.Id, AddressEnd.Low));
+        book.Release(book.Take(network.Id, AddressEnd.Low, "10.9.0.2")!.Value);
+        book.Set(Named("a"), null);
+        Assert.Equal("10.9.0.2/30", book.Take(network.Id, AddressEnd.Low)?.Address);
+    }
+
+    [Theory]
+    [InlineData("-p [::1]:80:80", "IPv4 only")]
+    [InlineData("-p 127.0.0.1:80:80 -p 80:80", "duplicate published port")]
+    [InlineData("-p localhost:80:80", "is not an IP address")]
+    [InlineData("--network name=net,ip=10.9.0.2", "is also that of a")]
+    [InlineData("--network name=net,ip=10.9.0.1", "not a usable IPv4 address")]
+    [InlineData("--network name=net,ip=10.8.0.2", "not a usable IPv4 address")]
+    [InlineData("--network name=net,ip=10.9.0.2 --replicas 2", "at most one replica")]
+    [InlineData("--network name=net,ip=10.9.0.2 --update-order start-first", "stop-first")]
+    public async Task BadAddress_IsRefused(string flags, string message)
+    {
+        await CreateAsync("--network name=net,ip=10.9.0.2");
+        await RefusedAsync($"create {flags} x", message);
+    }
+
+    private async Task CreateAsync(string flags)
+    {
+        await World.CreateIngressAsync();
+        await DoAsync("network", "create", "--name=net", "--subnet=10.9.0.0/30", "--gateway=10.9.0.1");
+        await ServiceAsync($"create --name a {flags} x");
+    }
+
+    private Task<Service> DockerUpdateAsync(Action<ServiceSpec> change)
+    {
+        var spec = SpecCoverageTests.ThroughDockerJson(Named("a").Spec);
+        change(spec);
+        return World.Services.UpdateAsync(new UpdateServiceRequest { ServiceId = Named("a").Id, ServiceVersion = Named("a").Meta.Version, Spec = spec, KeepSettings = true }, ControlWorld.Stop);
+    }
+}

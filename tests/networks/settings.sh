@@ -1,0 +1,141 @@
+#!/usr/bin/env bash
+# Service settings that Docker Swarm lacks, on the test hosts of hosts.sh.
+#   tests/networks/settings.sh [NAME...]    without a name, all parts
+# The part "mixed" runs only with OLD_SWARMD, the path of an earlier release's swarmd.
+# shellcheck source-path=SCRIPTDIR disable=SC2317 # The parts are called by name.
+set -euo pipefail
+. "$(dirname "$0")/hosts.sh"
+
+create() { swarm service create --name "$@" > /dev/null; }
+update() { swarm service update "$@" > /dev/null; }
+explains() { until_true 90 "$1: $2" prints "$2" swarm service explain "$1"; }
+restart_agent() { end "$lab/agent$1.pid"; start_agent "$@"; }
+opens() { until_true 60 "h$1 reaches $2:$3" prints . ask "$@"; }
+closed() { is "h$1 does not reach $2:$3" "$(TIMEOUT=1 ask "$@")" ""; }
+sees() { until_true 90 "$2 on h$1: $3" prints "$4" inside "$1" "$2" "$3"; }
+
+part_ports() {
+  serve db --constraint node.hostname==h1 -p 127.0.0.1:8001:80 -p "$(address 2):8001:80" -p 127.0.0.1:8002:53530/udp -p 8004:80 \
+    -p host_ip=127.0.0.1,published=8003,target=80,mode=host
+  api 0 service update -d --no-resolve-image --env-add V=2 db > /dev/null
+  sees 1 db env V=2
+  for host in 0 1 2; do opens $host 127.0.0.1 8001; done
+  opens $user "$(address 2)" 8001
+  opens $user "$(address 0)" 8004
+  opens 1 127.0.0.1 8003
+  closed $user "$(address 0)" 8001
+  closed $user "$(address 1)" 8001
+  closed $user "$(address 1)" 8003
+  closed 0 "$(address 0)" 8001
+  until_true 20 "UDP answers on loopback" prints '\.' on 0 "$lab/image/bin/talk" 127.0.0.1 8002 1
+  is "and not outside" "$(on $user "$lab/image/bin/talk" "$(address 0)" 8002 2)" "lost *"
+  local uplink; uplink=$(on 0 nft list chain ip swarmorleans targets | sed -n 's/.*@ports dnat to //p')
+  on $user ip route replace "$uplink" via "$(address 0)"
+  closed $user "$uplink" 8001
+  update db -p 127.0.0.1:8004:80
+  explains db "up to date"
+  opens 0 127.0.0.1 8004
+  closed $user "$(address 0)" 8004
+}
+
+part_access() {
+  create device --device /dev/zero:/dev/probe:r --shm-size 128m --pull-policy never "$image"
+  create root --mode global --privileged --pid host --ipc host "$image"
+  create gpu --gpus 64 "$image"
+  create absent --device /dev/zebra "$image"
+  explains device "allow-device /dev/zero"
+  explains root "allow privileged --allow host-pid --allow host-ipc"
+  restart_agent 2 --allow privileged,host-pid,host-ipc,gpus --allow-device '/dev/ze*'
+  api 0 service update -d --no-resolve-image --env-add V=2 device > /dev/null
+  sees 2 device env V=2
+  sees 2 device 'head -c 7 /dev/probe | wc -c' '^7$'
+  sees 2 device 'df -k /dev/shm' 131072
+  local facts='grep CapEff /proc/self/status; readlink /proc/self/ns/pid; readlink /proc/self/ns/ipc'
+  sees 2 root env PATH
+  is "as under docker run" "$(inside 2 root "$facts" | tr -d '[]')" "$(engine 2 run --rm --privileged --pid host --ipc host "$image" sh -c "$facts" | tr -d '[]')"
+  explains gpu "missing device.* on 3 nodes"
+  explains absent "missing device.* on 3 nodes"
+  restart_agent 2
+  until_true 60 "without the flags, the tasks stop" fails prints . engine 2 ps -q
+  create always --pull-policy always "$image"
+  create never --pull-policy never "$image-absent"
+  explains always "last failure.*$(address 0):5000"
+  explains never "pull policy is never"
+}
+
+part_addresses() {
+  prints fixed swarm network ls || swarm network create --name fixed --subnet 10.77.0.0/24 > /dev/null
+  create dns --replicas 0 --constraint node.hostname==h1 --network name=fixed,ip=10.77.0.2 "$image"
+  serve client --constraint node.hostname==h0 --network fixed
+  update dns --replicas 1
+  sees 1 dns 'ip addr' '10.77.0.2/'
+  api 0 service update -d --no-resolve-image --constraint-rm node.hostname==h1 --constraint-add node.hostname==h2 dns > /dev/null
+  sees 2 dns 'ip addr' '10.77.0.2/'
+  until_true 30 "the address has moved" asks 0 client 10.77.0.2
+  serve none --constraint node.hostname==h1 --network none --security-opt no-new-privileges:true
+  sees 1 none 'ip -o -4 addr | wc -l' '^1$'
+  sees 1 none 'cat /proc/self/status' 'NoNewPrivs:.1'
+  serve host --constraint node.hostname==h1 --network host --env PORTS=8005
+  opens $user "$(address 1)" 8005
+}
+
+part_dependencies() {
+  create db --constraint node.hostname==h0 --health-cmd 'test -e /tmp/ready' --health-interval 1s --health-retries 300 "$image"
+  create migrate --depends-on db:healthy --restart-condition none "$image" true
+  create app --depends-on migrate:completed --constraint node.hostname==h1 --restart-delay 1s -p 8006:80 "$image"
+  sees 0 db env PATH
+  explains migrate "waiting for db to be healthy"
+  inside 0 db 'touch /tmp/ready'
+  opens $user "$(address 0)" 8006
+  update migrate --args false
+  update app --env PORTS=81 -p 8006:81
+  explains app "dependency migrate has failed"
+  engine 1 kill "$(container 1 app)" > /dev/null
+  opens $user "$(address 0)" 8006
+  is "the replacement runs the old spec" "$(inside 1 app 'env | grep PORTS')" ""
+  api 0 service update -d --no-resolve-image --args true migrate > /dev/null
+  sees 1 app env PORTS=81
+  opens $user "$(address 0)" 8006
+}
+
+part_schedule() {
+  api 0 service create -d --no-resolve-image --name tick --mode replicated-job --label 'swarmorleans.schedule=* * * * *' "$image" echo ticked > /dev/null
+  create broken --schedule '* * * * *' --schedule-time-zone Asia/Kathmandu "$image" false
+  restart_agent 0
+  until_true 150 "the job has run" prints 'Run .*SUCCEEDED' swarm service inspect tick
+  until_true 90 "a failure is listed" prints 'Run .*FAILED' swarm service inspect broken
+  until_true 30 "the log is kept" prints ticked swarm service logs tick
+}
+
+part_mixed() {
+  [ -n "${OLD_SWARMD:-}" ] || { echo "  skipped: needs OLD_SWARMD"; return; }
+  local token; token=$(api 0 swarm join-token -q worker)
+  end "$lab/agent2.pid"
+  on 2 "$programs/Node/$build/swarmd" leave -d "$lab/node2" > /dev/null
+  swarm node rm --force h2 > /dev/null
+  SWARMD=$OLD_SWARMD start_agent 2 --join-addr "$(address 0):4242" --join-token "$token"
+  start_engine $user
+  engine $user swarm join --token "$token" "$(address 0):4242" > /dev/null
+  until_true 90 "an earlier release and a stock engine have joined" ready 4
+  serve db --replicas 4 -p 127.0.0.1:8001:80 -p 8004:80
+  opens 0 "$(address 2)" 8004
+  opens 0 127.0.0.1 8001
+  create shm --mode global --shm-size 1m "$image"
+  explains shm "2 nodes are not eligible.*does not support a /dev/shm size"
+  for host in 2 $user; do
+    create "pinned$host" --constraint "node.hostname==h$host" -p host_ip=127.0.0.1,published=8003,target=80,mode=host "$image"
+    explains "pinned$host" "unsupported service setting on 1 node"
+    closed 0 "$(address "$host")" 8001
+    is "h$host has no task" "$(engine "$host" ps -q)" ""
+  done
+  end "$lab/engine$user/pid"
+}
+
+[ $# -gt 0 ] || set -- ports access addresses dependencies schedule mixed
+use_lab
+for part; do
+  echo "== $part"
+  for name in $(api 0 service ls -q); do api 0 service rm "$name" > /dev/null; done
+  until_true 90 "no service is left" fails prints lab:1 swarm service ls
+  "part_$part"
+done
