@@ -176,7 +176,9 @@ public sealed partial class TaskNetworks
 
         if (!ReferenceEquals(_lastEndpoint.Of, allocated) || !ReferenceEquals(_lastEndpoint.From, task.Endpoint))
         {
-            var endpoint = new Endpoint { Spec = task.Endpoint?.Spec, Ports = { task.Endpoint is { Ports.Count: > 0 } own ? own.Ports : allocated.Ports } };
+            // A task of an earlier spec may go to a node that would ignore a port's host address.
+            var inherited = allocated.Ports.Where(p => p.HostIp.Length == 0 || Equals(task.Endpoint?.Spec, allocated.Spec));
+            var endpoint = new Endpoint { Spec = task.Endpoint?.Spec, Ports = { task.Endpoint is { Ports.Count: > 0 } own ? own.Ports : inherited } };
             endpoint.VirtualIps.AddRange(allocated.VirtualIps);
             _lastEndpoint = (allocated, task.Endpoint, endpoint);
         }

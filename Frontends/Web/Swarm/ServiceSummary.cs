@@ -28,7 +28,7 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     };
 
     /// <summary>The operation in progress, or the reason it is blocked; empty if there is none.</summary>
-    public string Doing => service.PendingDelete ? "is being removed" : service.UpdateStatus?.State switch
+    public string Doing => service.PendingDelete ? "is being removed" : service.DependencyWait?.Message ?? service.UpdateStatus?.State switch
     {
         UpdateState.Updating => "is being updated",
         UpdateState.Paused => "update paused",
@@ -39,7 +39,8 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
 
     /// <summary>Missing tasks are not being replaced, or an update needs an operator's decision.</summary>
     public bool NeedsAttention => !service.PendingDelete
-        && (Tasks[TaskCondition.Waiting] > 0 || Tasks[TaskCondition.Failed] > 0 || service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused);
+        && (Tasks[TaskCondition.Waiting] > 0 || Tasks[TaskCondition.Failed] > 0 || service.DependencyWait is { Failed: true }
+            || service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused);
 
     /// <summary>Ports that the swarm publishes for it, as <c>8080</c>.</summary>
     public IEnumerable<PortConfig> Ports => (service.Endpoint?.Ports ?? []).Where(p => p.PublishedPort > 0);

@@ -98,7 +98,7 @@ public sealed class DependencyTests : ReconciledTest
         Assert.Equal(2, plan.AsSpan().Count("\"starting\""));
         await StoreAsync(Stack, "stack", "deploy", "--detach", "-c", "-", "t");
         await ReconcileAsync();
-        Assert.Equal(("", "x"), (Images("t_a"), Images("t_b")));
+        Assert.Equal(("", "x:latest"), (Images("t_a"), Images("t_b")));
     }
 
     private async Task FailMigrationAsync(string flags)
