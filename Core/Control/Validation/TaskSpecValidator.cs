@@ -63,9 +63,9 @@ internal static class TaskSpecValidator
 
         foreach (var resource in resources?.Reservations?.Generic ?? [])
         {
-            if (resource.DiscreteResourceSpec is not { Kind.Length: > 0, Value: > 0 })
+            if (resource is not ({ DiscreteResourceSpec: { Kind.Length: > 0, Value: > 0 } } or { NamedResourceSpec: { Kind.Length: > 0, Value.Length: > 0 } }))
             {
-                throw UseCaseException.Invalid("reservation: generic resources must have a kind and a positive integer value");
+                throw UseCaseException.Invalid("reservation: generic resources must have a kind and a positive integer value or a name");
             }
         }
     }

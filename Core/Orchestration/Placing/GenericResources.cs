@@ -4,7 +4,7 @@ namespace SwarmOrleans.Orchestration;
 
 /// <summary>
 /// Arithmetic of generic resources (GEN-1). A kind is discrete (one entry with an amount) or named (an entry a value); the first entry
-/// of a kind decides which. Tasks reserve amounts only; a named kind counts as its number of values.
+/// of a kind decides which. Tasks reserve amounts or single values; a named kind counts as its number of values.
 /// </summary>
 public static class GenericResources
 {
@@ -38,14 +38,14 @@ public static class GenericResources
         return values;
     }
 
-    /// <summary>True when <paramref name="wanted"/> is an amount and there is that much (GEN-2).</summary>
+    /// <summary>True when the wanted amount or value is free (GEN-2).</summary>
     public static bool HasEnough(IReadOnlyList<GenericResource> free, GenericResource wanted)
     {
         ArgumentNullException.ThrowIfNull(free);
         ArgumentNullException.ThrowIfNull(wanted);
         return wanted.DiscreteResourceSpec is { } discrete
-            && free.Any(r => KindOf(r) == discrete.Kind)
-            && Amount(free, discrete.Kind) >= discrete.Value;
+            ? free.Any(r => KindOf(r) == discrete.Kind) && Amount(free, discrete.Kind) >= discrete.Value
+            : free.Contains(wanted);
     }
 
     /// <summary>Takes what is wanted out of <paramref name="free"/>; null, with nothing taken, when some of it is not there (GEN-3).</summary>
@@ -55,14 +55,16 @@ public static class GenericResources
         ArgumentNullException.ThrowIfNull(wanted);
         var rest = free.ToList();
         var claimed = new List<GenericResource>();
-        foreach (var item in wanted)
+
+        // Names first, or an amount could take a value that is also wanted by name.
+        foreach (var item in wanted.OrderBy(w => w.NamedResourceSpec is null))
         {
             if (!HasEnough(rest, item))
             {
                 return null;
             }
 
-            var taken = Pick(rest, item.DiscreteResourceSpec);
+            var taken = item.DiscreteResourceSpec is { } amount ? Pick(rest, amount) : [item];
             Consume(rest, taken);
             claimed.AddRange(taken);
         }

@@ -39,6 +39,7 @@ public sealed class SpecCoverageTests : CommandLineTest
         await DeployStackAsync();
         await RunCommandsAsync();
         await World.CreateServiceAsync("pinned", s => s.Task.Placement = new Placement { Platforms = { new Platform { Os = "linux", Architecture = "arm64" } } });
+        await World.CreateServiceAsync("named", s => s.Task.Resources = new() { Reservations = new() { Generic = { new GenericResource { NamedResourceSpec = new() { Kind = "gpu", Value = "a" } } } } });
         Check("api", await RecreateFromDockerJsonAsync());
     }
 

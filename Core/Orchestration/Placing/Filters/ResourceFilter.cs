@@ -35,18 +35,20 @@ internal sealed class ResourceFilter(Resources reserved)
         {
             CpuName => node.FreeCpu,
             MemoryName => node.FreeMemory,
-            _ => a.IsNamed ? 0 : GenericResources.Amount(node.FreeGeneric, a.Resource),
+            _ => a.IsNamed ? node.FreeGeneric.Count(free => NameOf(free) == a.Resource) : GenericResources.Amount(node.FreeGeneric, a.Resource),
         },
     }).Where(s => s.Free < s.Asked);
 
-    // Two entries may ask for the same kind. What is reserved by name cannot be scheduled: there is none of it.
+    // Two entries may ask for the same kind.
     private IEnumerable<(string Resource, long Amount, bool IsNamed)> Asked() =>
     [
         (CpuName, _cpu, false),
         (MemoryName, _memory, false),
-        .. reserved.Generic.GroupBy(g => (Kind: GenericResources.KindOf(g), IsNamed: g.DiscreteResourceSpec is null))
+        .. reserved.Generic.GroupBy(g => (Kind: NameOf(g), IsNamed: g.DiscreteResourceSpec is null))
             .Select(g => (g.Key.Kind, g.Sum(r => r.DiscreteResourceSpec?.Value ?? 1), g.Key.IsNamed)),
     ];
+
+    private static string NameOf(GenericResource resource) => resource.NamedResourceSpec is { } named ? $"{named.Kind}={named.Value}" : GenericResources.KindOf(resource);
 
     private static string Format(Shortage shortage) => string.Create(
         CultureInfo.InvariantCulture, $"{Amount(shortage.Resource, shortage.Asked)} are reserved, {Number(shortage)} are free");

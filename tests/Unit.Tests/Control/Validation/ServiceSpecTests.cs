@@ -188,7 +188,7 @@ public sealed class ServiceSpecTests
         Refused("published port 65536", s => s.Endpoint = Ports(EndpointSpec.Types.ResolutionMode.Vip, Port(65536)));
         Refused("generic resources must have", s => s.Task.Resources = new ResourceRequirements
         {
-            Reservations = new Resources { Generic = { new GenericResource { NamedResourceSpec = new NamedGenericResource { Kind = "gpu", Value = "a" } } } },
+            Reservations = new Resources { Generic = { new GenericResource { NamedResourceSpec = new NamedGenericResource { Kind = "gpu", Value = "" } } } },
         });
         Refused("Must not be more than the limit", s => s.Task.Resources = new ResourceRequirements
         {

@@ -26,12 +26,15 @@ public sealed class GenericResourceTests
         Claim(free, wanted, left, claimed);
 
     [Fact]
+    public void ClaimByName_TakesThatValue() => Claim("apple=red apple=green apple=blue", "apple=1 apple=red", "apple=blue", "apple=red apple=green");
+
+    [Fact]
     public void Claim_OfWhichSomeFails_TakesNothing()
     {
         var free = Parse("apple=3 orange=red");
         Assert.Null(GenericResources.Claim(free, Parse("apple=2 orange=2")));
         Assert.Null(GenericResources.Claim(free, Parse("apple=2 apple=2")));
-        Assert.Null(GenericResources.Claim(free, Parse("orange=red")));
+        Assert.Null(GenericResources.Claim(free, Parse("orange=blue")));
         Assert.Equal("apple=3 orange=red", Generic.Text(free));
     }
 
