@@ -158,8 +158,7 @@ internal static class ClusterCommands
                 var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
             locking.Apply(result, spec, rotation);
-            var request = new UpdateClusterRequest { ClusterId = cluster.Id, ClusterVersion = cluster.Meta.Version, Spec = spec, Rotation = rotation };
-            var updated = (await client.UpdateClusterAsync(request, cancellationToken: cancellationToken)).Cluster;
+            var updated = (await client.UpdateAsync(cluster, spec, rotation, cancellationToken)).Cluster;
             globals.Output.WriteLine(updated.Id);
             if (locking.HasNewKey(result, spec))
             {

@@ -23,15 +23,7 @@ internal static class LockingCommands
                     throw new CommandException("managers are not auto-locked: there is no key to rotate");
                 }
 
-                await client.UpdateClusterAsync(
-                    new UpdateClusterRequest
-                    {
-                        ClusterId = cluster.Id,
-                        ClusterVersion = cluster.Meta.Version,
-                        Spec = cluster.Spec,
-                        Rotation = new KeyRotation { ManagerUnlockKey = true },
-                    },
-                    cancellationToken: cancellationToken);
+                await client.UpdateAsync(cluster, cluster.Spec, new KeyRotation { ManagerUnlockKey = true }, cancellationToken);
             }
 
             await ShowAsync(globals, result, cancellationToken);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Grpc.Core;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi;
@@ -27,7 +28,11 @@ internal sealed class SpecVersionCache<T>
         }
     }
 
-    /// <summary>The present version, if the spec is still the one that was read with the given version; else the given one.</summary>
-    public ObjectVersion Present(string id, ObjectVersion given, ObjectVersion present, T spec) =>
-        given.Index < present.Index && _specs.TryGetValue((id, given.Index), out var shown) && shown.Equals(spec) ? present : given;
+    /// <summary>Updates at the current version if the spec is still the one that the client read at <paramref name="given"/>. Otherwise the update conflicts.</summary>
+    public Task<TResponse> UpdateAsync<TObject, TResponse>(
+        TObject current, ObjectVersion given, Func<TObject, T> specOf, Func<Task<TObject>> read, Func<ObjectVersion, AsyncUnaryCall<TResponse>> update)
+        where TObject : IStoreObject =>
+        given.Equals(current.Meta.Version) || (_specs.TryGetValue((current.Id, given.Index), out var shown) && shown.Equals(specOf(current)))
+            ? SpecUpdates.RetryAsync(current, specOf, read, update)
+            : update(given).ResponseAsync;
 }

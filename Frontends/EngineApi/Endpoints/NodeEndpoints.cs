@@ -41,8 +41,8 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
                 {
                     IdPrefixes = { filters["id"] },
                     NamePrefixes = { filters["name"] },
-                    Labels = { filters.Labels("label").ToDictionary() },
-                    NodeLabels = { filters.Labels("node.label").ToDictionary() },
+                    Labels = { filters.LabelMap("label") },
+                    NodeLabels = { filters.LabelMap("node.label") },
                     Roles = { filters.Words("role", NodeMappings.Roles) },
                     Memberships = { filters.Words("membership", Memberships) },
                 },
@@ -60,9 +60,12 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
         var spec = await context.ReadAsync(
             NodeMappings.Spec,
             new NodeSpec { Annotations = new Annotations(), Membership = node.Spec.Membership, ForceDrain = node.Spec.ForceDrain });
-        await swarm.Control.UpdateNodeAsync(
-            new UpdateNodeRequest { NodeId = node.Id, NodeVersion = _shown.Present(node.Id, version, node.Meta.Version, node.Spec), Spec = spec },
-            cancellationToken: context.RequestAborted);
+        await _shown.UpdateAsync(
+            node,
+            version,
+            n => n.Spec,
+            () => lookup.NodeAsync(node.Id, context.RequestAborted),
+            current => swarm.Control.UpdateNodeAsync(new UpdateNodeRequest { NodeId = node.Id, NodeVersion = current, Spec = spec }, cancellationToken: context.RequestAborted));
         await context.Done();
     }
 

@@ -32,7 +32,7 @@ internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Pending
                     IdPrefixes = { filters["id"] },
                     NamePrefixes = { filters["name"] },
                     Names = { filters["names"] },
-                    Labels = { filters.Labels("label").ToDictionary() },
+                    Labels = { filters.LabelMap("label") },
                 },
             },
             cancellationToken: context.RequestAborted);

@@ -43,7 +43,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
                 {
                     IdPrefixes = { filters["id"] },
                     NamePrefixes = { filters["name"] },
-                    Labels = { filters.Labels("label").ToDictionary() },
+                    Labels = { filters.LabelMap("label") },
                     Runtimes = { filters["runtime"] is { Count: > 0 } runtimes ? runtimes : ["container"] },
                 },
             },
@@ -130,9 +130,14 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         var spec = await ReadSpecAsync(context);
         var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
         KeepRegistryAuth(context, service, spec);
-        var updated = await swarm.Control.UpdateServiceAsync(
-            new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = _shown.Present(service.Id, version, service.Meta.Version, service.Spec), Spec = spec, Rollback = rollback, KeepSettings = true },
-            cancellationToken: context.RequestAborted);
+        var updated = await _shown.UpdateAsync(
+            service,
+            version,
+            s => s.Spec,
+            () => lookup.ServiceAsync(service.Id, context.RequestAborted),
+            current => swarm.Control.UpdateServiceAsync(
+                new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = current, Spec = spec, Rollback = rollback, KeepSettings = true },
+                cancellationToken: context.RequestAborted));
         await context.WriteAsync(json =>
         {
             json.WriteStartObject();
@@ -178,6 +183,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
             spec.Replicated = new ReplicatedService { Replicas = 1 };
         }
 
+        ServiceMappings.MoveLegacyNetworks(spec, context.Version());
         foreach (var network in spec.Task.Networks)
         {
             network.Target = (await lookup.NetworkAsync(network.Target, context.RequestAborted)).Id;

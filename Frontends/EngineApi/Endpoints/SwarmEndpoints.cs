@@ -40,8 +40,7 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
         next.MergeFrom(spec);
         if (!next.Equals(cluster.Spec))
         {
-            await swarm.Control.UpdateClusterAsync(
-                new UpdateClusterRequest { ClusterId = cluster.Id, ClusterVersion = cluster.Meta.Version, Spec = next }, cancellationToken: cancellationToken);
+            await StoreAsync(cluster, cluster.Meta.Version, next, rotation: null, cancellationToken);
         }
     }
 
@@ -61,14 +60,20 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
             ManagerUnlockKey = query.IsTrue("rotateManagerUnlockKey"),
         };
         var cluster = await ClusterAsync(context.RequestAborted);
-        version = _shown.Present(cluster.Id, version, cluster.Meta.Version, cluster.Spec);
         var spec = await context.ReadAsync(SwarmMappings.Spec, Blank(cluster.Spec));
         RequireName(spec);
-        await swarm.Control.UpdateClusterAsync(
-            new UpdateClusterRequest { ClusterId = cluster.Id, ClusterVersion = version, Spec = spec, Rotation = rotation },
-            cancellationToken: context.RequestAborted);
+        await StoreAsync(cluster, version, spec, rotation, context.RequestAborted);
         await context.Done();
     }
+
+    private Task<UpdateClusterResponse> StoreAsync(Cluster cluster, ObjectVersion version, ClusterSpec spec, KeyRotation? rotation, CancellationToken cancellationToken) =>
+        _shown.UpdateAsync(
+            cluster,
+            version,
+            c => c.Spec,
+            () => ClusterAsync(cancellationToken),
+            current => swarm.Control.UpdateClusterAsync(
+                new UpdateClusterRequest { ClusterId = cluster.Id, ClusterVersion = current, Spec = spec, Rotation = rotation }, cancellationToken: cancellationToken));
 
     // Settings without a field in the API are preserved.
     private static ClusterSpec Blank(ClusterSpec stored)

@@ -25,7 +25,7 @@ internal sealed class TaskEndpoints(SwarmClients swarm, Lookup lookup, ILocalNod
         {
             IdPrefixes = { filters["id"] },
             NamePrefixes = { filters["name"] },
-            Labels = { filters.Labels("label").ToDictionary() },
+            Labels = { filters.LabelMap("label") },
             DesiredStates = { filters.Words("desired-state", TaskMappings.States) },
             UpToDate = filters["_up-to-date"].Count > 0,
             Runtimes = { filters["runtime"] is { Count: > 0 } runtimes ? runtimes : ["container"] },

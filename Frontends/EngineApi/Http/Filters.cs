@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using SwarmOrleans.EngineApi.Json;
 
@@ -8,6 +9,8 @@ namespace SwarmOrleans.EngineApi.Http;
 internal sealed class Filters
 {
     private const int MaxValues = 10_000;
+
+    private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<string, List<string>> _values;
 
@@ -36,10 +39,17 @@ internal sealed class Filters
         return filters;
     }
 
-    /// <summary>Labels as a map; the value is empty where only the key is asked for.</summary>
+    /// <summary>Label filters; the value is empty where only the key is asked for.</summary>
     public IEnumerable<KeyValuePair<string, string>> Labels(string name) => this[name]
         .Select(label => label.Split('=', 2))
         .Select(parts => new KeyValuePair<string, string>(parts[0], parts.Length > 1 ? parts[1] : ""));
+
+    /// <summary>Label filters for the control API, which takes one value per key. All must hold, so conflicting values are joined into one that matches neither.</summary>
+    public Dictionary<string, string> LabelMap(string name) => Labels(name).GroupBy(l => l.Key, l => l.Value)
+        .ToDictionary(key => key.Key, values => string.Join('\0', values.Where(v => v.Length > 0).Distinct()));
+
+    /// <summary>Whether the filter is absent, or one of its patterns matches the text.</summary>
+    public bool MatchesPattern(string name, string text) => this[name].Count == 0 || this[name].Any(pattern => IsMatch(text, pattern));
 
     /// <summary>The values of a filter as those of an enumeration.</summary>
     /// <exception cref="ApiException">A word is not known; the status is the one that clients of the engine expect.</exception>
@@ -58,7 +68,7 @@ internal sealed class Filters
     public static Filters Parse(string text)
     {
         var values = new Dictionary<string, List<string>>(StringComparer.Ordinal);
-        if (text.Length == 0)
+        if (text is "" or "null")
         {
             return new Filters(values);
         }
@@ -67,7 +77,7 @@ internal sealed class Filters
         {
             using var json = JsonDocument.Parse(text);
             var count = 0;
-            foreach (var filter in json.RootElement.EnumerateObject())
+            foreach (var filter in json.RootElement.EnumerateObject().Where(f => f.Value.ValueKind != JsonValueKind.Null))
             {
                 var list = filter.Value.ValueKind == JsonValueKind.Array
                     ? filter.Value.EnumerateArray().Select(v => v.GetString() ?? throw Invalid()).ToList()
@@ -81,6 +91,19 @@ internal sealed class Filters
         }
 
         return new Filters(values);
+    }
+
+    // A substring or a regular expression.
+    private static bool IsMatch(string text, string pattern)
+    {
+        try
+        {
+            return text.Contains(pattern, StringComparison.Ordinal) || Regex.IsMatch(text, pattern, RegexOptions.NonBacktracking, MatchTimeout);
+        }
+        catch (Exception e) when (e is ArgumentException or NotSupportedException or RegexMatchTimeoutException)
+        {
+            return false;
+        }
     }
 
     private static ApiException Invalid() => ApiException.BadRequest("invalid filter");

@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Http;
@@ -71,6 +72,7 @@ internal static class ServiceMappings
         .Group("Mode", Mode)
         .Object("UpdateConfig", Update, s => s.Update, (s, v) => s.Update = v, NewUpdate)
         .Object("RollbackConfig", Update, s => s.Rollback, (s, v) => s.Rollback = v, NewUpdate)
+        .Objects("Networks", TaskSpecMappings.Network, LegacyNetworks)
         .Object("EndpointSpec", PortMappings.Spec, s => s.Endpoint, (s, v) => s.Endpoint = v);
 
     public static JsonMapping<Service> Service { get; } = new JsonMapping<Service>()
@@ -83,6 +85,21 @@ internal static class ServiceMappings
 
     /// <summary>The word for the state of an update.</summary>
     public static string StateWord(UpdateStatus? status) => UpdateStates.Word(status?.State ?? UpdateStatus.Types.UpdateState.Unknown).ToString();
+
+    /// <summary>Moves top-level networks into a task template that has none. As in Docker, they are ignored from API 1.44 on.</summary>
+    public static void MoveLegacyNetworks(ServiceSpec spec, ApiVersion version)
+    {
+        if (version < new ApiVersion(1, 44) && spec.Task.Networks.Count == 0)
+        {
+            spec.Task.Networks.Add(LegacyNetworks(spec));
+        }
+
+        LegacyNetworks(spec).Clear();
+    }
+
+#pragma warning disable CS0612 // Old clients still name networks here.
+    private static RepeatedField<NetworkAttachmentConfig> LegacyNetworks(ServiceSpec spec) => spec.Networks;
+#pragma warning restore CS0612
 
     private static UpdateConfig NewUpdate() => new() { Delay = new Duration() };
 

@@ -34,7 +34,7 @@ internal static class TaskSpecMappings
         .Unsigned("MaxReplicas", p => p.MaxReplicas, (p, v) => p.MaxReplicas = v).Since(40)
         .Objects("Platforms", CommonMappings.Platform, p => p.Platforms);
 
-    private static readonly JsonMapping<NetworkAttachmentConfig> Network = new JsonMapping<NetworkAttachmentConfig>()
+    internal static readonly JsonMapping<NetworkAttachmentConfig> Network = new JsonMapping<NetworkAttachmentConfig>()
         .Text("Target", n => n.Target, (n, v) => n.Target = v)
         .Texts("Aliases", n => n.Aliases)
         .Map("DriverOpts", n => n.DriverAttachmentOpts);

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -16,8 +15,6 @@ namespace SwarmOrleans.EngineApi.Networks;
 /// <summary><c>GET /networks</c>: the networks of the swarm and of the local engine. A worker lists the swarm networks that it has a copy of.</summary>
 internal sealed class NetworkListEndpoint(SwarmClients swarm, ILocalNode self, LocalEngine? localEngine)
 {
-    private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
-
     public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/networks", ListAsync);
 
     private async Task ListAsync(HttpContext context)
@@ -42,33 +39,20 @@ internal sealed class NetworkListEndpoint(SwarmClients swarm, ILocalNode self, L
         return (listed is null ? [] : JsonArray.Create(listed.RootElement.Clone()) ?? []).OfType<JsonNode>()
             .Where(n => $"{n["Scope"]}" != "swarm" && !(self.IsActiveManager && NetworkIdMap.SwarmIdOf(n) is not null))
             .Select(NetworkIdMap.AsSwarmNetwork)
-            .Where(n => Matches(filters["id"], id => IsMatch($"{n["Id"]}", id)) && Matches(filters["driver"], $"{n["Driver"]}".Equals) && Matches(filters["scope"], $"{n["Scope"]}".Equals));
+            .Where(n => filters.MatchesPattern("id", $"{n["Id"]}") && Matches(filters["driver"], $"{n["Driver"]}".Equals) && Matches(filters["scope"], $"{n["Scope"]}".Equals));
     }
 
     private async Task<IEnumerable<Network>> OfSwarmAsync(Filters filters, CancellationToken cancellationToken)
     {
         var response = await swarm.Control.ListNetworksAsync(
-            new ListNetworksRequest { Filters = new() { IdPrefixes = { filters["id"] }, Labels = { filters.Labels("label").ToDictionary() } } },
+            new ListNetworksRequest { Filters = new() { IdPrefixes = { filters["id"] }, Labels = { filters.LabelMap("label") } } },
             cancellationToken: cancellationToken);
         return response.Networks.Where(n => !n.PendingDelete && !n.IsPredefined()
-            && Matches(filters["name"], name => IsMatch(n.Spec.Annotations.Name, name))
+            && filters.MatchesPattern("name", n.Spec.Annotations.Name)
             && Matches(filters["driver"], driver => (n.Spec.DriverConfig?.Name is { Length: > 0 } own ? own : "overlay") == driver)
             && Matches(filters["scope"], scope => scope == "swarm")
             && Matches(filters["type"], type => type == "custom"));
     }
 
     private static bool Matches(IReadOnlyList<string> values, Func<string, bool> matches) => values.Count == 0 || values.Any(matches);
-
-    // A substring or a regular expression.
-    private static bool IsMatch(string text, string pattern)
-    {
-        try
-        {
-            return text.Contains(pattern, StringComparison.Ordinal) || Regex.IsMatch(text, pattern, RegexOptions.NonBacktracking, MatchTimeout);
-        }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException or RegexMatchTimeoutException)
-        {
-            return false;
-        }
-    }
 }
