@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
@@ -56,6 +57,7 @@ internal static class LeaveCommand
         }
 
         var ended = await EndTasksAsync(state, kind, engine, cancellationToken);
+        await new MountRecordFiles(state.WorkerDirectory).UnmountAllAsync(TimeProvider.System, cancellationToken);
         state.Erase();
         return ended;
     }

@@ -49,7 +49,7 @@ internal static class NodeCommand
         var dockerGroup = new Option<string?>("--docker-api-group") { Description = "group that owns the Docker API sockets; docker by default, if it exists" };
         var metrics = new Option<string>("--listen-metrics") { Description = "listen address for Prometheus metrics, HOST:PORT; disabled by default", DefaultValueFactory = _ => "" };
         var dockerSocket = new Option<string?>("--docker-socket") { Description = "local Docker engine to proxy container, image and volume requests to (from unix sockets only), such as unix:///var/run/docker.sock" };
-        var plainRegistry = new Option<string[]>("--insecure-registry") { Description = "registry that may be queried without TLS, HOST:PORT" };
+        var plainRegistry = new Option<string[]>("--insecure-registry") { Description = "registry that may have an untrusted certificate or no TLS, HOST:PORT or CIDR" };
         var standby = new Option<bool>("--standby") { Description = "start outside any cluster and wait for docker swarm init or docker swarm join" };
         var web = new Option<string>("--listen-web") { Description = "listen address of the web console on managers, such as 127.0.0.1:4280; disabled by default", DefaultValueFactory = _ => "" };
         var webCertificate = new Option<string>("--web-cert") { Description = "PEM file with the web console's TLS certificate; required except on loopback", DefaultValueFactory = _ => "" };
@@ -67,6 +67,7 @@ internal static class NodeCommand
                 given.AddError("--standby: needs --listen-docker-api, and conflicts with --join-addr");
             }
         });
+        var csi = new ClusterVolumes.CsiFlags(root);
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
         root.Add(LeaveCommand.Create(Console.Out, stateDirectory, executor, engine));
         NetworkCommands.Create(stateDirectory, engine).ToList().ForEach(root.Add);
@@ -101,6 +102,7 @@ internal static class NodeCommand
                 DataPathPort = result.GetValue(dataPort),
                 StopTasksOnExit = result.GetValue(stopTasks),
                 ListenMetrics = result.GetValue(metrics) is { Length: > 0 } served ? Addresses.Parse("--listen-metrics", served) : null,
+                CsiPlugins = csi.Read(result, state),
                 Standby = result.GetValue(standby),
                 DockerApi = DockerApi(result.GetValue(dockerApi) ?? [], result.GetValue(dockerName) ?? [], result.GetValue(dockerGroup), result.GetValue(dockerSocket), result.GetValue(plainRegistry) ?? []) with
                 {

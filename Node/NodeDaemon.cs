@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Metrics;
 using SwarmOrleans.EngineApi.Membership;
@@ -47,7 +49,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
 
         var random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal));
         var managers = new RemoteManagers(state.ManagersFile, security, random, options.JoinAddresses);
-        var duty = new ManagerSupervisor(options, state, security, managers, local, loggers);
+        using var plugins = new CsiPlugins(options.CsiPlugins, TimeProvider.System);
+        var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, loggers);
         await using var metrics = await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
         var manager = duty.RunAsync(newCluster, stopping.Token);
@@ -65,7 +68,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 await manager;
             }
 
-            await RunAgentAsync(state, security, managers, renewer, random, cancellationToken).UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
+            await RunAgentAsync(state, security, managers, renewer, plugins, random, cancellationToken).UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
         }
         finally
         {
@@ -89,7 +92,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     }
 
     private async Task RunAgentAsync(
-        StateDirectory state, SecurityConfig security, RemoteManagers managers, CertificateRenewer renewer, Random random, CancellationToken cancellationToken)
+        StateDirectory state, SecurityConfig security, RemoteManagers managers, CertificateRenewer renewer, CsiPlugins plugins, Random random, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(state.WorkerDirectory);
         await using var executor = await ExecutorSelection.WaitAsync(
@@ -103,6 +106,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         (executor as DockerExecutor)?.Allow(options.HostAccess);
         var docker = options.Engine.Scheme == "unix" ? executor as DockerExecutor : null;
         await using var overlay = docker is null ? null : OverlayOf(state, security);
+        plugins.ListManaged = docker is null ? null : docker.ListCsiPluginsAsync;
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
         await (docker?.UseOverlayAsync(overlay!, database.Load(), cancellationToken) ?? Task.CompletedTask);
@@ -119,6 +123,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Database = database,
             Managers = managers,
             FilesDirectory = files,
+            ClusterVolumes = docker is null ? null : new VolumeMounter(plugins, new MountRecordFiles(state.WorkerDirectory), TimeProvider.System, loggers.CreateLogger<VolumeMounter>()),
             Hostname = options.Hostname,
             TlsInfo = () => security.Current.TlsInfo,
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),

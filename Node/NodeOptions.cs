@@ -71,6 +71,9 @@ internal sealed record NodeOptions
     /// <summary>Where Prometheus reads metrics; null for nowhere.</summary>
     public IPEndPoint? ListenMetrics { get; init; }
 
+    /// <summary>The CSI plugins that the engine does not manage.</summary>
+    public IReadOnlyList<Csi.CsiEndpoint> CsiPlugins { get; init; } = [];
+
     /// <summary>Where clients of Docker reach the swarm.</summary>
     public required DockerApiOptions DockerApi { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Control;
+using SwarmOrleans.Csi;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo;
@@ -43,6 +44,9 @@ public sealed class ManagerOptions
 
     /// <summary>host:port of managers to join through; empty on the first and on a restarted manager.</summary>
     public IReadOnlyList<string> Managers { get; init; } = [];
+
+    /// <summary>The plugins that the leader calls for cluster volumes; none by default.</summary>
+    public ICsiPlugins CsiPlugins { get; init; } = new CsiPlugins([], TimeProvider.System);
 
     /// <summary>Asks registries for images; null when this manager asks none.</summary>
     public ImageResolver? ResolveImage { get; init; }

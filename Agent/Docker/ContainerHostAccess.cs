@@ -16,7 +16,7 @@ internal static class ContainerHostAccess
         config.Privileged = access.Privileged;
         config.PidMode = access.HostPid ? "host" : "";
         config.IpcMode = access.HostIpc ? "host" : "";
-        config.Devices = [.. access.Devices.Select(d => new DeviceMapping { PathOnHost = d.HostPath, PathInContainer = d.ContainerPath, CgroupPermissions = d.Permissions })];
+        config.Devices = [.. config.Devices ?? [], .. access.Devices.Select(d => new DeviceMapping { PathOnHost = d.HostPath, PathInContainer = d.ContainerPath, CgroupPermissions = d.Permissions })];
         config.DeviceRequests = [.. access.Gpus.Select(RequestOf)];
     }
 

@@ -39,6 +39,14 @@ internal static class ContainerMounts
                 continue;
             }
 
+            // A block volume: a bind mount would lack the device cgroup rule.
+            if (mount.Type == MountType.Cluster)
+            {
+                var device = new global::Docker.DotNet.Models.DeviceMapping { PathOnHost = mount.Source, PathInContainer = mount.Target, CgroupPermissions = mount.Readonly ? "r" : "rw" };
+                config.Devices = [.. config.Devices ?? [], device];
+                continue;
+            }
+
             config.Mounts.Add(Map(mount, engine));
         }
 

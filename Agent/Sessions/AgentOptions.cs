@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
@@ -22,6 +23,9 @@ public sealed class AgentOptions
     /// Where secrets and configs of tasks become files, while their tasks need them; each in a directory that only the task's user can enter. Empty for an agent whose tasks have none.
     /// </summary>
     public string FilesDirectory { get; init; } = "";
+
+    /// <summary>Mounts cluster volumes; null if the executor has no mounts.</summary>
+    public VolumeMounter? ClusterVolumes { get; init; }
 
     /// <summary>Host name to show instead of the executor's; empty for that.</summary>
     public string Hostname { get; init; } = "";

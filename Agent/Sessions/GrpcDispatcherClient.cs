@@ -54,6 +54,10 @@ public sealed class GrpcDispatcherClient(CallInvoker invoker) : IDispatcherClien
     }
 
     /// <inheritdoc />
+    public async Task UpdateVolumeStatusAsync(UpdateVolumeStatusRequest request, CancellationToken cancellationToken) =>
+        await _client.UpdateVolumeStatusAsync(request, cancellationToken: cancellationToken);
+
+    /// <inheritdoc />
     public async Task UpdateTaskStatusAsync(UpdateTaskStatusRequest request, CancellationToken cancellationToken)
     {
         Starts.Follow(request);

@@ -16,6 +16,9 @@ public interface IDispatcherClient
 
     /// <summary>Reports states that tasks have reached.</summary>
     Task UpdateTaskStatusAsync(UpdateTaskStatusRequest request, CancellationToken cancellationToken);
+
+    /// <summary>Confirms that cluster volumes are unmounted.</summary>
+    Task UpdateVolumeStatusAsync(UpdateVolumeStatusRequest request, CancellationToken cancellationToken);
 }
 
 /// <summary>The managers that an agent can turn to.</summary>

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
 
@@ -16,6 +17,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RootSpread = TimeSpan.FromSeconds(10);
 
+    private readonly IExecutor _executor = options.ClusterVolumes is { } volumes ? new MountingExecutor(options.Executor, volumes) : options.Executor;
     private readonly StatusReporter _reporter = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _logger = options.Logger;
@@ -41,8 +43,10 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
 
         var inputs = new TaskInputs(new DependencySet(), options.FilesDirectory, DescribeAsync);
-        var worker = new Worker(options.Executor, options.Database, inputs, options.TimeProvider, _reporter) { Logger = options.Logger };
+        var worker = new Worker(_executor, options.Database, inputs, options.TimeProvider, _reporter) { Logger = options.Logger };
         worker.Adopt();
+        using var stopMounting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var mounting = options.ClusterVolumes?.RunAsync(stopMounting.Token) ?? Task.CompletedTask;
         var wasRemoved = false;
         try
         {
@@ -71,6 +75,9 @@ public sealed partial class SwarmAgent(AgentOptions options)
             {
                 LogTasksLeft(failure.Message);
             }
+
+            stopMounting.Cancel();
+            await EndedAsync(mounting);
         }
     }
 
@@ -144,6 +151,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             ListenAsync(messages, ending.Token),
             HeartbeatAsync(link.Dispatcher, ending.Token),
             AssignAsync(worker, link.Dispatcher, ending.Token),
+            (options.ClusterVolumes?.Reporter ?? new UnmountReporter()).RunAsync(_sessionId, link.Dispatcher, ending.Token),
             _reporter.RunAsync(_sessionId, link.Dispatcher, ending.Token),
             new LogPublisher(worker, options.TimeProvider).RunAsync(link.Logs, ending.Token),
             RunDiagnosticsAsync(link.Invoker, ending.Token),
@@ -153,7 +161,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     private async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        var description = await options.Executor.DescribeAsync(cancellationToken);
+        var description = await _executor.DescribeAsync(cancellationToken);
         if (options.Hostname.Length > 0)
         {
             description.Hostname = options.Hostname;
@@ -216,7 +224,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         (node.Meta, node.Status) = (null, null);
         if (!node.Equals(_node))
         {
-            await options.Executor.ConfigureAsync(message.Node, cancellationToken);
+            await _executor.ConfigureAsync(message.Node, cancellationToken);
             _node = node;
         }
     }
@@ -257,6 +265,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
                 options.OnAssignments?.Invoke(message);
                 worker.Apply(message);
+                options.ClusterVolumes?.Apply(message);
                 expected = message.ResultsIn;
             }
 

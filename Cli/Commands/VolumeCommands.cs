@@ -15,6 +15,7 @@ internal static class VolumeCommands
     public static Command Create(GlobalOptions globals) => new("volume", "Manage cluster volumes")
     {
         List(globals), CreateVolume(globals), Inspect(globals), Remove(globals),
+        ClusterVolumeCommands.Update(globals), ClusterVolumeCommands.Detach(globals),
     };
 
     private static Command List(GlobalOptions globals) => ListCommand.Create<Volume>(
@@ -129,7 +130,7 @@ internal static class VolumeCommands
                 .Add("Availability", Text.Upper(spec.Availability)).Add("Scope", spec.AccessMode?.Scope.ToString())
                 .Add("Sharing", spec.AccessMode?.Sharing.ToString()).Add("Volume ID", volume.VolumeInfo?.VolumeId)
                 .Add("Capacity", volume.VolumeInfo is { } info ? info.CapacityBytes.ToString(CultureInfo.InvariantCulture) : "")
-                .Add("Being removed", volume.PendingDelete ? "yes" : "");
+                .Add("Being removed", volume.PendingDelete ? "yes" : "").Add("Error", volume.Error);
             foreach (var status in volume.PublishStatus)
             {
                 summary.Head("Published").Add("  Node", status.NodeId).Add("  State", status.State.ToString()).Add("  Message", status.Message);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.Consoles;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.EngineApi.Registries;
@@ -14,7 +15,7 @@ namespace SwarmOrleans.Daemon;
 
 /// <summary>Runs a manager in this process while the node's certificate has that role. Promotion and demotion affect neither the agent nor its tasks.</summary>
 internal sealed partial class ManagerSupervisor(
-    NodeOptions options, StateDirectory state, SecurityConfig security, RemoteManagers managers, LocalNode local, ILoggerFactory loggers)
+    NodeOptions options, StateDirectory state, SecurityConfig security, RemoteManagers managers, LocalNode local, ICsiPlugins plugins, ILoggerFactory loggers)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
 
@@ -133,6 +134,7 @@ internal sealed partial class ManagerSupervisor(
             Ranges = options.Ranges,
             ElectionTimeoutMs = options.ElectionTimeoutMs,
             Managers = [.. managers.Addresses.Where(a => a != own)],
+            CsiPlugins = plugins,
             ResolveImage = ResolveImageAsync,
             LoggerFactory = loggers,
         };

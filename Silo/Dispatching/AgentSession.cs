@@ -46,6 +46,9 @@ internal sealed class AgentSession(string nodeId, string sessionId)
     /// <summary>A task of the node has changed.</summary>
     public void MarkTask(string taskId) => Volatile.Read(ref _tasks).MarkTask(taskId);
 
+    /// <summary>The node's entry in a cluster volume has changed.</summary>
+    public void MarkVolume(string volumeId) => Volatile.Read(ref _tasks).MarkVolume(volumeId);
+
     /// <summary>Changes were missed: everything must be compared again.</summary>
     public void MarkAll()
     {

@@ -13,15 +13,21 @@ internal sealed class AssignedDependencies
     private readonly Dictionary<string, List<Dependency>> _held = [];
 
     /// <summary>Adds what the task needs and the agent does not hold. A missing one is left out: the agent says why its task waits.</summary>
-    public void Acquire(StoreView view, SwarmTask task, ICollection<AssignmentChange> changes)
+    public void Acquire(StoreView view, SwarmTask task, ICollection<AssignmentChange> changes) => Acquire(view, task.Id, DependenciesOf(task.Spec), changes);
+
+    /// <summary>Adds the secrets of a cluster volume.</summary>
+    public void Acquire(StoreView view, Volume volume, ICollection<AssignmentChange> changes) =>
+        Acquire(view, volume.Id, volume.Spec.Secrets.Select(s => new Dependency(ResourceType.Secret, s.Secret)), changes);
+
+    private void Acquire(StoreView view, string userId, IEnumerable<Dependency> needed, ICollection<AssignmentChange> changes)
     {
-        if (_held.ContainsKey(task.Id))
+        if (_held.ContainsKey(userId))
         {
             return;
         }
 
         var held = new List<Dependency>();
-        foreach (var dependency in DependenciesOf(task.Spec).Distinct())
+        foreach (var dependency in needed.Distinct())
         {
             if (!_users.TryGetValue(dependency, out var users))
             {
@@ -34,20 +40,20 @@ internal sealed class AssignedDependencies
                 changes.Add(new AssignmentChange { Action = Action.Update, Assignment = assignment });
             }
 
-            users.Add(task.Id);
+            users.Add(userId);
             held.Add(dependency);
         }
 
         if (held.Count > 0)
         {
-            _held[task.Id] = held;
+            _held[userId] = held;
         }
     }
 
-    /// <summary>Takes back what the task alone needed.</summary>
-    public void Release(string taskId, ICollection<AssignmentChange> changes)
+    /// <summary>Takes back what only this task or volume needed.</summary>
+    public void Release(string userId, ICollection<AssignmentChange> changes)
     {
-        if (!_held.Remove(taskId, out var held))
+        if (!_held.Remove(userId, out var held))
         {
             return;
         }
@@ -55,7 +61,7 @@ internal sealed class AssignedDependencies
         foreach (var dependency in held)
         {
             var users = _users[dependency];
-            users.Remove(taskId);
+            users.Remove(userId);
             if (users.Count == 0)
             {
                 _users.Remove(dependency);

@@ -12,6 +12,8 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
     private readonly AssignedDependencies _dependencies = new();
     private long _sequence;
 
+    private AssignedVolumes Volumes => field ??= new AssignedVolumes(nodeId, _dependencies);
+
     /// <summary>The first message: everything.</summary>
     public AssignmentsMessage Complete(StoreView view)
     {
@@ -21,6 +23,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
             Send(view, message.Changes, task);
         }
 
+        Volumes.AddChanges(view, null, message.Changes);
         networks?.AddChanges(view, null, message.Changes);
         return message;
     }
@@ -29,7 +32,8 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
     /// <param name="view">The state.</param>
     /// <param name="taskIds">The node's tasks that may have changed; null for all.</param>
     /// <param name="networkKeys">What may have changed of the networks that the agent carries; null for everything.</param>
-    public AssignmentsMessage? Change(StoreView view, IEnumerable<string>? taskIds, IEnumerable<NetworkKey>? networkKeys = null)
+    /// <param name="volumeIds">The cluster volumes whose entry for the node has changed; null for all.</param>
+    public AssignmentsMessage? Change(StoreView view, IEnumerable<string>? taskIds, IEnumerable<NetworkKey>? networkKeys = null, IEnumerable<string>? volumeIds = null)
     {
         // What a task that ends gives back may be what one that begins needs: releases come last.
         var changes = new List<AssignmentChange>();
@@ -59,6 +63,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
             }
         }
 
+        ended.AddRange(Volumes.AddChanges(view, volumeIds, changes));
         networks?.AddChanges(view, networkKeys, changes);
         ended.ForEach(id => _dependencies.Release(id, changes));
         if (changes.Count == 0)

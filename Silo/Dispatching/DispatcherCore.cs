@@ -89,8 +89,8 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         while (true)
         {
             await WaitAsync(session, reader, cancellationToken);
-            var (tasks, items, isResync) = reader.TakeDirty();
-            if (assignments.Change(store.Current, isResync ? null : tasks, isResync ? null : items) is { } message)
+            var (tasks, items, volumes, isResync) = reader.TakeDirty();
+            if (assignments.Change(store.Current, isResync ? null : tasks, isResync ? null : items, isResync ? null : volumes) is { } message)
             {
                 using var spans = TaskSpans.Assign(store, nodeId, message, options.TimeProvider.GetUtcNow());
                 yield return message;
@@ -151,6 +151,15 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
             case CommitOutcome.Unknown or CommitOutcome.Unavailable:
                 throw new DispatcherException(DispatcherError.Unavailable, "cannot store the task statuses; retry");
         }
+    }
+
+    /// <summary>Stores that the node has unmounted cluster volumes (DSP-7).</summary>
+    /// <exception cref="DispatcherException">The session is not the node's, or nothing could be stored now.</exception>
+    public Task UpdateVolumeStatusAsync(string nodeId, UpdateVolumeStatusRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        _sessions.Find(nodeId, request.SessionId);
+        return UnmountReports.StoreAsync(store, nodeId, request.Updates, cancellationToken);
     }
 
     /// <summary>Every task of the node, for agents that do not know assignments.</summary>

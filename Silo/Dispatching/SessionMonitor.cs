@@ -50,6 +50,9 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
                 var task = (SwarmTask)(change.New ?? change.Old)!;
                 sessions.Of(task.NodeId)?.MarkTask(task.Id);
                 break;
+            case ObjectKind.Volume:
+                AssignedVolumes.NodesAffectedBy(change).ToList().ForEach(nodeId => sessions.Of(nodeId)?.MarkVolume(change.Id));
+                break;
             case ObjectKind.Node when change.New is null:
                 sessions.Of(change.Id)?.End(new DispatcherException(DispatcherError.NotFound, "node not registered"));
                 break;

@@ -8,6 +8,7 @@ internal sealed class SessionReader
     private readonly Lock _lock = new();
     private HashSet<string> _dirtyTasks = [];
     private HashSet<NetworkKey> _dirtyNetworks = [];
+    private HashSet<string> _dirtyVolumes = [];
     private bool _isResync;
 
     /// <summary>There is something to tell, or another has taken its place.</summary>
@@ -21,6 +22,16 @@ internal sealed class SessionReader
         lock (_lock)
         {
             _dirtyTasks.Add(taskId);
+        }
+
+        Changed.Set();
+    }
+
+    public void MarkVolume(string volumeId)
+    {
+        lock (_lock)
+        {
+            _dirtyVolumes.Add(volumeId);
         }
 
         Changed.Set();
@@ -48,12 +59,12 @@ internal sealed class SessionReader
         Changed.Set();
     }
 
-    public (HashSet<string> Tasks, HashSet<NetworkKey> Networks, bool IsResync) TakeDirty()
+    public (HashSet<string> Tasks, HashSet<NetworkKey> Networks, HashSet<string> Volumes, bool IsResync) TakeDirty()
     {
         lock (_lock)
         {
-            var taken = (_dirtyTasks, _dirtyNetworks, _isResync);
-            (_dirtyTasks, _dirtyNetworks) = ([], []);
+            var taken = (_dirtyTasks, _dirtyNetworks, _dirtyVolumes, _isResync);
+            (_dirtyTasks, _dirtyNetworks, _dirtyVolumes) = ([], [], []);
             _isResync = false;
             return taken;
         }

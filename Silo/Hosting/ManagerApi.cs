@@ -84,7 +84,8 @@ internal static class ManagerApi
         builder.Services.AddSingleton(new NetworkAttachments(store, ids, options.TimeProvider));
         builder.Services.AddSingleton(new Secrets(store, ids));
         builder.Services.AddSingleton(new Configs(store, ids));
-        builder.Services.AddSingleton(new Volumes(store, ids, SupportedFeatures.RefuseVolume));
+        builder.Services.AddSingleton(new Volumes(store, ids));
+        builder.Services.AddSingleton(new VolumeAttachmentService(new VolumeDetachments(store, options.TimeProvider)));
         builder.Services.AddSingleton(new Extensions(store, ids));
         builder.Services.AddSingleton(new ExtensionResources(store, ids));
         builder.Services.AddSingleton(new Watches(store));
@@ -130,6 +131,7 @@ internal static class ManagerApi
             return next(context);
         });
         app.MapGrpcService<ControlService>();
+        app.MapGrpcService<VolumeAttachmentService>();
         app.MapGrpcService<ExplainerService>();
         app.MapGrpcService<StackService>();
         app.MapGrpcService<WatchService>();

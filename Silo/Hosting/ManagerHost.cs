@@ -162,6 +162,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new NetworkReaperLoop(_store),
                 new StandaloneRangeLoop(_store, RandomIdSource.Secure, time),
                 new NodeMonitorLoop(_store, health.IsReachable, time),
+                new ClusterVolumeLoop(_store, _options.CsiPlugins, time, _options.LoggerFactory.CreateLogger<ClusterVolumeLoop>()),
                 new NetworkKeyLoop(_store, time),
                 new DataKeyLoop(_store, keys, health.IsReachable, time),
                 new RootRotationLoop(_store, time),

@@ -17,12 +17,13 @@ internal static class PlacementTransaction
             transaction.RequireUnchanged(node);
             foreach (var id in decision.Volumes.Select(v => v.Id).Distinct())
             {
-                if (view.Find<Volume>(id) is not { Spec.Availability: VolumeSpec.Types.VolumeAvailability.Active } volume)
+                if (view.Find<Volume>(id) is not { Spec.Availability: VolumeSpec.Types.VolumeAvailability.Active, PendingDelete: false } volume
+                    || volume.BlockingStatus(node.Id) is not null)
                 {
                     return null;
                 }
 
-                Publish(transaction, volume, node.Id);
+                Publish(transaction, volume, node, decision.Task.Id);
             }
         }
 
@@ -31,16 +32,22 @@ internal static class PlacementTransaction
         return transaction.Update(decided);
     }
 
-    private static void Publish(StoreTransaction transaction, Volume volume, string nodeId)
+    private static void Publish(StoreTransaction transaction, Volume volume, Node node, string taskId)
     {
-        if (volume.PublishStatus.Any(s => s.NodeId == nodeId))
+        if (volume.StatusOn(node.Id) is not null)
         {
             transaction.RequireUnchanged(volume);
             return;
         }
 
         var published = volume.Clone();
-        published.PublishStatus.Add(new VolumePublishStatus { NodeId = nodeId, State = VolumePublishStatus.Types.State.PendingPublish });
+        published.PublishStatus.Add(new VolumePublishStatus
+        {
+            NodeId = node.Id,
+            State = VolumePublishStatus.Types.State.PendingPublish,
+            CsiNodeId = volume.PluginOn(node)!.NodeId,
+            PublicationId = taskId,
+        });
         transaction.Update(published);
     }
 }

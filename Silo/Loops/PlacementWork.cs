@@ -101,7 +101,8 @@ internal sealed class PlacementWork
         }
         while (last is not null);
 
-        var freed = _scheduler.TakeFreedVolumes();
+        // A placement with an unknown outcome may still commit, and need its volume.
+        var freed = isComplete ? _scheduler.TakeFreedVolumes() : [];
         await _store.CommitAllAsync([.. freed.Select(volume => new StoreTransaction().UnderTerm(_term).Update(volume))], cancellationToken);
     }
 

@@ -46,6 +46,14 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
         });
 
     /// <inheritdoc />
+    public override Task<UpdateVolumeStatusResponse> UpdateVolumeStatus(UpdateVolumeStatusRequest request, ServerCallContext context) =>
+        AgentCalls.AnswerAsync(async () =>
+        {
+            await core.UpdateVolumeStatusAsync(CallerContext.NodeIdOf(context, security), request, context.CancellationToken);
+            return new UpdateVolumeStatusResponse();
+        });
+
+    /// <inheritdoc />
     public override Task Assignments(AssignmentsRequest request, IServerStreamWriter<AssignmentsMessage> responseStream, ServerCallContext context) =>
         AgentCalls.StreamAsync(
             core.AssignmentsAsync(CallerContext.NodeIdOf(context, security), request.SessionId, context.CancellationToken), responseStream, context);

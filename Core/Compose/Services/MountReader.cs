@@ -139,7 +139,7 @@ internal sealed class MountReader(string stack, DeclaredObjects declared, StackD
                 : IsAbsolute(mount.Source) ? mount.Source
                 : files.PathOf(mount.Source);
         }
-        else if (mount.Type == MountType.Volume && mount.Source.Length > 0)
+        else if (mount.Type is MountType.Volume or MountType.Cluster && mount.Source.Length > 0)
         {
             declared.FillVolume(stack, mount, location);
         }

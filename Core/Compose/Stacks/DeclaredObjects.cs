@@ -62,13 +62,19 @@ internal sealed class DeclaredObjects
     /// <summary>Gives a mount the name, labels and driver of its volume.</summary>
     public void FillVolume(string stack, Mount mount, SourceLocation location)
     {
+        var isCluster = mount.Type == Mount.Types.Type.Cluster;
+        if (isCluster && mount.Source.StartsWith("group:", StringComparison.Ordinal))
+        {
+            return;
+        }
+
         if (!_volumes.TryGetValue(mount.Source, out var volume))
         {
             throw Undeclared("volume", mount.Source, location, _volumes);
         }
 
         mount.Source = volume.Name;
-        if (volume.IsExternal)
+        if (volume.IsExternal || isCluster)
         {
             return;
         }

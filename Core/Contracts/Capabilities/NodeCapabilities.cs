@@ -18,6 +18,12 @@ public static class NodeCapabilities
     /// <summary>The agent accepts streams, and the manager relays them.</summary>
     public static NodeCapability Streams { get; } = new("node-streams", "streams to agents");
 
+    /// <summary>Managers call CSI plugins. Placement goes by the plugins that a node reports, so Docker's own agents qualify too.</summary>
+    public static NodeCapability ClusterVolumes { get; } = new("cluster-volumes", "cluster volumes")
+    {
+        IsUsedByService = spec => spec.Task?.Container?.Mounts.Any(m => m.Type == Mount.Types.Type.Cluster) == true,
+    };
+
     /// <summary>A mounted <c>docker.sock</c> serves the swarm's API. It does not constrain placement: a worker has no manager API with or without it.</summary>
     public static NodeCapability SwarmSocket { get; } = new("swarm-socket", "the swarm's API on a mounted docker.sock")
     {
@@ -33,6 +39,7 @@ public static class NodeCapabilities
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
+        ClusterVolumes,
         SettingLabels,
         LocalVolumes,
         Streams,

@@ -24,6 +24,7 @@ public static class RpcOperations
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
         (Operation.Write, SwarmKit + "Control", "CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig CreateVolume UpdateVolume RemoveVolume"),
         (Operation.Write, SwarmKit + "Control", "CreateExtension RemoveExtension CreateResource UpdateResource RemoveResource"),
+        (Operation.Write, Ours + "VolumeAttachments", "DetachVolume"),
         (Operation.Write, Ours + "Doctor", "Diagnose"),
         (Operation.Write, Ours + "Explainer", "PlanService PlanRemoval PlanDrain"),
         (Operation.Write, Ours + "Histories", "NoteServiceEvent"),

@@ -7,15 +7,13 @@ namespace SwarmOrleans.Control;
 /// <summary>Use cases of cluster volumes (API-31).</summary>
 /// <param name="store">The replica.</param>
 /// <param name="ids">Ids for new volumes.</param>
-/// <param name="requireSupported">Refuses volumes that no driver would make; null when there are drivers for all.</param>
-public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>? requireSupported = null)
+public sealed class Volumes(ISwarmStore store, IIdSource ids)
 {
     /// <summary>Stores a new volume; its driver makes it later.</summary>
     /// <exception cref="UseCaseException">The spec is invalid, names secrets that are not there, or the name is taken.</exception>
     public async Task<Volume> CreateAsync(VolumeSpec? spec, CancellationToken cancellationToken)
     {
         VolumeSpecValidator.Validate(spec);
-        requireSupported?.Invoke(spec!);
         var volume = new Volume { Id = ids.NewId(), Spec = spec };
         await store.DecideAsync(await store.ViewAsync(cancellationToken), view => Creation(view, volume), cancellationToken);
         return store.Current.Find<Volume>(volume.Id) ?? volume;
@@ -60,7 +58,7 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>
     }
 
     /// <summary>
-    /// Marks a volume for removal, which its driver ends (CSI-9). One that no driver has made yet, or any by force, goes at once.
+    /// Marks a volume for removal, which its driver ends (CSI-9). One that no driver was asked to create, or any by force, goes at once.
     /// </summary>
     /// <exception cref="UseCaseException">It does not exist, or is in use and not forced.</exception>
     public async Task RemoveAsync(string id, bool force, CancellationToken cancellationToken) =>
@@ -68,6 +66,7 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>
 
     private static StoreTransaction Creation(StoreView view, Volume volume)
     {
+        ManagerCapabilities.Require(view, NodeCapabilities.ClusterVolumes);
         if (view.FindByName<Volume>(volume.Spec.Annotations.Name) is not null)
         {
             throw Labels.NameInUse(volume);
@@ -93,7 +92,7 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>
             throw UseCaseException.Precondition("volume is still in use");
         }
 
-        if (force || volume.VolumeInfo is null)
+        if (force || volume is { VolumeInfo: null, CreateRequested: false })
         {
             return new StoreTransaction().Remove(volume);
         }
@@ -103,6 +102,6 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids, Action<VolumeSpec>
         return new StoreTransaction().Update(leaving);
     }
 
-    private static Volume Find(StoreView view, string id) =>
+    internal static Volume Find(StoreView view, string id) =>
         id.Length == 0 ? throw UseCaseException.Invalid("volume_id is required") : view.Find<Volume>(id) ?? throw UseCaseException.NotFound("volume", id);
 }

@@ -7,11 +7,6 @@ namespace SwarmOrleans.Control.Validation;
 /// <summary>Refuses features that no node provides: their tasks would run incorrectly or stay pending.</summary>
 public static class SupportedFeatures
 {
-    private const string NoVolumes = "cluster volumes are not supported by this version: CSI plugins are not run";
-
-    /// <exception cref="UseCaseException">Always: no driver would ever make the volume (CSI-1).</exception>
-    public static void RefuseVolume(VolumeSpec spec) => throw UseCaseException.Unimplemented($"spec: {NoVolumes}");
-
     /// <summary>
     /// Refuses unsupported features. An ingress port needs a node that provides the routing mesh; without one, the error suggests
     /// host mode. A service that already has an ingress port keeps it, and its tasks stay pending with an explanation.
@@ -24,11 +19,7 @@ public static class SupportedFeatures
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(next);
-        if (next.Task?.Container?.Mounts.Any(m => m.Type == Mount.Types.Type.Cluster) == true)
-        {
-            throw UseCaseException.Unimplemented($"task.container.mounts: {NoVolumes}");
-        }
-
+        VolumeSpecValidator.ValidateMounts(next.Task?.Container);
         ProcessTasks.Require(view, old, next);
         if (!next.Endpoint.NeedsIngress() || old?.Endpoint.NeedsIngress() == true || view.All<Node>().Any(n => n.ProvidesOverlay()))
         {

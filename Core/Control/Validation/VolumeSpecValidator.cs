@@ -31,6 +31,28 @@ internal static class VolumeSpecValidator
         {
             throw UseCaseException.Invalid("Volume AccessMode must specify either Mount or Block access type");
         }
+
+        if (spec.CapacityRange is { } range && (range.RequiredBytes < 0 || (range.LimitBytes != 0 && range.LimitBytes < range.RequiredBytes)))
+        {
+            throw UseCaseException.Invalid("capacity_range: required_bytes must be between 0 and limit_bytes");
+        }
+    }
+
+    /// <summary>Refuses cluster mounts that no volume could satisfy.</summary>
+    public static void ValidateMounts(ContainerSpec? container)
+    {
+        foreach (var (index, mount) in (container?.Mounts ?? []).Index().Where(m => m.Item.Type == Mount.Types.Type.Cluster))
+        {
+            if (mount.Source.Length == 0 || mount.Source.Contains("{{", StringComparison.Ordinal))
+            {
+                throw UseCaseException.Invalid($"task.container.mounts[{index}].source: must name a cluster volume or group:NAME, without templates");
+            }
+
+            if (mount.VolumeOptions is { Subpath.Length: > 0 })
+            {
+                throw UseCaseException.Invalid($"task.container.mounts[{index}].volume_options.subpath: not supported for cluster volumes");
+            }
+        }
     }
 
     /// <summary>Only labels and availability may change.</summary>

@@ -42,7 +42,7 @@ internal sealed class VolumeSet
         var chosen = new List<VolumeAttachment>(mounts.Count);
         foreach (var mount in mounts)
         {
-            if (Find(mount, node) is not { } volume)
+            if (Find(mount, node, chosen) is not { } volume)
             {
                 return null;
             }
@@ -52,6 +52,11 @@ internal sealed class VolumeSet
 
         return chosen;
     }
+
+    /// <summary>Why a mount finds no volume on the node. Of a group, only the first few volumes are named.</summary>
+    public string Describe(Mount mount, NodeLoad node) => _bySource.TryGetValue(mount.Source, out var candidates)
+        ? string.Join("; ", candidates.Values.Take(3).Select(uses => uses.ObstacleOn(node, mount.Readonly).Describe(uses.Volume!, node.Id)))
+        : $"cannot find volume to satisfy mount with source {mount.Source}";
 
     /// <summary>A task on a node uses the volume.</summary>
     public void Reserve(string id, string taskId, string nodeId, bool isReadOnly)
@@ -96,13 +101,17 @@ internal sealed class VolumeSet
     /// <summary>Number of tasks that use the volume on the node.</summary>
     public int UsersOn(string id, string nodeId) => _volumes.TryGetValue(id, out var uses) ? uses.On(nodeId) : 0;
 
-    private Volume? Find(Mount mount, NodeLoad node)
+    // Two mounts of a group of unshared volumes get different ones.
+    private static bool IsUnshared(Mount mount, Volume volume) =>
+        mount.Source.StartsWith(GroupPrefix, StringComparison.Ordinal) && volume.Spec.AccessMode?.Sharing == VolumeAccessMode.Types.Sharing.None;
+
+    private Volume? Find(Mount mount, NodeLoad node, List<VolumeAttachment> chosen)
     {
         if (_bySource.TryGetValue(mount.Source, out var candidates))
         {
             foreach (var uses in candidates.Values)
             {
-                if (uses.IsFree(node, mount.Readonly))
+                if (uses.IsFree(node, mount.Readonly) && !(IsUnshared(mount, uses.Volume!) && chosen.Exists(c => c.Id == uses.Volume!.Id)))
                 {
                     return uses.Volume;
                 }

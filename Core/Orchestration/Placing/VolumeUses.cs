@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using State = SwarmOrleans.Contracts.VolumePublishStatus.Types.State;
 
 namespace SwarmOrleans.Orchestration;
 
@@ -18,6 +19,8 @@ internal sealed class VolumeUses
 
     public void Add(string taskId, string nodeId, bool isReadOnly)
     {
+        // A task that mounts the volume twice is a writer if either mount is writable.
+        isReadOnly &= !_users.TryGetValue(taskId, out var other) || other.IsReadOnly;
         Remove(taskId);
         _users.Add(taskId, (nodeId, isReadOnly));
         _perNode[nodeId] = On(nodeId) + 1;
@@ -45,24 +48,29 @@ internal sealed class VolumeUses
     }
 
     /// <summary>True when one more task may use it on the node (SCH-29).</summary>
-    public bool IsFree(NodeLoad node, bool isReadOnly)
+    public bool IsFree(NodeLoad node, bool isReadOnly) => ObstacleOn(node, isReadOnly) == VolumeObstacle.None;
+
+    /// <summary>The first reason why one more task may not use it on the node.</summary>
+    public VolumeObstacle ObstacleOn(NodeLoad node, bool isReadOnly)
     {
-        if (Volume is not { Spec: { } spec, VolumeInfo: { VolumeId.Length: > 0 } info, PendingDelete: false }
-            || spec.Availability != VolumeSpec.Types.VolumeAvailability.Active)
+        if (Volume is not { Spec: { } spec, VolumeInfo: { VolumeId.Length: > 0 } info })
         {
-            return false;
+            return VolumeObstacle.NotCreated;
         }
 
         var mode = spec.AccessMode ?? new VolumeAccessMode();
-        if (mode.Scope == VolumeAccessMode.Types.Scope.SingleNode && _perNode.Count > (On(node.Id) > 0 ? 1 : 0))
+        return Volume.PluginOn(node.Node) switch
         {
-            return false;
-        }
-
-        return IsShareable(mode.Sharing, isReadOnly) && VolumeTopology.Includes(TopologyOf(node, spec.Driver?.Name), info.AccessibleTopology);
+            _ when Volume.PendingDelete || spec.Availability != VolumeSpec.Types.VolumeAvailability.Active => VolumeObstacle.NotActive,
+            null => VolumeObstacle.NoPlugin,
+            var plugin when !VolumeTopology.Includes(plugin.AccessibleTopology, info.AccessibleTopology) => VolumeObstacle.Topology,
+            _ when Volume.BlockingStatus(node.Id) is not null => VolumeObstacle.StillPublished,
+            _ when mode.IsExclusive() && _perNode.Count > (On(node.Id) > 0 ? 1 : 0) => VolumeObstacle.Sharing,
+            _ => IsShareable(mode.Sharing, isReadOnly, node.Id) ? VolumeObstacle.None : VolumeObstacle.Sharing,
+        };
     }
 
-    /// <summary>A copy in which every PUBLISHED status of a node without users is PENDING_NODE_UNPUBLISH; null when there is none.</summary>
+    /// <summary>A copy that is being unpublished from every node without users; null if there is no such node.</summary>
     public Volume? WithoutUnused()
     {
         if (Volume is not { } volume || !volume.PublishStatus.Any(IsUnneeded))
@@ -73,33 +81,22 @@ internal sealed class VolumeUses
         var copy = volume.Clone();
         foreach (var status in copy.PublishStatus.Where(IsUnneeded))
         {
-            status.State = VolumePublishStatus.Types.State.PendingNodeUnpublish;
+            // A node learns of a volume only once it is PUBLISHED.
+            status.State = status.State == State.Published ? State.PendingNodeUnpublish : State.PendingUnpublish;
         }
 
         return copy;
     }
 
-    private bool IsShareable(VolumeAccessMode.Types.Sharing sharing, bool isReadOnly) => sharing switch
+    private bool IsShareable(VolumeAccessMode.Types.Sharing sharing, bool isReadOnly, string nodeId) => sharing switch
     {
         VolumeAccessMode.Types.Sharing.None => _users.Count == 0,
         VolumeAccessMode.Types.Sharing.ReadOnly => isReadOnly,
-        VolumeAccessMode.Types.Sharing.OneWriter => isReadOnly || _writers == 0,
+
+        // A writer that a manager has rejected may run until its node confirms the unmount.
+        VolumeAccessMode.Types.Sharing.OneWriter => isReadOnly || (_writers == 0 && Volume!.PublishStatus.All(s => s.NodeId == nodeId || On(s.NodeId) > 0)),
         _ => true,
     };
 
-    private bool IsUnneeded(VolumePublishStatus status) =>
-        status.State == VolumePublishStatus.Types.State.Published && On(status.NodeId) == 0;
-
-    private static Topology? TopologyOf(NodeLoad node, string? driver)
-    {
-        foreach (var info in node.Node?.Description?.CsiInfo ?? [])
-        {
-            if (info.PluginName == driver)
-            {
-                return info.AccessibleTopology;
-            }
-        }
-
-        return null;
-    }
+    private bool IsUnneeded(VolumePublishStatus status) => status.State <= State.Published && On(status.NodeId) == 0;
 }

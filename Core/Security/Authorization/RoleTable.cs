@@ -32,6 +32,7 @@ public static class RoleTable
         ["swarmorleans.v1.Doctor/"] = Callers.Manager,
         ["swarmorleans.v1.Doctor/Probe"] = Callers.Node,
         ["swarmorleans.v1.Doctor/Report"] = Callers.Node,
+        ["swarmorleans.v1.VolumeAttachments/"] = Callers.Manager,
         ["swarmorleans.v1.Usages/"] = Callers.Manager,
         ["swarmorleans.v1.Histories/"] = Callers.Manager,
         ["swarmorleans.v1.Access/"] = Callers.Manager,

@@ -1,7 +1,10 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Tests.Simulation.ClusterVolumes;
 using SwarmOrleans.Tests.Simulation.Kernel;
 using SwarmOrleans.Tests.Simulation.Sabotage;
 
@@ -11,6 +14,7 @@ namespace SwarmOrleans.Tests.Simulation.World;
 internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool hasNetworks = false) : IManagerSource
 {
     private readonly MemoryTaskDatabase _disk = new();
+    private readonly MemoryMountRecords _mounts = new();
     private readonly SimClock _clock = world.NewClock();
     private CancellationTokenSource _life = new();
 
@@ -30,11 +34,13 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
     {
         _life = new CancellationTokenSource();
         IsUp = true;
+        Machine.OnStart = task => world.Storage.OnStart(nodeId, task);
         Machine.Router = hasNetworks ? new SimRouter(world, this) : null;
         var agent = new SwarmAgent(new AgentOptions
         {
             Executor = Machine,
             Database = _disk,
+            ClusterVolumes = new VolumeMounter(world.Storage.PluginOf(nodeId), _mounts, _clock, NullLogger.Instance),
             Managers = this,
             TimeProvider = _clock,
             OnAssignments = Machine.Router is { } router ? router.Apply : null,
@@ -55,6 +61,7 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
     {
         Crash();
         Machine.EndAll();
+        world.Storage.PowerOff(nodeId);
     }
 
     public IManagerLink Pick() => new Link(world, this, world.Managers.Values.ElementAt(world.Group.Random.Next(world.Managers.Count)));
@@ -96,13 +103,18 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
             return period;
         }
 
-        public async Task UpdateTaskStatusAsync(UpdateTaskStatusRequest request, CancellationToken cancellationToken)
+        public Task UpdateTaskStatusAsync(UpdateTaskStatusRequest request, CancellationToken cancellationToken) =>
+            ReportAsync(request.Clone(), sent => _core!.UpdateTaskStatusAsync(agent.NodeId, sent.SessionId, sent.Updates, _life), cancellationToken);
+
+        public Task UpdateVolumeStatusAsync(UpdateVolumeStatusRequest request, CancellationToken cancellationToken) =>
+            ReportAsync(request.Clone(), sent => _core!.UpdateVolumeStatusAsync(agent.NodeId, sent, _life), cancellationToken);
+
+        private async Task ReportAsync<T>(T sent, Func<T, Task> deliver, CancellationToken cancellationToken)
         {
-            var sent = request.Clone();
             await TravelAsync(cancellationToken);
             try
             {
-                await _core!.UpdateTaskStatusAsync(agent.NodeId, sent.SessionId, sent.Updates, _life);
+                await deliver(sent);
             }
             catch (Exception e) when (e is DispatcherException or OperationCanceledException)
             {

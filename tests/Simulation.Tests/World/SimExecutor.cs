@@ -12,6 +12,9 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     /// <summary>Null for a machine that is on no network that spans nodes.</summary>
     public SimRouter? Router { get; set; }
 
+    /// <summary>Called before a process starts.</summary>
+    public Action<SwarmTask>? OnStart { get; set; }
+
     /// <summary>Ids of the tasks whose process runs.</summary>
     public IEnumerable<string> Running => _processes.Keys.Order(StringComparer.Ordinal);
 
@@ -22,7 +25,7 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         Router?.Join(task);
-        return new Controller(this, task.Id, Behaviour.Of(task.Spec.Container.Image));
+        return new Controller(this, task.Id, Behaviour.Of(task.Spec.Container.Image), () => OnStart?.Invoke(task));
     }
 
     /// <summary>A process ends with an exit code.</summary>
@@ -57,7 +60,7 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
         }
     }
 
-    private sealed class Controller(SimExecutor machine, string taskId, string behaviour) : ITaskController
+    private sealed class Controller(SimExecutor machine, string taskId, string behaviour, Action onStart) : ITaskController
     {
         public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -73,6 +76,7 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
         public async Task StartAsync(CancellationToken cancellationToken)
         {
             await machine.WorkAsync(20, cancellationToken);
+            onStart();
             var process = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
             if (machine._processes.TryAdd(taskId, process) && ExitCode() is { } exitCode)
             {

@@ -65,6 +65,7 @@ internal sealed class SimManager(SimWorld world, string id)
                 new VolumeEnforcerLoop(Store, Clock),
                 new ReaperLoop(Store),
                 new NetworkReaperLoop(Store),
+                new ClusterVolumeLoop(Store, world.Storage.PluginOf(id), Clock, NullLogger.Instance),
                 new NodeMonitorLoop(Store, IsReachable, Clock),
                 new SimMembership(Store, world, IsReachable),
             ],

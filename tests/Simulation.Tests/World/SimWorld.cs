@@ -3,6 +3,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Checkers;
+using SwarmOrleans.Tests.Simulation.ClusterVolumes;
 using SwarmOrleans.Tests.Simulation.Consensus;
 using SwarmOrleans.Tests.Simulation.Kernel;
 using SwarmOrleans.Tests.Simulation.Sabotage;
@@ -49,6 +50,8 @@ internal sealed class SimWorld
 
     /// <summary>The clocks of all machines.</summary>
     public List<SimClock> Clocks { get; } = [];
+
+    public SimStorage Storage => field ??= new SimStorage(this);
 
     public IIdSource Ids { get; }
 

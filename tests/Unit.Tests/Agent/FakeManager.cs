@@ -91,6 +91,15 @@ internal sealed class FakeManager(string address, TimeProvider time) : IManagerL
         return _assignments[^1].ReadAsync(cancellationToken);
     }
 
+    /// <summary>The publications that were confirmed as unmounted.</summary>
+    public List<string> Unmounted { get; } = [];
+
+    public Task UpdateVolumeStatusAsync(UpdateVolumeStatusRequest request, CancellationToken cancellationToken)
+    {
+        Unmounted.AddRange(request.Updates.Select(u => u.PublicationId));
+        return Task.CompletedTask;
+    }
+
     public async Task UpdateTaskStatusAsync(UpdateTaskStatusRequest request, CancellationToken cancellationToken)
     {
         Reports.Add(request);

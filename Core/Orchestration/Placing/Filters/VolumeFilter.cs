@@ -12,6 +12,6 @@ internal sealed class VolumeFilter(VolumeSet volumes, IReadOnlyList<Mount> mount
 
     public override string Describe(NodeLoad node) => string.Join(
         "; ",
-        mounts.Where(mount => volumes.Choose([mount], node) is null).Select(mount => $"cannot find volume to satisfy mount with source {mount.Source}")
+        mounts.Where(mount => volumes.Choose([mount], node) is null).Select(mount => volumes.Describe(mount, node))
             .DefaultIfEmpty("the mounts cannot be satisfied together"));
 }

@@ -114,6 +114,7 @@ public sealed class TaskExplainerTests
             Spec = new VolumeSpec
             {
                 Annotations = new Annotations { Name = "data" },
+                Driver = new Driver { Name = "driver" },
                 AccessMode = new VolumeAccessMode { Scope = VolumeAccessMode.Types.Scope.SingleNode, Sharing = VolumeAccessMode.Types.Sharing.All },
             },
             VolumeInfo = new VolumeInfo { VolumeId = "csi" },
@@ -126,7 +127,7 @@ public sealed class TaskExplainerTests
             Mounting(task);
             task.Volumes.Add(new VolumeAttachment { Id = "v", Source = "data", Target = "/data" });
         });
-        Assert.Equal([("n2", PlacementRule.Volumes, "cannot find volume to satisfy mount with source data")], _world.Explain(asking));
+        Assert.Equal([("n2", PlacementRule.Volumes, "volume data does not allow this mount in its access mode")], _world.Explain(asking));
     }
 
     [Fact]

@@ -23,12 +23,12 @@ public sealed class SchedulerLoopTests
         await store.CreateAsync(new Volume
         {
             Id = "v1",
-            Spec = new VolumeSpec { Annotations = new Annotations { Name = "data" }, AccessMode = new VolumeAccessMode() },
+            Spec = new VolumeSpec { Annotations = new Annotations { Name = "data" }, Driver = new Driver { Name = "driver" }, AccessMode = new VolumeAccessMode() },
             VolumeInfo = new VolumeInfo { VolumeId = "csi" },
         });
         var view = await UntilAsync(store, v => v.Find<SwarmTask>(task.Id)!.Status.State == TaskState.Assigned);
         Assert.Equal(new VolumeAttachment { Id = "v1", Source = "data", Target = "/data" }, Assert.Single(view.Find<SwarmTask>(task.Id)!.Volumes));
-        Assert.Equal(new VolumePublishStatus { NodeId = "n1", State = PublishState.PendingPublish }, Assert.Single(view.Find<Volume>("v1")!.PublishStatus));
+        Assert.Equal(new VolumePublishStatus { NodeId = "n1", State = PublishState.PendingPublish, CsiNodeId = "csi-n1", PublicationId = task.Id }, Assert.Single(view.Find<Volume>("v1")!.PublishStatus));
 
         await ChangeAsync<Volume>(store, "v1", v => v.PublishStatus[0].State = PublishState.Published);
         await ChangeAsync<SwarmTask>(store, task.Id, t => t.Status.State = TaskState.Complete);

@@ -35,6 +35,7 @@ internal sealed class SchedulerWorld
                 Hostname = id,
                 Resources = new Resources { NanoCpus = 4_000_000_000, MemoryBytes = 8L << 30 },
                 Engine = new EngineDescription(),
+                CsiInfo = { new NodeCSIInfo { PluginName = "driver:latest", NodeId = $"csi-{id}" } },
             },
         };
         change?.Invoke(node);

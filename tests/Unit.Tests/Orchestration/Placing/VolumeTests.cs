@@ -156,10 +156,47 @@ public sealed class VolumeTests
         _world.Volume("v1", VolumeOf("v1", v => v.Spec.Availability = VolumeSpec.Types.VolumeAvailability.Pause));
         _world.Volume("v2", VolumeOf("v2"));
         _world.Plan();
-        Assert.Equal(["cannot find volume to satisfy mount with source v1-name"], _world.Explain(both).Select(r => r.Detail));
+        Assert.Equal(["volume v1-name has availability pause"], _world.Explain(both).Select(r => r.Detail));
         _world.Volume("v1", VolumeOf("v1"));
         _world.Plan();
         Assert.Equal(["v1", "v2"], _world.Find(both).Volumes.Select(v => v.Id));
+    }
+
+    [Theory]
+    [InlineData(PublishState.PendingPublish, true)]
+    [InlineData(PublishState.Published, true)]
+    [InlineData(PublishState.PendingNodeUnpublish, false)]
+    [InlineData(PublishState.PendingUnpublish, false)]
+    public void UnusedVolume_GoesElsewhere_OnlyAfterItsDetach(PublishState state, bool isReusable)
+    {
+        var set = new VolumeSet();
+        set.Set("v1", VolumeOf("v1", v => v.PublishStatus.Add(new VolumePublishStatus { NodeId = "n1", State = state })));
+        Assert.Equal(isReusable, set.Choose([MountOf("v1-name")], LoadOf("n1")) is not null);
+        Assert.Null(set.Choose([MountOf("v1-name")], LoadOf("n2")));
+        Assert.EndsWith("swarmctl volume detach v1-name --node n1", set.Describe(MountOf("v1-name"), LoadOf("n2")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void VolumeThatWasNeverAttached_IsReleasedWithoutItsNode()
+    {
+        var set = new VolumeSet();
+        set.Set("v1", VolumeOf("v1", v => v.PublishStatus.Add(new VolumePublishStatus { NodeId = "n1" })));
+        Assert.Equal(PublishState.PendingUnpublish, set.TakeFreed().Single().PublishStatus[0].State);
+    }
+
+    [Fact]
+    [Covers("AT-CSI-3")]
+    public void Task_WaitsForANodeWithThePlugin_AndGetsDistinctVolumesOfAGroup()
+    {
+        _world.Node("n1", n => n.Description.CsiInfo.Clear());
+        _world.Volume("v1", VolumeOf("v1", v => v.Spec.Group = "g"));
+        _world.Volume("v2", VolumeOf("v2", v => v.Spec.Group = "g"));
+        var task = _world.Wait("a", t => t.Spec.Container.Mounts.AddRange([MountOf("group:g"), MountOf("group:g")]));
+        _world.Plan();
+        Assert.Contains("needs CSI plugin driver", _world.Explain(task).Single().Detail, StringComparison.Ordinal);
+        _world.Node("n1");
+        _world.Plan();
+        Assert.Equal(["v1", "v2"], _world.Find(task).Volumes.Select(v => v.Id));
     }
 
     private static Topology TopologyOf(string segments)

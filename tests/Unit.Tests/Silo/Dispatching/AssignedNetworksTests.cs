@@ -76,7 +76,7 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
         await WorldAsync(TaskOf("t2", "n2", (Ingress, "10.0.0.5/16"), (Shop, "10.1.0.5/24")), TaskOf("t1", "n1", (Shop, "10.1.0.6/24")));
         using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>("n1"), _subscriptions, _reader);
         networks.AddChanges(_test.Store.Current, null, []);
-        var (_, marked, _) = _reader.TakeDirty();
+        var (_, marked, _, _) = _reader.TakeDirty();
         Assert.Contains(new NetworkKey(ObjectKind.Network, "shop"), marked);
         Assert.Empty(Changes(networks, marked));
 

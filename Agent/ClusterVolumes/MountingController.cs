@@ -1,0 +1,80 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.ClusterVolumes;
+
+/// <summary>Mounts a task's cluster volumes before its container is created or started, and releases them once it has stopped.</summary>
+/// <param name="inner">Runs the container.</param>
+/// <param name="task">A private copy that <paramref name="inner"/> shares. Host paths are written into its mounts when they are known.</param>
+/// <param name="volumes">The node's volumes.</param>
+internal sealed class MountingController(ITaskController inner, SwarmTask task, VolumeMounter volumes) : ITaskController
+{
+    // The scheduler lists one attachment per cluster mount, in order.
+    private readonly List<(Mount Mount, VolumeAttachment Volume)> _mounts = [.. task.Spec.Container.Mounts.Where(m => m.Type == Mount.Types.Type.Cluster).Zip(task.Volumes)];
+
+    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => inner.UpdateAsync(task, cancellationToken);
+
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        await MountAsync(cancellationToken);
+        await inner.PrepareAsync(cancellationToken);
+    }
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        volumes.Hold(task);
+        await MountAsync(cancellationToken);
+        await StopOnFailureAsync(inner.StartAsync(cancellationToken), cancellationToken);
+    }
+
+    public Task WaitAsync(CancellationToken cancellationToken) => WaitAsync(_ => { }, cancellationToken);
+
+    public Task WaitAsync(Action<ContainerStatus> report, CancellationToken cancellationToken) =>
+        ReleaseAfterAsync(StopOnFailureAsync(inner.WaitAsync(report, cancellationToken), cancellationToken));
+
+    public Task ShutdownAsync(CancellationToken cancellationToken) => ReleaseAfterAsync(inner.ShutdownAsync(cancellationToken));
+
+    public Task RemoveAsync(CancellationToken cancellationToken) => ReleaseAfterAsync(inner.RemoveAsync(cancellationToken));
+
+    public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => inner.GetStatusAsync(cancellationToken);
+
+    public Task<PortStatus?> GetPortsAsync(CancellationToken cancellationToken) => inner.GetPortsAsync(cancellationToken);
+
+    public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) => inner.ReadLogsAsync(options, cancellationToken);
+
+    public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private async Task MountAsync(CancellationToken cancellationToken)
+    {
+        foreach (var (mount, volume) in _mounts)
+        {
+            var result = await volumes.MountAsync(volume.Id, cancellationToken);
+            if (result.Error is not null)
+            {
+                throw new TaskException($"cannot mount cluster volume {volume.Source}: {result.Error}", isTemporary: true);
+            }
+
+            // A block volume keeps its mount type, which the Docker executor maps to a device.
+            (mount.Type, mount.Source, mount.VolumeOptions) = (result.IsBlock ? Mount.Types.Type.Cluster : Mount.Types.Type.Bind, result.Path, null);
+        }
+    }
+
+    private async Task ReleaseAfterAsync(Task stop)
+    {
+        await stop;
+        volumes.Release(task);
+    }
+
+    // A failed task is never shut down, yet its container may be running.
+    private async Task StopOnFailureAsync(Task step, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await step;
+        }
+        catch (Exception e) when (e is not (OperationCanceledException or TaskException { IsTemporary: true }))
+        {
+            await ShutdownAsync(cancellationToken);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.ClusterVolumes;
+
+/// <summary>Adds cluster volumes to an executor, which it does not own.</summary>
+internal sealed class MountingExecutor(IExecutor inner, VolumeMounter volumes) : IExecutor
+{
+    public async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var description = await inner.DescribeAsync(cancellationToken);
+        try
+        {
+            description.CsiInfo.AddRange(await volumes.DescribeAsync(cancellationToken));
+            return description;
+        }
+        catch (Csi.CsiException e)
+        {
+            throw new TaskException(e.Message, isTemporary: true, inner: e);
+        }
+    }
+
+    public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => inner.ConfigureAsync(node, cancellationToken);
+
+    public ITaskController CreateController(SwarmTask task, TaskFiles files)
+    {
+        if (task.Volumes.Count == 0)
+        {
+            return inner.CreateController(task, files);
+        }
+
+        var copy = task.Clone();
+        var controller = new MountingController(inner.CreateController(copy, files), copy, volumes);
+        if (task.Status?.State is TaskState.Starting or TaskState.Running)
+        {
+            volumes.Hold(task);
+        }
+
+        return controller;
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
