@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Control;
 using SwarmOrleans.EngineApi.Access;
+using SwarmOrleans.EngineApi.ClusterVolumes;
 using SwarmOrleans.EngineApi.Endpoints;
 using SwarmOrleans.EngineApi.Engines;
 using SwarmOrleans.EngineApi.Events;
@@ -26,7 +27,8 @@ public static class EngineApiServer
     // Of a long list, one part is sent while the next is written.
     private const int ResponseBuffer = 192 << 10;
 
-    private static readonly TimeSpan RegistryTimeout = TimeSpan.FromSeconds(10);
+    // As in dockerd. Some clients repeat the body in the query, or send all registry credentials in a header.
+    private const int MaxRequestHead = 1 << 20;
 
     /// <summary>Builds the server; it listens when it is started.</summary>
     /// <param name="options">Where and how.</param>
@@ -60,6 +62,8 @@ public static class EngineApiServer
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = Bodies.Limit;
+            kestrel.Limits.MaxRequestLineSize = MaxRequestHead;
+            kestrel.Limits.MaxRequestHeadersTotalSize = MaxRequestHead;
             kestrel.Limits.MaxResponseBufferSize = ResponseBuffer;
             foreach (var socket in options.Sockets)
             {
@@ -86,21 +90,15 @@ public static class EngineApiServer
 
         var feed = new EventFeed(swarm, self, options.Time, loggers.CreateLogger<EventFeed>());
         builder.Services.AddHostedService(_ => feed);
-        // A client waits for the answer before it creates a service.
-        var registries = new HttpClient { Timeout = RegistryTimeout };
         var app = builder.Build();
-        app.Lifetime.ApplicationStopped.Register(() =>
-        {
-            registries.Dispose();
-            engine?.Dispose();
-        });
+        app.Lifetime.ApplicationStopped.Register(() => engine?.Dispose());
         var logger = loggers.CreateLogger(typeof(EngineApiServer));
         app.Use((context, next) => ApiPipeline.RunAsync(context, next, Product.Header, logger));
         app.Use(authentication.RunAsync);
         app.UseRouting();
         app.Use(RouteAuthorization.RunAsync);
         app.Use((context, next) => self.IsActiveManager || !NeedsManager(context.Request.Path, engine) ? next(context) : throw NotManager.Refusal(self));
-        Map(app, options, swarm, feed, new RegistryClient(registries, options.PlainRegistries), engine is null ? null : new EngineProxy(engine), self, membership);
+        Map(app, options, swarm, feed, new RegistryClient(new RegistryTransport(options.PlainRegistries), options.Time), engine is null ? null : new EngineProxy(engine), self, membership);
         return app;
     }
 
@@ -138,6 +136,8 @@ public static class EngineApiServer
         new NetworkEndpoints(swarm, lookup, self, engine).Map(app);
         new NetworkListEndpoint(swarm, self, engine?.Engine).Map(app);
         new NetworkPruneEndpoint(swarm, self, engine?.Engine, options.Time).Map(app);
+        new VolumeEndpoints(swarm, self, engine).Map(app);
+        new VolumeListEndpoint(swarm, self, engine?.Engine).Map(app);
         new EventEndpoints(feed, engine?.Engine, options.Time).Map(app);
         var distribution = new DistributionEndpoints(registries);
         distribution.Map(app);

@@ -17,14 +17,6 @@ internal static class EmptyEndpoints
             routes.For(Operation.Read).MapGet(list, context => context.WriteListAsync<object>([], (_, _) => { }));
         }
 
-        routes.For(Operation.Read).MapGet("/volumes", context => context.WriteAsync(json =>
-        {
-            json.WriteStartObject();
-            json.WriteStartArray("Volumes");
-            json.WriteEndArray();
-            json.WriteNull("Warnings");
-            json.WriteEndObject();
-        }));
         routes.For(Operation.Read).MapGet("/system/df", context => context.WriteAsync(json =>
         {
             json.WriteStartObject();
@@ -39,7 +31,6 @@ internal static class EmptyEndpoints
         }));
         routes.For(Operation.Read).MapGet("/containers/{id}/json", context => throw ApiException.NotFound($"No such container: {context.Id()}"));
         routes.For(Operation.Read).MapGet("/images/{id}/json", context => throw ApiException.NotFound($"No such image: {context.Id()}"));
-        routes.For(Operation.Read).MapGet("/volumes/{id}", context => throw ApiException.NotFound($"get {context.Id()}: no such volume"));
         routes.For(Operation.Read).MapGet("/plugins/{id}/json", context => throw ApiException.NotFound($"plugin {context.Id()} not found"));
     }
 }

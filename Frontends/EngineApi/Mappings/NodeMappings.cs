@@ -44,7 +44,8 @@ internal static class NodeMappings
         .Object("Platform", CommonMappings.Platform, d => d.Platform ?? new Platform())
         .Object("Resources", Resources, d => d.Resources ?? new Resources())
         .Object("Engine", Engine, d => d.Engine ?? new EngineDescription())
-        .Object("TLSInfo", TlsInfo, d => d.TlsInfo ?? new NodeTLSInfo());
+        .Object("TLSInfo", TlsInfo, d => d.TlsInfo ?? new NodeTLSInfo())
+        .Objects("CSIInfo", VolumeMappings.Plugin, d => d.CsiInfo).Since(42);
 
     private static readonly JsonMapping<NodeStatus> Status = new JsonMapping<NodeStatus>()
         .Word("State", States, s => s.State)

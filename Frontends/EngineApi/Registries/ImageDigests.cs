@@ -6,8 +6,6 @@ namespace SwarmOrleans.EngineApi.Registries;
 /// <summary>Resolves image tags to digests for callers outside the Docker API.</summary>
 public static class ImageDigests
 {
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(10) };
-
     /// <summary>The digest of an image and the platforms that it runs on.</summary>
     /// <param name="image">Its name with a tag.</param>
     /// <param name="login">As a service carries it; empty for none.</param>
@@ -19,7 +17,8 @@ public static class ImageDigests
     {
         try
         {
-            var facts = await new RegistryClient(Http, plainRegistries).InspectAsync(RegistryClient.ParseImage(image), RegistryLogin.Parse(login), cancellationToken);
+            var client = new RegistryClient(new RegistryTransport(plainRegistries), TimeProvider.System);
+            var facts = await client.InspectAsync(RegistryClient.ParseImage(image), RegistryLogin.Parse(login), cancellationToken);
 
             // Engines name variants of ARM in ways of their own: docker's client leaves that field out too.
             return (facts.Digest, [.. facts.Platforms.Select(p => new Platform { Architecture = p.Architecture == "arm" ? "" : p.Architecture, Os = p.System })]);

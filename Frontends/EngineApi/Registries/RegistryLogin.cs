@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -14,10 +15,11 @@ internal sealed record RegistryLogin(string User, string Password, string Identi
     {
         try
         {
-            using var json = JsonDocument.Parse(Convert.FromBase64String(header.Replace('-', '+').Replace('_', '/')));
+            using var json = JsonDocument.Parse(Base64Url.DecodeFromChars(header.Replace('+', '-').Replace('/', '_')));
             return new RegistryLogin(Field("username"), Field("password"), Field("identitytoken"), Field("registrytoken"));
 
-            string Field(string name) => json.RootElement.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
+            string Field(string name) => json.RootElement.EnumerateObject()
+                .Where(p => p.Name.Equals(name, StringComparison.OrdinalIgnoreCase) && p.Value.ValueKind == JsonValueKind.String).Select(p => p.Value.GetString()!).LastOrDefault("");
         }
         catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
         {

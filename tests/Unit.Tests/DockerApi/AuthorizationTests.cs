@@ -12,10 +12,10 @@ public abstract class AuthorizationTests : DockerApiTest
     private static readonly string[] Readable =
     [
         "/_ping", "/version", "/info", "/events", "/swarm", "/distribution/{**image}", "/services/{id}/logs", "/tasks/{id}/logs",
-        .. ((string[])["/nodes", "/services", "/tasks", "/secrets", "/configs", "/networks"]).SelectMany(list => (string[])[list, list + "/{id}"]),
+        .. ((string[])["/nodes", "/services", "/tasks", "/secrets", "/configs", "/networks", "/volumes"]).SelectMany(list => (string[])[list, list + "/{id}"]),
     ];
 
-    private static readonly string[] OfEngine = ["/containers", "/images", "/volumes", "/plugins", "/system", "/networks/{id}/", "/{**path}"];
+    private static readonly string[] OfEngine = ["/containers", "/images", "/plugins", "/system", "/networks/{id}/", "/{**path}"];
 
     protected override bool ListensOnTcp => true;
 

@@ -54,6 +54,9 @@ public abstract class DockerApiTest : IAsyncLifetime, ILocalNode, IMembership
 
     Task ILocalNode.WaitForManagerAsync(CancellationToken cancellationToken) => IsManager ? Task.CompletedTask : Task.Delay(Timeout.Infinite, cancellationToken);
 
+    /// <summary>Runs before each call of the control API, with the method's name.</summary>
+    protected Func<string, Task> BeforeCall { get; set; } = _ => Task.CompletedTask;
+
     protected bool IsManager { get; set; } = true;
 
     protected LocalNodeState State { get; set; } = LocalNodeState.Active;
@@ -78,7 +81,7 @@ public abstract class DockerApiTest : IAsyncLifetime, ILocalNode, IMembership
             Time = World.Time,
         };
         var logins = new LoginService(new SwarmOrleans.Control.UserLogins(World.Store, TimeProvider.System));
-        _server = EngineApiServer.Build(options, new LoopbackInvoker(control, Changes, logins), this, this, NullLoggerFactory.Instance);
+        _server = EngineApiServer.Build(options, new LoopbackInvoker(control, Changes, logins) { Before = method => BeforeCall(method) }, this, this, NullLoggerFactory.Instance);
         await _server.StartAsync(Stop);
         _client = new HttpClient(new SocketsHttpHandler
         {
