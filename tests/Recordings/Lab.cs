@@ -29,6 +29,9 @@ internal sealed class Lab : IAsyncDisposable
     /// <summary>What the programs wrote.</summary>
     public string Logs => _directory;
 
+    /// <summary>False deletes the logs and all data at the end.</summary>
+    public bool KeepsFiles { get; set; } = true;
+
     /// <summary>Starts everything; no node belongs to a swarm.</summary>
     /// <param name="client">The docker command.</param>
     /// <param name="engines">The nodes that are engines alone.</param>
@@ -91,6 +94,7 @@ internal sealed class Lab : IAsyncDisposable
 
         await ShellAsync($"umount {_directory}/*/exec/netns/* 2>/dev/null; true");
         await _network.DisposeAsync();
+        await (KeepsFiles ? Task.CompletedTask : ShellAsync($"rm -rf --one-file-system {_directory}"));
     }
 
     private async Task StartMachinesAsync()
@@ -113,7 +117,7 @@ internal sealed class Lab : IAsyncDisposable
             if (isOurs)
             {
                 Add(
-                    name, i + 1, Swarmd, "--state-dir", $"{data}/state", "--hostname", name, "--standby", "--listen-docker-api", $"unix://{SocketOf(name)}",
+                    name, i + 1, Swarmd, "--state-dir", $"{data}/state", "--hostname", name, "--standby", "--stop-tasks-on-exit", "--listen-docker-api", $"unix://{SocketOf(name)}",
                     "--engine-addr", $"unix://{engine}", "--executor", "docker", "--election-timeout", "2000", "--docker-socket", $"unix://{engine}", "--insecure-registry", $"{Network}.1:5000");
             }
         }
