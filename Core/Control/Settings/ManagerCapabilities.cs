@@ -28,18 +28,27 @@ public static class ManagerCapabilities
         }
     }
 
-    /// <summary>Refuses to promote a node that would ignore a setting of an existing service.</summary>
+    /// <summary>Why a node with these capabilities must not become a manager; null if it may.</summary>
+    public static string? AdmissionError(StoreView view, ICollection<string> capabilities)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return NodeCapabilities.All.Where(c => !capabilities.Contains(c.Name))
+            .Select(c => UserOf(view, c) is { } user ? $"it does not support {c.Feature}, which {user} uses; upgrade its swarmd first" : null).FirstOrDefault(e => e is not null);
+    }
+
+    /// <summary>Refuses to promote a node that would ignore a setting or fail to read the store.</summary>
     internal static void RequirePromotable(StoreView view, Node node)
     {
-        foreach (var capability in NodeCapabilities.All.Where(c => node.Description is not null && !c.IsSupportedBy(node)))
+        if (node.Description is { } description && AdmissionError(view, description.Capabilities) is { } error)
         {
-            if (view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service)
-            {
-                throw UseCaseException.Precondition(
-                    $"cannot promote node {node.Description.Hostname}: it does not support {capability.Feature}, which service {service.Spec.Annotations.Name} uses; upgrade its swarmd first");
-            }
+            throw UseCaseException.Precondition($"cannot promote node {description.Hostname}: {error}");
         }
     }
+
+    private static string? UserOf(StoreView view, NodeCapability capability) =>
+        view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service ? $"service {service.Spec.Annotations.Name}"
+        : capability == NodeCapabilities.LocalVolumes && (view.LocalVolumes.HasRows || view.Cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default }) ? "the swarm"
+        : null;
 
     private static string? ErrorOf(StoreView view, NodeCapability capability)
     {

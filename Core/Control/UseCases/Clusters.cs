@@ -50,11 +50,16 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
 
         ClusterSpecValidator.Validate(spec);
         var next = Find(await store.ViewAsync(cancellationToken), id).Clone();
+        if (spec!.VolumeAffinity != next.Spec.VolumeAffinity)
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.LocalVolumes);
+        }
+
         var before = next.Spec.CaConfig;
         CertificateBlacklist.DropExpired(next, time.GetUtcNow());
         next.Meta.Version = version;
         next.Spec = spec;
-        if (spec!.CaConfig is { } authority && !authority.Equals(before))
+        if (spec.CaConfig is { } authority && !authority.Equals(before))
         {
             next.RootCa = await _authority.NextAsync(next.RootCa, authority, cancellationToken);
             (authority.SigningCaCert, authority.SigningCaKey) = (ByteString.Empty, ByteString.Empty);

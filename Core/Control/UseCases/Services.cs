@@ -15,6 +15,9 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 {
     private readonly PortCursor _cursor = new();
 
+    /// <summary>The local replica, for warnings that compare a change with the state before it.</summary>
+    public StoreView Current => store.Current;
+
     /// <summary>Stores a new service (API-18), its ports allocated.</summary>
     /// <exception cref="UseCaseException">The spec is invalid, needs what is not there, or the name is taken.</exception>
     public async Task<Service> CreateAsync(ServiceSpec? spec, CancellationToken cancellationToken)

@@ -22,6 +22,12 @@ internal static class CapacityHold
 
         var next = OverlapStep.NextWithoutNode(work, crowded[0])!;
         var others = work.InSlot(crowded[0]).Where(t => t.Id != next.Id).Select(t => t.Id).ToHashSet();
+        if (VolumeMessages.IsWaiting(next))
+        {
+            // Only the old task's node has its data.
+            next = new SwarmTask(next) { NodeId = work.InSlot(crowded[0]).First(t => t.IsWanted() && t.NodeId.Length > 0).NodeId };
+        }
+
         if (Fits(next, input) || !Fits(next, input.Without(others)))
         {
             yield break;

@@ -38,11 +38,11 @@ public sealed class ExplainInput
     /// <summary>The time of the question.</summary>
     public required DateTimeOffset Now { get; init; }
 
-    /// <summary>The same view as if some tasks were not there.</summary>
-    internal ExplainInput Without(IReadOnlySet<string> taskIds) => new()
+    /// <summary>The same view as if some tasks were not there, and as if a node had been updated.</summary>
+    internal ExplainInput Without(IReadOnlySet<string> taskIds, Node? updated = null) => new()
     {
         AllNodes = AllNodes,
-        FindNode = FindNode,
+        FindNode = id => id == updated?.Id ? updated : FindNode(id),
         TasksOnNode = id => TasksOnNode(id).Where(t => !taskIds.Contains(t.Id)),
         TasksOfService = id => [.. TasksOfService(id).Where(t => !taskIds.Contains(t.Id))],
         TasksOnNetwork = id => TasksOnNetwork(id).Where(t => !taskIds.Contains(t.Id)),

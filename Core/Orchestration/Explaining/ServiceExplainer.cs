@@ -116,7 +116,7 @@ public static class ServiceExplainer
 
         public string Of(SwarmTask task)
         {
-            if (TaskExplainer.PhaseOf(task) == Phase.Allocating)
+            if (TaskExplainer.PhaseOf(task) == Phase.Allocating || VolumeMessages.IsWaiting(task))
             {
                 return task.Status.Err;
             }

@@ -34,7 +34,7 @@ public static class TaskExplainer
             State = task.Observed(),
             Phase = PhaseOf(task),
         };
-        if (explanation.Phase == Phase.Placing)
+        if (explanation.Phase == Phase.Placing && !VolumeMessages.IsWaiting(task))
         {
             explanation.Placement = new NodeEvaluator(task, input).Explain(limit);
         }
@@ -84,6 +84,7 @@ public static class TaskExplainer
         switch (explanation.Phase)
         {
             case Phase.Allocating:
+            case Phase.Placing when explanation.Placement is null:
                 return task.Status!.Err;
             case Phase.Placing:
                 return Summarize(task, explanation.Placement, explanation.NodeName);

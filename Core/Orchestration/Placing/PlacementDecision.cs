@@ -37,6 +37,9 @@ public sealed record PlacementDecision(SwarmTask Task, Node? Node, string Explan
     /// <summary>Cluster volumes for its mounts.</summary>
     public IReadOnlyList<VolumeAttachment> Volumes => Claims?.Volumes ?? [];
 
+    /// <summary>Claims on local volumes, to be written with the placement.</summary>
+    public IReadOnlyList<ClaimChange> VolumeClaims { get; init; } = [];
+
     /// <summary>Both; null for most.</summary>
     internal TaskClaims? Claims { get; init; }
 

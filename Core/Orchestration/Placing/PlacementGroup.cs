@@ -27,6 +27,7 @@ internal sealed class PlacementGroup
         VolumeMounts = task.Spec?.Container?.Mounts.Any(m => m.Type == Mount.Types.Type.Cluster) == true
             ? [.. task.Spec.Container.Mounts.Where(m => m.Type == Mount.Types.Type.Cluster)]
             : null;
+        HasLocalMounts = LocalMounts.Any(task.Spec);
         Descriptors = SpreadTree.Descriptors(task.Spec?.Placement);
         OverlayKeys = OverlayDriverUsage.KeysOf(task);
         Filters = CreateFilters(task, volumes, engines ?? new EngineCensus(), drivers ?? new OverlayDriverUsage());
@@ -52,6 +53,9 @@ internal sealed class PlacementGroup
 
     /// <summary>Mounts of cluster volumes; null when there are none.</summary>
     public IReadOnlyList<Mount>? VolumeMounts { get; }
+
+    /// <summary>Its tasks keep data on their node.</summary>
+    public bool HasLocalMounts { get; }
 
     /// <summary>The networks and ports whose tasks must share one overlay driver.</summary>
     public string[] OverlayKeys { get; }

@@ -97,6 +97,7 @@ public sealed partial class Scheduler
 
     private void RetryPreassigned(NodeLoad node)
     {
+        _hasWork |= _volumeWaiters.Wake(node.Id);
         if (node.Blocked is { Count: > 0 } blocked)
         {
             _preassigned.AddRange(blocked);

@@ -23,6 +23,7 @@ public sealed partial class Scheduler
             PlanStops(decisions, max);
         }
 
+        PlanWithVolumes(decisions, max);
         PlanPreassigned(decisions, max);
         ForEachWaiting(group => PlaceAll(group, decisions, max), decisions, max);
 

@@ -54,6 +54,12 @@ public sealed partial class Scheduler
         entry.Waiting = task;
         entry.IsPreassigned = task.NodeId.Length > 0;
         Waiting++;
+        if (entry.Group.HasLocalMounts)
+        {
+            _volumeWaiters.Add(task);
+            return;
+        }
+
         if (entry.IsPreassigned)
         {
             _preassigned.Add(task);
@@ -171,12 +177,17 @@ public sealed partial class Scheduler
             return;
         }
 
-        entry.Waiting = null;
-        Waiting--;
-        if (!entry.IsPreassigned && --entry.Group.Waiting.Count == 0)
+        if (entry.Group.HasLocalMounts)
+        {
+            _volumeWaiters.Unpark(entry.Waiting.Id);
+        }
+        else if (!entry.IsPreassigned && --entry.Group.Waiting.Count == 0)
         {
             _waitingGroups.NoteEmpty(entry.Group);
         }
+
+        entry.Waiting = null;
+        Waiting--;
     }
 
     private void Place(string id, ref TaskEntry entry, NodeLoad node, bool isActive, TaskClaims? claims)

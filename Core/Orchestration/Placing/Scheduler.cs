@@ -37,6 +37,7 @@ public sealed partial class Scheduler
         var isPacking = now?.Spec?.PlacementStrategy == Placement.Types.Strategy.Binpack;
         _hasWork |= isPacking != _isPackingDefault;
         _isPackingDefault = isPacking;
+        SetVolumeDefaults(now);
     }
 
     /// <summary>A cluster volume is new or has changed, or, when <paramref name="now"/> is null, is gone (SCH-9).</summary>
@@ -55,6 +56,7 @@ public sealed partial class Scheduler
     {
         ArgumentNullException.ThrowIfNull(decision);
         var task = decision.Task;
+        UndoClaims(decision);
         ref var entry = ref CollectionsMarshal.GetValueRefOrNullRef(_tasks, task.Id);
         if (decision.Outcome == PlacementOutcome.Stopped)
         {
@@ -63,6 +65,10 @@ public sealed partial class Scheduler
         else if (Unsafe.IsNullRef(ref entry))
         {
             return;
+        }
+        else if (decision.Node is null && entry is { Group.HasLocalMounts: true, Waiting: { } waiting })
+        {
+            _volumeWaiters.Add(waiting);
         }
         else if (decision.Node is null && entry.IsPreassigned)
         {

@@ -26,6 +26,8 @@ public static class Rebalancer
             _ when strategy == Placement.Types.Strategy.Binpack && reserved is { NanoCpus: > 0 } or { MemoryBytes: > 0 } =>
                 "its placement strategy is binpack",
             _ when spec.Container?.Mounts.Any(StaysOnItsNode) == true => "its tasks use volumes that cannot move to another node",
+            _ when LocalMounts.Any(spec) && VolumeDemand.PolicyOf(spec, cluster) != VolumeAffinity.None =>
+                "its tasks stay with their writable bind mounts; --volume-affinity none lets them move",
             _ when spec.Restart?.Condition == RestartPolicy.Types.RestartCondition.None => "its restart policy does not allow tasks to run again",
             _ => "",
         };

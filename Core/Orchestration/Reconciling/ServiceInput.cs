@@ -38,6 +38,9 @@ public sealed class ServiceInput
     /// <summary>The input of the service with that name, or null. Called only while a rollout waits for dependencies.</summary>
     public Func<string, ServiceInput?> FindDependency { get; init; } = _ => null;
 
+    /// <summary>Whether an operation has locked one of a task's local volumes; null while nothing is locked.</summary>
+    public Func<SwarmTask, bool>? UsesLockedVolume { get; init; }
+
     /// <summary>The time that the decision is made for.</summary>
     public required DateTimeOffset Now { get; init; }
 

@@ -43,6 +43,7 @@ public static class ServiceReconciler
                 break;
         }
 
+        EvictionStep.Run(work, input.UsesLockedVolume);
         StartStep.Run(work);
         HistoryStep.Run(work);
         return work.Finish();

@@ -9,9 +9,9 @@ internal static class StateFormat
 {
     /// <summary>
     /// The format that this release writes. Increment it for any change that earlier releases would misread.
-    /// 1: has no file. 2: long log entries lie in parts.
+    /// 1: has no file. 2: long log entries lie in parts. 3: the store has tables for local volumes.
     /// </summary>
-    public const int Current = 2;
+    public const int Current = 3;
 
     private const int First = 1;
 

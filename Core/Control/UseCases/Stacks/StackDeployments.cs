@@ -13,6 +13,9 @@ namespace SwarmOrleans.Control;
 public sealed class StackDeployments(
     ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null, ImageResolver? resolveImage = null)
 {
+    /// <summary>The local replica, for warnings that compare a deployment with the state before it.</summary>
+    public StoreView Current => store.Current;
+
     /// <summary>
     /// Makes the stack what the request says. All of it is tried before anything is written. New networks, secrets and configs are written first: they change
     /// nothing that runs. Then all services change in one transaction. When that fails, the new objects go again.

@@ -1,0 +1,23 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The nodes' volumes, through their agents. Every failure is a <see cref="NodeStreamException"/>.</summary>
+public interface IVolumeAgents
+{
+    /// <summary>Describes volumes; <paramref name="measure"/> adds their sizes.</summary>
+    Task<NodeVolumes> InspectAsync(string nodeId, IEnumerable<string> volumes, bool measure, CancellationToken cancellationToken);
+
+    /// <summary>Deletes a volume, if it exists.</summary>
+    Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken);
+
+    /// <summary>Copies an unused volume to the target's staging area, verified and synced. It discards an earlier staged copy of that volume.</summary>
+    Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken);
+}
+
+/// <summary>A complete copy that no container can see yet. It is discarded unless it is installed before it is disposed.</summary>
+public interface IStagedVolume : IDisposable
+{
+    /// <summary>Makes it the volume's content, atomically and durably.</summary>
+    Task InstallAsync(CancellationToken cancellationToken);
+}

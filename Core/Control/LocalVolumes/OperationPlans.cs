@@ -1,0 +1,176 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Turns requests into operations, and refuses those that the view shows cannot succeed. Pure; refusals are <see cref="UseCaseException"/>s.</summary>
+internal static class OperationPlans
+{
+    public static VolumeOperation Of(Type type, LocalVolumeRequest request, StoreView view)
+    {
+        RequireName(request.Volume);
+        var (source, target) = NodesOf(type, request, RequireEnabled(view));
+        var operation = new VolumeOperation
+        {
+            Type = type,
+            Volumes = { type == Type.Move ? MovingWith(view, source, request.Volume) : [request.Volume] },
+            SourceNodeId = source,
+            SourceNodeName = view.NodeName(source),
+            TargetNodeId = target,
+            TargetNodeName = view.NodeName(target),
+            Force = request.Force,
+        };
+        foreach (var nodeId in operation.NodeIds)
+        {
+            operation.Volumes.ToList().ForEach(volume => RequireUnlocked(view, nodeId, volume));
+        }
+
+        CopyingNodes(operation).ForEach(id => RequireAgent(view, id));
+        if (!(type == Type.Backup && request.Live))
+        {
+            AddUsers(operation, view);
+        }
+
+        return operation;
+    }
+
+    /// <summary>The nodes whose agents read or write the data.</summary>
+    public static List<string> CopyingNodes(VolumeOperation operation) => operation.Type switch
+    {
+        Type.Claim => [],
+        Type.Restore => [operation.TargetNodeId],
+        _ => [.. operation.NodeIds],
+    };
+
+    /// <summary>The volume, then the others that the same slots mount on the node, transitively: a task needs all its volumes on one node.</summary>
+    public static List<string> MovingWith(StoreView view, string nodeId, string volume)
+    {
+        var slots = view.LocalVolumes.ClaimsOn(nodeId).Where(c => IsMounted(view, c)).GroupBy(c => (c.Service, c.Slot), c => c.Volume).ToList();
+        List<string> volumes = [volume];
+        for (var i = 0; i < volumes.Count; i++)
+        {
+            foreach (var slot in slots.Where(s => s.Contains(volumes[i])))
+            {
+                volumes.AddRange(slot.FirstOrDefault(LocalMounts.IsBind) is { } path
+                    ? throw UnmovableBind(view, nodeId, slot.Key.Service, path)
+                    : slot.Except(volumes).Order(StringComparer.Ordinal).ToList());
+            }
+        }
+
+        return volumes;
+    }
+
+    public static UseCaseException UnmovableBind(StoreView view, string nodeId, string service, string path) => UseCaseException.Precondition(
+        $"service {service} writes to bind mount {path}, which cannot be moved; copy it yourself, then run \"swarmctl volume release {path} --node {view.NodeName(nodeId)}\"");
+
+    public static StoreView RequireEnabled(StoreView view)
+    {
+        if (ClaimWrites.AreEnabled(view))
+        {
+            return view;
+        }
+
+        ManagerCapabilities.Require(view, NodeCapabilities.LocalVolumes);
+        throw UseCaseException.Precondition("volume claims are unavailable until the agents of all managers have registered");
+    }
+
+    public static void RequireName(string volume)
+    {
+        if (!LocalMounts.IsVolumeName(volume))
+        {
+            throw UseCaseException.Invalid(LocalMounts.IsBind(volume)
+                ? $"{volume} is a bind mount, which can only be released"
+                : "volume: a name has 2 to 255 letters, digits and _.- and starts with a letter or digit");
+        }
+    }
+
+    public static void RequireAgent(StoreView view, string nodeId)
+    {
+        var problem = view.Find<Node>(nodeId) switch
+        {
+            null => "is not in the swarm",
+            { Description.IsEngine: true } => "is a stock Docker engine, which gives no access to its volumes",
+            _ when !view.IsConnected(nodeId) => "is not READY",
+            var node when !NodeCapabilities.LocalVolumes.IsSupportedBy(node) => "gives no access to its volumes; upgrade its swarmd",
+            var node when node.Description.RunsProcesses() => "runs tasks as processes and has no volumes",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw UseCaseException.Precondition($"node {view.NodeName(nodeId)} {problem}");
+        }
+    }
+
+    public static void RequireUnlocked(StoreView view, string nodeId, string volume)
+    {
+        if (view.LocalVolumes.ActiveOperations.FirstOrDefault(o => o.IsLocking && o.Volumes.Contains(volume) && o.NodeIds.Contains(nodeId)) is { } operation)
+        {
+            throw UseCaseException.Precondition($"the {operation.Title} is in progress; wait, or run \"swarmctl volume cancel {volume}\"").Because(ErrorReason.InUse);
+        }
+    }
+
+    private static (string Source, string Target) NodesOf(Type type, LocalVolumeRequest request, StoreView view)
+    {
+        if (type == Type.Backup)
+        {
+            return (Find(request.NodeId, "--node"), "");
+        }
+
+        if (request.NodeId.Length == 0)
+        {
+            return type == Type.Restore && LocalVolumeQueries.List(view, request.Volume).Count > 0
+                ? ("", Find("", "--node"))
+                : throw UseCaseException.Invalid($"{(type == Type.Move ? "--to" : "--node")}: name the node for volume {request.Volume}");
+        }
+
+        var target = view.Find<Node>(request.NodeId) ?? throw UseCaseException.NotFound("node", request.NodeId);
+        if (type == Type.Claim && NodeCapabilities.LocalVolumes.IsSupportedBy(target))
+        {
+            // Other nodes report no volumes, so the operator is trusted.
+            Find(target.Id, "--node");
+        }
+
+        var claimed = LocalVolumeQueries.List(view, request.Volume).FindAll(v => v.State == LocalVolume.Types.State.Claimed);
+        var hasSource = type == Type.Move || request.FromNodeId.Length > 0 || (claimed.Count > 0 && claimed.TrueForAll(v => v.NodeId != target.Id));
+        var source = hasSource ? Find(request.FromNodeId, "--from") : "";
+        return source != target.Id ? (source, target.Id) : throw UseCaseException.Precondition($"volume {request.Volume} is already on {target.DisplayName()}");
+
+        string Find(string nodeId, string flag) => LocalVolumeQueries.Resolve(view, request.Volume, nodeId, flag).NodeId;
+    }
+
+    // A claim outlives its mount. Those of a removed service are taken as they are.
+    private static bool IsMounted(StoreView view, VolumeClaim claim) => claim.Role != VolumeClaim.Types.Role.Unpinned && (view.FindByName<Service>(claim.Service) is { } service
+        ? LocalMounts.SourcesOf(new SwarmTask { Spec = service.Spec.Task, ServiceId = service.Id, ServiceAnnotations = service.Spec.Annotations, Slot = claim.Slot }, null).Contains(claim.Volume)
+        : !LocalMounts.IsBind(claim.Volume));
+
+    private static void AddUsers(VolumeOperation operation, StoreView view)
+    {
+        var users = LocalVolumeQueries.UsersOf(view, operation).Where(t => t.IsWanted()).ToList();
+        foreach (var task in users)
+        {
+            if (task.JobIteration is not null)
+            {
+                throw UseCaseException.Precondition($"job {task.ServiceAnnotations.Name} is using the volume; wait until it has finished").Because(ErrorReason.InUse);
+            }
+
+            if (view.Find<Node>(task.NodeId)?.Spec.Availability == NodeSpec.Types.Availability.Pause)
+            {
+                throw UseCaseException.Precondition($"node {view.NodeName(task.NodeId)} is paused, so {LocalVolumeQueries.NameOf(task)} could not start there again; activate it first");
+            }
+        }
+
+        var claims = operation.NodeIds.SelectMany(view.LocalVolumes.ClaimsOn).Where(c => operation.Volumes.Contains(c.Volume) && IsMounted(view, c));
+        var services = claims.Select(c => view.FindByName<Service>(c.Service)).Concat(users.Select(t => view.Find<Service>(t.ServiceId))).OfType<Service>().DistinctBy(s => s.Id).ToList();
+        operation.ServiceIds.AddRange(services.Select(s => s.Id));
+        var input = VolumeWarnings.InputOf(view).Without(users.Select(t => t.Id).ToHashSet());
+        foreach (var service in services.Where(s => operation.NodeIds.Count() == 2 && !s.IsPerNode()))
+        {
+            if (new PredictedEligibility(service, input).ProblemOf(operation.TargetNodeId) is { } problem)
+            {
+                throw UseCaseException.Precondition($"service {service.Spec.Annotations.Name} cannot run on {operation.TargetNodeName}: {problem}");
+            }
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Predicts what a change does to local volumes, so that a command that does not wait can still say so. The view is the one before the change.</summary>
+public static class VolumeWarnings
+{
+    private const int MaxSlots = 100;
+
+    /// <summary>Warnings for a created or updated service.</summary>
+    public static IReadOnlyList<string> OfService(StoreView view, Service service)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(service);
+        if (!LocalMounts.Any(service.Spec.Task) || VolumeDemand.PolicyOf(service.Spec.Task, view.Cluster) == VolumeAffinity.None)
+        {
+            return [];
+        }
+
+        if (!ClaimWrites.AreEnabled(view))
+        {
+            return ["tasks may be separated from their local volumes until every manager is upgraded"];
+        }
+
+        var tasks = view.Tasks.OfService(service.Id).Where(t => t.IsWanted() && !t.HasEnded()).ToList();
+        var dirty = new DirtyCheck(service);
+        var kept = tasks.Where(t => t.NodeId.Length > 0 && !dirty.IsDirty(t, view.Find<Node>(t.NodeId))).Select(t => t.Slot).ToHashSet();
+        var count = Math.Min(service.Spec.Replicated?.Replicas ?? service.Spec.ReplicatedJob?.TotalCompletions ?? 0, MaxSlots);
+        var slots = tasks.Select(t => t.Slot).Order().Union(Enumerable.Range(service.IsJob() ? 0 : 1, MaxSlots).Select(i => (ulong)i)).Take((int)count).Except(kept);
+
+        // Stop-first frees the old task's ports and reservations for the new one.
+        var stopping = service.Spec.Update?.Order == Order.StartFirst ? [] : tasks.Where(t => !kept.Contains(t.Slot)).Select(t => t.Id).ToHashSet();
+        return [.. TwoWriters(service.Spec), .. Predict(view, service, slots, InputOf(view).Without(stopping))];
+    }
+
+    /// <summary>Warnings for a stack deployment or its dry run.</summary>
+    public static IEnumerable<string> OfStack(StoreView view, IEnumerable<StackChange> changes) => changes
+        .Where(c => c is { NewSpec: not null, Action: StackChange.Types.Action.Create or StackChange.Types.Action.Update })
+        .SelectMany(c => c.Plan?.Warnings ?? OfService(view, new Service { Id = c.Id, Spec = c.NewSpec })).Distinct();
+
+    /// <summary>Warnings for an updated node, such as a drained one.</summary>
+    public static IReadOnlyList<string> OfNode(StoreView view, Node node)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(node);
+        var warnings = new List<string>();
+        var input = InputOf(view).Without(view.Tasks.OfNode(node.Id).Select(t => t.Id).ToHashSet(), node);
+        var active = view.Tasks.OfNode(node.Id).Where(t => t.IsWanted() && !t.HasEnded() && LocalMounts.Any(t.Spec));
+        foreach (var tasks in active.GroupBy(t => t.ServiceId).OrderBy(g => g.Key, StringComparer.Ordinal))
+        {
+            if (view.Find<Service>(tasks.Key) is { } service && !service.IsPerNode())
+            {
+                warnings.AddRange(Predict(view, service, tasks.Select(t => t.Slot).Distinct().Order().Take(MaxSlots), input));
+            }
+        }
+
+        return node.Spec.Availability == NodeSpec.Types.Availability.Pause ? warnings.ConvertAll(w => $"if it is replaced while the node is paused, {w}") : warnings;
+    }
+
+    /// <summary>The warnings of a dry run, from the trial store before and after it.</summary>
+    public static IEnumerable<string> OfPlan(StoreView before, StoreView after, Service service)
+    {
+        ArgumentNullException.ThrowIfNull(after);
+        ArgumentNullException.ThrowIfNull(service);
+        var left = after.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).Where(c => c.Warning.Length > 0 && before.Find<VolumeClaim>(c.Id)?.TaskId != c.TaskId);
+        var waiting = after.Tasks.OfService(service.Id).Where(VolumeMessages.IsWaiting).Select(t => $"{LocalVolumeQueries.NameOf(t)} is {t.Status.Err}");
+        var isPinned = VolumeDemand.PolicyOf(service.Spec.Task, after.Cluster) != VolumeAffinity.None;
+        return left.Select(c => c.Warning).Concat(waiting).Order(StringComparer.Ordinal).Take(MaxSlots).Concat(isPinned ? TwoWriters(service.Spec) : []);
+    }
+
+    // Placement filters do not depend on the time.
+    internal static ExplainInput InputOf(StoreView view) => Explanations.InputOf(view, DateTimeOffset.UnixEpoch);
+
+    private static IEnumerable<string> TwoWriters(ServiceSpec spec) =>
+        from order in new[] { (Field: "update", spec.Update?.Order), (Field: "rollback", spec.Rollback?.Order) }
+        where order.Order == Order.StartFirst
+        from mount in spec.Task.Container?.Mounts ?? []
+        where LocalMounts.IsLocal(mount) && !mount.Readonly
+        select $"{order.Field}: start-first runs two writers on {VolumeLocation.TitleOf(mount.Source)}, which corrupts most databases; use stop-first";
+
+    private static List<string> Predict(StoreView view, Service service, IEnumerable<ulong> slots, ExplainInput input)
+    {
+        var (nodes, table, loaded, warnings) = (new PredictedEligibility(service, input), new ClaimTable(), new HashSet<string>(), new List<string>());
+        foreach (var demand in slots.Select(slot => VolumeDemand.Of(nodes.Sample(SlotKey.Numbered(slot)), view.Cluster)))
+        {
+            foreach (var row in demand.Volumes.Select(v => v.Name).Where(loaded.Add)
+                .SelectMany(name => view.LocalVolumes.ClaimsOf(name).Concat<IStoreObject>(view.LocalVolumes.CopiesOf(name))))
+            {
+                table.Apply(null, row);
+            }
+
+            var decision = AffinityRules.Decide(demand, table, nodes);
+            if (decision.WaitReason is { } reason)
+            {
+                warnings.AddRange(decision.IsTemporary ? [] : [$"{demand.SlotName} is {reason}"]);
+            }
+            else if (decision.NodeId is { } nodeId)
+            {
+                var changes = ClaimChange.For(demand, decision, nodeId, table, nodes).FindAll(c => c.IsNewNode);
+                changes.ForEach(c => table.Apply(c.Old, c.New));
+                warnings.AddRange(changes.Select(c => c.New.Warning).Where(w => w.Length > 0));
+            }
+            else
+            {
+                warnings.AddRange(decision.Locations.Select(l => $"{VolumeMessages.LeftBehind(demand, l, nodes)} and starts without that data if another node can run it"));
+            }
+        }
+
+        return warnings;
+    }
+}

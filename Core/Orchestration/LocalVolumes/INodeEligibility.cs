@@ -1,0 +1,16 @@
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>What the placement filters say about single nodes, for one task.</summary>
+internal interface INodeEligibility
+{
+    string NameOf(string nodeId);
+
+    /// <summary>Why the node cannot run the task now; null if it can.</summary>
+    string? ProblemOf(string nodeId);
+
+    /// <summary>The problem may end by itself soon: the node is reconnecting, or tasks that hold its resources are stopping.</summary>
+    bool IsTemporary(string nodeId);
+
+    /// <summary>The node's active tasks.</summary>
+    (int OfService, int All) LoadOf(string nodeId);
+}

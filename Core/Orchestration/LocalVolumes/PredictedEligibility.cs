@@ -1,0 +1,28 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>Evaluates nodes for a service's next task on a view, without a scheduler.</summary>
+internal sealed class PredictedEligibility(Service service, ExplainInput input) : INodeEligibility
+{
+    private readonly Dictionary<string, string?> _problems = [];
+
+    public SwarmTask Sample(SlotKey slot) => TaskFactory.Create(service, input.Cluster, slot, TaskState.Running, "", Timestamp.FromDateTimeOffset(input.Now));
+
+    public string NameOf(string nodeId) => input.FindNode(nodeId)?.DisplayName() ?? nodeId;
+
+    public string? ProblemOf(string nodeId) => _problems.TryGetValue(nodeId, out var known) ? known
+        : _problems[nodeId] = new NodeEvaluator(Sample(SlotKey.OnNode(nodeId)), input).Explain(1).ShownNodes is [var node]
+            ? node.Refusals.FirstOrDefault()?.Detail
+            : "the node is not in the swarm";
+
+    public bool IsTemporary(string nodeId) =>
+        input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active, Status.State: NodeStatus.Types.State.Unknown or NodeStatus.Types.State.Disconnected };
+
+    public (int OfService, int All) LoadOf(string nodeId)
+    {
+        var active = input.TasksOnNode(nodeId).Where(t => t.IsWanted() && !t.HasEnded()).ToList();
+        return (active.Count(t => t.ServiceId == service.Id), active.Count);
+    }
+}

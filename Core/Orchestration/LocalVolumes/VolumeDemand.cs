@@ -1,0 +1,46 @@
+using System.Globalization;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Templates;
+using Role = SwarmOrleans.Contracts.VolumeClaim.Types.Role;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>The claims that a task in a numbered slot needs.</summary>
+/// <param name="Task">The task.</param>
+/// <param name="Policy">Its affinity, never <see cref="VolumeAffinity.Default"/>.</param>
+/// <param name="Volumes">Volume names and bind paths, each with the role of its claim.</param>
+internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IReadOnlyList<(string Name, Role Role)> Volumes)
+{
+    public string Service => Task.ServiceAnnotations?.Name ?? "";
+
+    public string SlotName => string.Create(CultureInfo.InvariantCulture, $"{Service}.{Task.Slot}");
+
+    public static VolumeDemand Of(SwarmTask task, Cluster? cluster)
+    {
+        var policy = PolicyOf(task.Spec, cluster);
+        var volumes = (task.Spec?.Container?.Mounts ?? []).Where(LocalMounts.IsLocal).GroupBy(mount => StableSource(mount, task)).Where(g => g.Key.Length > 0)
+            .Select(g => (g.Key, policy == VolumeAffinity.None ? Role.Unpinned : task.JobIteration is not null || g.All(m => m.Readonly) ? Role.Follower : Role.Writer));
+        return new VolumeDemand(task, policy, [.. volumes]);
+    }
+
+    public static VolumeAffinity PolicyOf(TaskSpec? spec, Cluster? cluster) =>
+        spec?.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own
+        : cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default and var inherited } ? inherited
+        : VolumeAffinity.Prefer;
+
+    public string ClaimId(string volume) => VolumeClaim.IdOf(Service, Task.Slot, volume);
+
+    public VolumeClaim ClaimOn(string nodeId, string volume, Role role) =>
+        new() { Id = ClaimId(volume), Volume = volume, NodeId = nodeId, Service = Service, Slot = Task.Slot, Role = role };
+
+    // Empty for a name that depends on the node or on the task's id: the slot's next task would not mount it.
+    private static string StableSource(Mount mount, SwarmTask task)
+    {
+        return !TextTemplate.HasActions(mount.Source) ? mount.Source : Expand("a") is var name && name == Expand("b") ? name : "";
+
+        string Expand(string id) => LocalMounts.SourceOf(
+            mount,
+            new SwarmTask { Id = id, NodeId = id, Slot = task.Slot, ServiceId = task.ServiceId, ServiceAnnotations = task.ServiceAnnotations },
+            new NodeDescription { Hostname = id, Platform = new Platform { Architecture = id, Os = id } });
+    }
+}

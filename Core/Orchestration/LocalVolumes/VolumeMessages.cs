@@ -1,0 +1,41 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>What operators read when a task waits for its data or is separated from it.</summary>
+public static class VolumeMessages
+{
+    private const string Waiting = "waiting for its data: ";
+    private const int MaxNames = 10;
+
+    /// <summary>Whether the scheduler keeps the task pending for its volumes. Its status then has the whole explanation.</summary>
+    public static bool IsWaiting(SwarmTask task) =>
+        task is { Status: { State: TaskState.Pending } status } && task.IsWanted() && status.Err.StartsWith(Waiting, StringComparison.Ordinal);
+
+    internal static string Locked(VolumeOperation operation) =>
+        $"{Waiting}the {operation.Title} is in progress; to abort it, run \"swarmctl volume cancel {operation.Volumes[0]}\"";
+
+    internal static string Split(IEnumerable<VolumeLocation> locations, INodeEligibility nodes) =>
+        $"{Waiting}no node has all of it ({string.Join("; ", locations.Select(l => $"{l.Title} is on {Names(l.NodeIds, nodes)}"))}); "
+        + "bring it together with \"swarmctl volume move NAME --to NODE\" or \"swarmctl volume restore NAME FILE --node NODE\"";
+
+    internal static string Ambiguous(string volume, IReadOnlyList<string> nodeIds, INodeEligibility nodes) =>
+        $"{Waiting}volume {volume} has unclaimed copies on {Names(nodeIds, nodes)}; choose one with \"swarmctl volume claim {volume} --node NODE\"";
+
+    internal static string Unavailable(IReadOnlyList<VolumeLocation> locations, string nodeId, INodeEligibility nodes)
+    {
+        var (node, volume) = (nodes.NameOf(nodeId), locations[0].Volume);
+        var cause = $"{Waiting}node {node} has {string.Join(", ", locations.Select(l => l.Title))} and cannot run the task";
+        var release = $"start without the data with \"swarmctl volume release {volume} --node {node}\"";
+        return nodes.IsTemporary(nodeId) ? $"{cause} yet ({nodes.ProblemOf(nodeId)})"
+            : LocalMounts.IsBind(volume) ? $"{cause} ({nodes.ProblemOf(nodeId)}); {release}"
+            : $"{cause} ({nodes.ProblemOf(nodeId)}); move it with \"swarmctl volume move {volume} --to NODE\", "
+                + $"restore it with \"swarmctl volume restore {volume} FILE --node NODE\", or {release}";
+    }
+
+    internal static string LeftBehind(VolumeDemand demand, VolumeLocation location, INodeEligibility nodes) =>
+        $"{demand.SlotName} leaves {location.Title} behind on {Names(location.NodeIds, nodes)} ({nodes.ProblemOf(location.NodeIds[0]) ?? "its other data is elsewhere"})";
+
+    internal static string Names(IReadOnlyList<string> nodeIds, INodeEligibility nodes) =>
+        string.Join(", ", nodeIds.Take(MaxNames).Select(nodes.NameOf).Order(StringComparer.Ordinal)) + (nodeIds.Count > MaxNames ? " and more nodes" : "");
+}
