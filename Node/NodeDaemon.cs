@@ -116,6 +116,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             await containers.ApiMounts.AttachAsync(sockets, TimeProvider.System, cancellationToken);
         }
 
+        using var localVolumes = docker?.CreateLocalVolumes(security.Current.Self.NodeId, TimeProvider.System, _logger);
         SwarmAgent? agent = null;
         agent = new SwarmAgent(new AgentOptions
         {
@@ -130,6 +131,12 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             OnSessionMessage = renewer.Observe,
             OnAssignments = overlay is null ? null : overlay.Apply,
             Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
+            LocalVolumes = localVolumes,
+            StreamHandlers =
+            {
+                [VolumeStreams.Protocol] = (stream, stop) =>
+                    localVolumes?.ServeAsync(stream, stop) ?? throw new NodeStreamException("access to volumes needs a Docker engine on a unix socket"),
+            },
             Security = security,
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),

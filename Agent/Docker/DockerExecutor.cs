@@ -56,6 +56,9 @@ public sealed partial class DockerExecutor : IExecutor
     internal Task<IReadOnlyList<string>> FindMissingOptionsAsync(string directory, CancellationToken cancellationToken) =>
         OwnContainer.FindMissingOptionsAsync(_engine.Client, directory, cancellationToken);
 
+    /// <summary>Gives managers access to the engine's volumes. The engine must be on this machine.</summary>
+    public LocalVolumes.LocalVolumeAgent CreateLocalVolumes(string nodeId, TimeProvider time, ILogger logger) => new(new DockerVolumes(_engine, time), nodeId, time, logger);
+
     /// <summary>The version to speak with an engine that speaks up to <paramref name="newest"/> and down to <paramref name="oldest"/>.</summary>
     public static Version Agree(string newest, string? oldest)
     {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
+using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
 
@@ -47,6 +48,12 @@ public sealed class AgentOptions
 
     /// <summary>Examines the node when a manager asks for it; null for a node that never does.</summary>
     public NodeDiagnostics? Diagnostics { get; init; }
+
+    /// <summary>Reports the node's volumes; null for a node that has none.</summary>
+    public LocalVolumeAgent? LocalVolumes { get; init; }
+
+    /// <summary>Handlers of the streams that managers open, by protocol. A handler's exception reaches the manager as an error.</summary>
+    public Dictionary<string, Func<NodeStream, CancellationToken, Task>> StreamHandlers { get; } = [];
 
     /// <summary>Clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

@@ -46,6 +46,9 @@ public interface IManagerLink : IAsyncDisposable
     /// <summary>Calls to it beyond the dispatcher's; null where there are none.</summary>
     Grpc.Core.CallInvoker? Invoker => null;
 
+    /// <summary>Another connection to the same manager; null where there are none.</summary>
+    IManagerLink? Redial() => null;
+
     /// <summary>Its log broker; null where nobody reads logs.</summary>
     ILogClient? Logs => null;
 }

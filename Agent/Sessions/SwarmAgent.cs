@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.ClusterVolumes;
+using SwarmOrleans.Agent.Streams;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
 
@@ -19,6 +20,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     private readonly IExecutor _executor = options.ClusterVolumes is { } volumes ? new MountingExecutor(options.Executor, volumes) : options.Executor;
     private readonly StatusReporter _reporter = new();
+    private readonly StreamAcceptor _streams = new(options.StreamHandlers, options.Logger);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _logger = options.Logger;
     private string _sessionId = "";
@@ -71,6 +73,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
         finally
         {
+            await _streams.DisposeAsync();
             if (await worker.StopAsync(wasRemoved || stopTasks(), CancellationToken.None) is { } failure)
             {
                 LogTasksLeft(failure.Message);
@@ -142,19 +145,20 @@ public sealed partial class SwarmAgent(AgentOptions options)
         _sessionId = messages.Current.SessionId;
         _backoff = TimeSpan.Zero;
         _hadSession = true;
-        await HandleAsync(messages.Current, ending.Token);
+        await HandleAsync(messages.Current, link, ending.Token);
         LogSessionBegun(link.Address, _sessionId);
         worker.ReportAll();
         _ready.TrySetResult();
         await EndWithFirstAsync(
             ending,
-            ListenAsync(messages, ending.Token),
+            ListenAsync(messages, link, ending.Token),
             HeartbeatAsync(link.Dispatcher, ending.Token),
             AssignAsync(worker, link.Dispatcher, ending.Token),
             (options.ClusterVolumes?.Reporter ?? new UnmountReporter()).RunAsync(_sessionId, link.Dispatcher, ending.Token),
             _reporter.RunAsync(_sessionId, link.Dispatcher, ending.Token),
             new LogPublisher(worker, options.TimeProvider).RunAsync(link.Logs, ending.Token),
             RunDiagnosticsAsync(link.Invoker, ending.Token),
+            ReportLocalVolumesAsync(link.Invoker, ending.Token),
             WatchDescriptionAsync(description, ending.Token),
             WatchIdentityAsync(identity, ending.Token));
     }
@@ -199,21 +203,22 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
     }
 
-    private async Task ListenAsync(IAsyncEnumerator<SessionMessage> messages, CancellationToken cancellationToken)
+    private async Task ListenAsync(IAsyncEnumerator<SessionMessage> messages, IManagerLink link, CancellationToken cancellationToken)
     {
         while (await messages.MoveNextAsync())
         {
-            await HandleAsync(messages.Current, cancellationToken);
+            await HandleAsync(messages.Current, link, cancellationToken);
         }
 
         throw new IOException("the manager closed the session");
     }
 
-    private async Task HandleAsync(SessionMessage message, CancellationToken cancellationToken)
+    private async Task HandleAsync(SessionMessage message, IManagerLink link, CancellationToken cancellationToken)
     {
         options.Managers.Observe(message.Managers);
         options.OnSessionMessage?.Invoke(message);
         options.Diagnostics?.Observe(message);
+        _streams.Accept(message, link);
         if (message.Node is null)
         {
             return;
@@ -280,6 +285,10 @@ public sealed partial class SwarmAgent(AgentOptions options)
     // It awaits the delay itself: a cancelled delay tells whoever holds it from another thread.
     private async Task RunDiagnosticsAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Diagnostics is { } diagnostics && manager is not null
         ? diagnostics.RunAsync(manager, cancellationToken)
+        : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
+
+    private async Task ReportLocalVolumesAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.LocalVolumes is { } volumes && manager is not null
+        ? volumes.ReportAsync(manager, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
 
     // The machine may change while the agent runs: a new description needs a new session.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
@@ -5,7 +6,10 @@ namespace SwarmOrleans.Silo.Dispatching;
 /// <summary>One agent's session with this manager, and the changes not yet sent to it.</summary>
 internal sealed class AgentSession(string nodeId, string sessionId)
 {
+    private const int MaxOffers = 256;
+
     private readonly CancellationTokenSource _ended = new();
+    private ConcurrentQueue<StreamOffer>? _offers;
     private SessionReader _messages = new();
     private SessionReader _tasks = new();
 
@@ -42,6 +46,29 @@ internal sealed class AgentSession(string nodeId, string sessionId)
 
     /// <summary>Something that the session messages carry has changed.</summary>
     public void MarkMessage() => Volatile.Read(ref _messages).Changed.Set();
+
+    /// <summary>Queues a stream offer for the next session message; false if too many are waiting.</summary>
+    public bool TryOffer(StreamOffer offer)
+    {
+        var offers = LazyInitializer.EnsureInitialized(ref _offers, () => new());
+        if (offers.Count >= MaxOffers || Ended.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        offers.Enqueue(offer);
+        MarkMessage();
+        return true;
+    }
+
+    /// <summary>Removes the waiting offers.</summary>
+    public IEnumerable<StreamOffer> TakeOffers()
+    {
+        while (Volatile.Read(ref _offers) is { } offers && offers.TryDequeue(out var offer))
+        {
+            yield return offer;
+        }
+    }
 
     /// <summary>A task of the node has changed.</summary>
     public void MarkTask(string taskId) => Volatile.Read(ref _tasks).MarkTask(taskId);

@@ -48,11 +48,14 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
             }
 
             var news = (node.Meta.Version.Index, _messages.CommonTo(view), (session.TakesExaminations ? _diagnostics.Order : null) ?? told.Order);
-            if (news != told)
+            var offers = session.TakeOffers().ToList();
+            if (news != told || offers.Count > 0)
             {
                 var order = news.Item3 == told.Order ? null : news.Item3;
                 told = news;
-                yield return SessionMessages.Create(session.SessionId, node, news.Item2, order);
+                var message = SessionMessages.Create(session.SessionId, node, news.Item2, order);
+                message.StreamOffers.AddRange(offers);
+                yield return message;
             }
 
             await WaitAsync(session, reader, cancellationToken);
@@ -106,6 +109,9 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
     /// <summary>A node has examined itself. What nobody waits for any more is forgotten.</summary>
     public void ReportDiagnostics(string nodeId, string orderId, NodeExamination examination) => _diagnostics.Report(nodeId, orderId, examination);
+
+    /// <summary>Asks the node's agent to attach to a stream; false if it has no session here or does not read it.</summary>
+    public bool TryOfferStream(string nodeId, StreamOffer offer) => _sessions.Of(nodeId)?.TryOffer(offer) == true;
 
     /// <summary>Cancelled when the node's present session is over.</summary>
     /// <exception cref="DispatcherException">It has none.</exception>

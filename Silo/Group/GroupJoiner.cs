@@ -25,7 +25,7 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
     public async Task JoinAsync(string bootId, Func<IEnumerable<string>, CancellationToken, Task> learn, CancellationToken cancellationToken)
     {
         RequireOwnAddress();
-        var request = new JoinRequest { Addr = options.AdvertiseRemoteApi.ToString(), BootId = bootId };
+        var request = new JoinRequest { Addr = options.AdvertiseRemoteApi.ToString(), BootId = bootId, Capabilities = { NodeCapabilities.All.Select(c => c.Name) } };
         for (var i = 0; ; i++)
         {
             var address = options.Managers[i % options.Managers.Count];

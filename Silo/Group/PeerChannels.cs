@@ -41,7 +41,8 @@ public sealed class PeerChannels(SecurityConfig security) : IDisposable
         }
     }
 
-    private GrpcChannel Create(string address) => GrpcChannel.ForAddress(
+    /// <summary>A channel with its own connection, which the caller disposes.</summary>
+    internal GrpcChannel Create(string address) => GrpcChannel.ForAddress(
         $"https://{address}",
         new GrpcChannelOptions
         {

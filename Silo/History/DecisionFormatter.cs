@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -48,6 +49,11 @@ internal static class DecisionFormatter
                     var (own, all) = decision.TasksThere;
                     Add(told, $"a task is placed on {decision.Node!.DisplayName()}, which had {own} of the service's tasks and {all} in all", 1);
                 }
+            }
+
+            foreach (var change in placed.SelectMany(d => d.VolumeClaims).Where(c => c.IsNewNode && c.New.Warning.Length > 0))
+            {
+                Add(told, $"warning: {change.New.Warning}", 1);
             }
 
             foreach (var waiting in service.Where(d => d.Outcome == PlacementOutcome.Waits))
@@ -118,6 +124,7 @@ internal static class DecisionFormatter
             { NodeId.Length: > 0 } when TaskFacts.IsDown(node) => $"{name} is down",
             { NodeId.Length: > 0 } when TaskFacts.IsInvalid(node) => $"{name} is being drained",
             _ when service is null or { PendingDelete: true } => Removed,
+            _ when LocalVolumeQueries.LockTest(view)?.Invoke(task) == true => "an operation has locked its volume",
             _ => isReplaced ? "the service has a new spec" : TooMany,
         };
     }

@@ -15,6 +15,7 @@ using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Silo.Streams;
 using SwarmOrleans.Silo.TaskLogs;
 using SwarmOrleans.Store;
 
@@ -109,6 +110,7 @@ internal static class ManagerApi
         builder.Services.AddSingleton(new UsageService(store, usages, peers, options.TimeProvider));
         builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
+        builder.Services.AddLocalVolumes(options, store, new NodeStreamBroker(store, dispatcher, peers.Create, ids, options.TimeProvider), ids);
         builder.Services.AddSingleton<LockingService>();
         builder.Services.AddSingleton(new LoginService(new UserLogins(store, options.TimeProvider)));
         builder.Services.AddSingleton(new BackupService(store, options));
@@ -144,6 +146,7 @@ internal static class ManagerApi
         app.MapGrpcService<UsageService>();
         app.MapGrpcService<HistoryService>();
         app.MapTaskLogs();
+        app.MapLocalVolumes();
         app.MapGrpcService<LockingService>();
         app.MapGrpcService<LoginService>();
         app.MapGrpcService<BackupService>();

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Raft;
 using SwarmOrleans.Raft.Group;
 using SwarmOrleans.Raft.Transport;
@@ -156,6 +157,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
             [
                 new AllocatorLoop(_store),
                 new SchedulerLoop(_store, time, journal),
+                new LocalVolumeLoop(_store, _api.Services.GetRequiredService<IVolumeAgents>(), time, journal),
                 new ConstraintEnforcerLoop(_store, time),
                 new VolumeEnforcerLoop(_store, time),
                 new ReaperLoop(_store),

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -29,7 +30,7 @@ internal static class PlacementTransaction
 
         var decided = decision.Decided(now);
         AllocationTransaction.RequireFree(transaction, ObjectKind.Task, decided.Id, HeldAddresses.Of(decided));
-        return transaction.Update(decided);
+        return ClaimWrites.AddPlacement(transaction, decision, view) ? transaction.Update(decided) : null;
     }
 
     private static void Publish(StoreTransaction transaction, Volume volume, Node node, string taskId)

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.History;
+using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 
@@ -18,17 +19,20 @@ internal sealed class PlacementWork
     private readonly DecisionJournal? _journal;
     private readonly Scheduler _scheduler = new();
     private readonly TaskNetworks _networks;
+    private readonly ClaimUpkeep _claims;
 
     public PlacementWork(ISwarmStore store, TimeProvider time, long term, DecisionJournal? journal = null)
     {
         (_store, _time, _term, _journal) = (store, time, term, journal);
         _networks = new TaskNetworks(_scheduler);
+        _claims = new ClaimUpkeep(store, _scheduler, term);
     }
 
     /// <summary>All there is, once at the beginning.</summary>
     public void Feed(StoreView view)
     {
         _scheduler.SetCluster(view.Cluster);
+        _claims.Feed(view);
         foreach (var network in view.All<Network>())
         {
             _networks.SetNetwork(network.Id, network);
@@ -59,6 +63,7 @@ internal sealed class PlacementWork
     /// <summary>What has changed since.</summary>
     public void Feed(StoreChange change)
     {
+        _claims.Feed(change);
         switch (change.Kind)
         {
             case ObjectKind.Task:
@@ -86,6 +91,11 @@ internal sealed class PlacementWork
     /// <summary>Places what can be placed now, and tells the others why they cannot.</summary>
     public async Task PlaceAsync(CancellationToken cancellationToken)
     {
+        if (await _claims.CorrectAsync(cancellationToken))
+        {
+            return;
+        }
+
         // A note that is not written since its task has changed is made anew when that is seen.
         var notes = _networks.TakeNotes(Timestamp.FromDateTimeOffset(_time.GetUtcNow()), MaxBatch);
         await _store.CommitAllAsync([.. notes.Select(task => new StoreTransaction().UnderTerm(_term).WaitForOthers().TracedBy(TraceOf(task)).Update(task))], cancellationToken);

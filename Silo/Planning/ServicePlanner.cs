@@ -130,7 +130,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
 
     private async Task<ServicePlan> RunAsync(TrialStore trial, PlanClock clock, Service service, PlanBounds bounds, CancellationToken cancellationToken)
     {
-        var start = clock.GetUtcNow();
+        var (start, before) = (clock.GetUtcNow(), trial.Current);
         var isCut = await CutAsync(trial, service, bounds.MaxTasks, cancellationToken);
         await using var run = new PlanRun(trial, clock, ids, service.Id, bounds);
         await run.RunAsync(cancellationToken);
@@ -138,6 +138,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
         {
             Service = service,
             CutShort = isCut && run.CutShort.Length == 0 ? bounds.TooManyTasks() : run.CutShort,
+            Warnings = { VolumeWarnings.OfPlan(before, trial.Current, service) },
         };
         PlanWriter.Describe(plan, run.Fates, trial.Current, start, bounds.MaxListed);
         return plan;

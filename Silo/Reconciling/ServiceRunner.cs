@@ -63,6 +63,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         FindNetwork = view.Find<Network>,
         FindPortHolder = PublishedPorts.HolderIn(view, serviceId),
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
+        UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),
         Now = time.GetUtcNow(),
         Ids = ids,

@@ -54,6 +54,9 @@ public sealed partial class Waker(
                 case ObjectKind.Task when IsForService((SwarmTask?)change.Old, (SwarmTask?)change.New):
                     keys.Add(ReconcileKey.Service(((SwarmTask)(change.New ?? change.Old)!).ServiceId));
                     break;
+                case ObjectKind.VolumeOperation when change.New is VolumeOperation { Phase: VolumeOperation.Types.Phase.Stopping } operation:
+                    keys.UnionWith(operation.ServiceIds.Select(ReconcileKey.Service));
+                    break;
                 case ObjectKind.Node:
                     AddNode(keys, batch.View, change.Id, (Node?)change.Old, (Node?)change.New);
                     break;

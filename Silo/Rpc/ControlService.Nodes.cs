@@ -1,5 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
 
@@ -20,7 +21,11 @@ public sealed partial class ControlService
 
     /// <inheritdoc />
     public override Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context) => AnswerAsync(async () =>
-        new UpdateNodeResponse { Node = await nodes.UpdateAsync(request.NodeId, request.NodeVersion, request.Spec, context.CancellationToken) });
+    {
+        var before = services.Current;
+        var node = await nodes.UpdateAsync(request.NodeId, request.NodeVersion, request.Spec, context.CancellationToken);
+        return new UpdateNodeResponse { Node = node, Warnings = { VolumeWarnings.OfNode(before, node) } };
+    });
 
     /// <inheritdoc />
     public override Task<RemoveNodeResponse> RemoveNode(RemoveNodeRequest request, ServerCallContext context) => AnswerAsync(async () =>

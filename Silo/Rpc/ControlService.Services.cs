@@ -12,8 +12,9 @@ public sealed partial class ControlService
     public override Task<CreateServiceResponse> CreateService(CreateServiceRequest request, ServerCallContext context) =>
         AnswerAsync(async () =>
         {
+            var before = services.Current;
             var service = await services.CreateAsync(request.Spec, context.CancellationToken);
-            return new CreateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec) } };
+            return new CreateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), VolumeWarnings.OfService(before, service) } };
         });
 
     /// <inheritdoc />
@@ -40,14 +41,16 @@ public sealed partial class ControlService
             return new UpdateServiceResponse { RebalancePlan = await rollouts.PlanRebalanceAsync(request.ServiceId, context.CancellationToken) };
         }
 
+        var before = services.Current;
         if (ServiceRollouts.Concerns(request))
         {
-            return new UpdateServiceResponse { Service = await rollouts.ChangeAsync(request, context.CancellationToken) };
+            var changed = await rollouts.ChangeAsync(request, context.CancellationToken);
+            return new UpdateServiceResponse { Service = changed, Warnings = { VolumeWarnings.OfService(before, changed) } };
         }
 
         var service = await services.UpdateAsync(request, context.CancellationToken);
         string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
-        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), access } };
+        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), access, VolumeWarnings.OfService(before, service) } };
     });
 
     /// <inheritdoc />

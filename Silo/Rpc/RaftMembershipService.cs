@@ -15,6 +15,11 @@ public sealed class RaftMembershipService(GroupMembers members, ISwarmStore stor
     /// <inheritdoc />
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
     {
+        if (ManagerCapabilities.AdmissionError(store.Current, request.Capabilities) is { } error)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"this node cannot join as a manager: {error}"));
+        }
+
         var address = request.Addr;
         if (IPEndPoint.TryParse(address, out var endPoint) && endPoint.Address.Equals(IPAddress.Any) && CallerContext.AddressOf(context) is { Length: > 0 } seen)
         {

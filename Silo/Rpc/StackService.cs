@@ -13,8 +13,9 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
     {
         ArgumentNullException.ThrowIfNull(request);
         var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
+        var before = stacks.Current;
         var changes = request.DryRun ? await planner.PlanAsync(stacks, request, context.CancellationToken) : await stacks.DeployAsync(request, context.CancellationToken);
-        return new DeployStackResponse { Changes = { changes }, Warnings = { warnings } };
+        return new DeployStackResponse { Changes = { changes }, Warnings = { VolumeWarnings.OfStack(before, changes), warnings } };
     });
 
     /// <inheritdoc />

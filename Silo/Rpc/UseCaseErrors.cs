@@ -1,4 +1,5 @@
 using Grpc.Core;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
@@ -16,6 +17,10 @@ internal static class UseCaseErrors
         catch (UseCaseException e)
         {
             throw ToRpc(e);
+        }
+        catch (NodeStreamException e)
+        {
+            throw ToRpc(UseCaseException.Precondition(e.Message));
         }
     }
 

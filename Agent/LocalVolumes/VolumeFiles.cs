@@ -1,0 +1,55 @@
+using System.Globalization;
+using System.IO.Pipes;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.LocalVolumes;
+
+/// <summary>File system calls on volume directories. Failures are <see cref="IOException"/>s.</summary>
+internal static partial class VolumeFiles
+{
+    private const int AtFdCwd = -100;
+    private const uint RenameExchange = 2;
+    private const int ReadOnlyCloseOnExec = 0x80000;
+    private const int SetPipeSize = 1031;
+
+    public static bool HasData(string directory) => Directory.EnumerateFileSystemEntries(directory).Any();
+
+    /// <summary>The disk space that a directory takes; null if it is unknown.</summary>
+    public static async Task<long?> MeasureAsync(string directory, CancellationToken cancellationToken) =>
+        long.TryParse((await ToolProcess.OutputOfAsync("du", ["-sk", directory], cancellationToken)).Split('\t')[0], CultureInfo.InvariantCulture, out var kib) ? kib << 10 : null;
+
+    /// <summary>Opens a directory for <see cref="SyncAsync"/>, which reports the write errors that occur from now on.</summary>
+    public static SafeFileHandle OpenDirectory(string path) => new(Check(Open(path, ReadOnlyCloseOnExec), $"open {path}"), ownsHandle: true);
+
+    /// <summary>Makes the directory's whole file system durable, which is much faster than an fsync per file.</summary>
+    public static Task SyncAsync(SafeFileHandle directory) =>
+        Task.Factory.StartNew(() => Check(SyncFs(directory), "sync the copy"), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <summary>Replaces a directory atomically and durably. Its old content, if any, ends up at <paramref name="staged"/>.</summary>
+    public static void Install(string staged, string directory)
+    {
+        Check(RenameAt2(AtFdCwd, staged, AtFdCwd, directory, HasData(directory) ? RenameExchange : 0), $"replace {directory}");
+        Directory.CreateDirectory(staged);
+        var parent = Path.GetDirectoryName(directory)!;
+        Array.ForEach([parent, Path.GetDirectoryName(parent)!, Path.GetDirectoryName(staged)!], DurableFile.FlushDirectory);
+    }
+
+    /// <summary>Saves context switches. A failure costs only speed.</summary>
+    public static void EnlargePipe(Stream stream) => _ = stream is PipeStream pipe ? Fcntl(pipe.SafePipeHandle, SetPipeSize, 1 << 20) : 0;
+
+    private static int Check(int result, string action) => result >= 0 ? result : throw new IOException($"cannot {action}: {Marshal.GetLastPInvokeErrorMessage()}");
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
+    private static partial int SyncFs(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int RenameAt2(int fromDirectory, string from, int toDirectory, string to, uint flags);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Fcntl(SafePipeHandle pipe, int command, int argument);
+}

@@ -1,0 +1,117 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using Verb = SwarmOrleans.Contracts.VolumeCommand.Types.Verb;
+
+namespace SwarmOrleans.Agent.LocalVolumes;
+
+/// <summary>The agent's side of the volume protocol. It checks again what the manager has checked, because containers start without the swarm too.</summary>
+internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, TimeProvider time)
+{
+    public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        var command = await stream.ReceiveAsync<VolumeCommand>(cancellationToken);
+        switch (command.Verb, command.Volumes.Where(LocalMounts.IsVolumeName).ToList())
+        {
+            case (Verb.Inspect, var names):
+                await stream.SendAsync(await InspectAsync(names, command.Measure, cancellationToken), cancellationToken);
+                break;
+            case (Verb.Export, [var name]):
+                await ExportAsync(name, command.Force, stream, cancellationToken);
+                break;
+            case (Verb.Import, [var name]):
+                await staging.RunAsync(name, (directory, stop) => ImportAsync(name, command, directory, stream, stop), cancellationToken);
+                break;
+            case (Verb.Remove, [var name]):
+                await engine.RemoveAsync(name, cancellationToken);
+                await stream.SendAsync(new Empty(), cancellationToken);
+                break;
+            default:
+                throw new NodeStreamException($"invalid volume command {command.Verb}");
+        }
+    }
+
+    private async Task<NodeVolumes> InspectAsync(List<string> names, bool measure, CancellationToken cancellationToken)
+    {
+        var (root, userMapping) = await engine.DescribeAsync(cancellationToken);
+        var node = new NodeVolumes { UserMapping = userMapping, FreeBytes = Directory.Exists(root) ? new DriveInfo(root).AvailableFreeSpace : 0 };
+        node.Problem = !Directory.Exists(root) ? $"swarmd cannot access {root}; run it as root, and in a container with -v {root}:{root}"
+            : await GnuTar.IsInstalledAsync(cancellationToken) ? ""
+            : "GNU tar is not installed";
+        foreach (var name in names)
+        {
+            if (await FindAsync(name, cancellationToken) is { } volume)
+            {
+                node.Volumes.Add(volume);
+                volume.Containers.AddRange((await engine.UsersAsync(name, cancellationToken)).Where(u => u.IsRunning && !u.IsTask).Select(u => u.Name));
+                if (measure && volume.Problem.Length == 0 && await VolumeFiles.MeasureAsync(volume.Mountpoint, cancellationToken) is { } size)
+                {
+                    volume.SizeBytes = size;
+                }
+            }
+        }
+
+        return node;
+    }
+
+    private async Task ExportAsync(string name, bool isLive, NodeStream stream, CancellationToken cancellationToken)
+    {
+        var begin = time.GetUtcNow();
+        var volume = await FindCopyableAsync(name, cancellationToken) ?? throw new NodeStreamException($"volume {name} does not exist");
+        await (isLive ? Task.CompletedTask : RequireUnusedAsync(name, cancellationToken));
+        await stream.SendAsync(volume, cancellationToken);
+        var summary = await GnuTar.SendAsync(volume.Mountpoint, isLive, stream, cancellationToken);
+        if (!isLive && await engine.WasMountedSinceAsync(name, begin, cancellationToken))
+        {
+            throw new NodeStreamException($"a container mounted volume {name} during the copy");
+        }
+
+        await (isLive ? Task.CompletedTask : RequireUnusedAsync(name, cancellationToken));
+        await stream.SendAsync(summary, cancellationToken);
+    }
+
+    private async Task ImportAsync(string name, VolumeCommand command, string staged, NodeStream stream, CancellationToken cancellationToken)
+    {
+        using var directory = VolumeFiles.OpenDirectory(staged);
+        var summary = await GnuTar.ReceiveAsync(staged, stream, cancellationToken);
+        await VolumeFiles.SyncAsync(directory);
+
+        // A move notes that it may overwrite the volume once this reply arrives.
+        await FindReplaceableAsync(name, command.Force, cancellationToken);
+        await stream.SendAsync(summary, cancellationToken);
+
+        await stream.ReceiveAsync<Empty>(cancellationToken);
+        var target = (await FindReplaceableAsync(name, command.Force, cancellationToken))?.Mountpoint ?? await engine.CreateAsync(name, command.Labels, cancellationToken);
+        await RequireUnusedAsync(name, cancellationToken);
+        VolumeFiles.Install(staged, target);
+        await stream.SendAsync(new Empty(), cancellationToken);
+    }
+
+    private async Task<NodeVolume?> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        var volume = await engine.FindAsync(name, cancellationToken);
+        if (volume is { Problem.Length: 0 })
+        {
+            volume.Problem = Directory.Exists(volume.Mountpoint) ? "" : $"swarmd cannot access {volume.Mountpoint}";
+            volume.HasData = volume.Problem.Length == 0 && VolumeFiles.HasData(volume.Mountpoint);
+        }
+
+        return volume;
+    }
+
+    private async Task<NodeVolume?> FindCopyableAsync(string name, CancellationToken cancellationToken) =>
+        await FindAsync(name, cancellationToken) is var volume && volume is { Problem.Length: > 0 } ? throw new NodeStreamException(volume.Problem) : volume;
+
+    private async Task<NodeVolume?> FindReplaceableAsync(string name, bool overwrite, CancellationToken cancellationToken) =>
+        await FindCopyableAsync(name, cancellationToken) is var volume && volume is { HasData: true } && !overwrite
+            ? throw new NodeStreamException($"volume {name} is not empty; use --force to replace its data")
+            : volume;
+
+    // A task that a manager has marked as ended may still be stopping.
+    private async Task RequireUnusedAsync(string name, CancellationToken cancellationToken)
+    {
+        if ((await engine.UsersAsync(name, cancellationToken)).FirstOrDefault(u => u.IsRunning) is { } user)
+        {
+            throw new NodeStreamException($"volume {name} is in use by container {user.Name}", isTransient: user.IsTask);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using Google.Protobuf;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Streams;
+using Verb = SwarmOrleans.Contracts.VolumeCommand.Types.Verb;
+
+namespace SwarmOrleans.Silo.LocalVolumes;
+
+/// <summary>The manager's side of the volume protocol.</summary>
+internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IVolumeAgents
+{
+    // Measuring or deleting millions of files takes minutes.
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(10);
+
+    public Task<NodeVolumes> InspectAsync(string nodeId, IEnumerable<string> volumes, bool measure, CancellationToken cancellationToken) =>
+        AskAsync<NodeVolumes>(nodeId, new VolumeCommand { Verb = Verb.Inspect, Volumes = { volumes }, Measure = measure }, cancellationToken);
+
+    public Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken) =>
+        AskAsync<Empty>(nodeId, new VolumeCommand { Verb = Verb.Remove, Volumes = { volume } }, cancellationToken);
+
+    public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
+    {
+        using var source = await streams.OpenAsync(sourceNodeId, VolumeStreams.Protocol, cancellationToken);
+        var exported = await BeginExportAsync(source, volume, isLive: false, cancellationToken);
+        return await ImportAsync(targetNodeId, new NodeVolume(exported) { Name = volume }, overwrite, source, progress, cancellationToken);
+    }
+
+    /// <summary>Sends a volume's archive to <paramref name="destination"/>.</summary>
+    public async Task ExportAsync(string nodeId, string volume, bool isLive, NodeStream destination, Action<int> progress, CancellationToken cancellationToken)
+    {
+        using var source = await streams.OpenAsync(nodeId, VolumeStreams.Protocol, cancellationToken);
+        await BeginExportAsync(source, volume, isLive, cancellationToken);
+        await source.RelayArchiveAsync(destination, progress, cancellationToken);
+    }
+
+    /// <summary>Stages the archive that <paramref name="source"/> sends.</summary>
+    public async Task<IStagedVolume> ImportAsync(string nodeId, NodeVolume volume, bool overwrite, NodeStream source, Action<int> progress, CancellationToken cancellationToken)
+    {
+        var target = await streams.OpenAsync(nodeId, VolumeStreams.Protocol, cancellationToken);
+        try
+        {
+            await target.SendAsync(new VolumeCommand { Verb = Verb.Import, Volumes = { volume.Name }, Labels = { volume.Labels }, Force = overwrite }, cancellationToken);
+            await target.RequestAsync<ArchiveSummary>(stop => source.RelayArchiveAsync(target, progress, stop), cancellationToken);
+            return new Staged(target);
+        }
+        catch
+        {
+            target.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<NodeVolume> BeginExportAsync(NodeStream source, string volume, bool isLive, CancellationToken cancellationToken)
+    {
+        await source.SendAsync(new VolumeCommand { Verb = Verb.Export, Volumes = { volume }, Force = isLive }, cancellationToken);
+        return await source.ReceiveAsync<NodeVolume>(cancellationToken);
+    }
+
+    private async Task<T> AskAsync<T>(string nodeId, VolumeCommand command, CancellationToken cancellationToken)
+        where T : IMessage<T>, new()
+    {
+        using var timeout = new CancellationTokenSource(ReplyTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            using var stream = await streams.OpenAsync(nodeId, VolumeStreams.Protocol, either.Token);
+            await stream.SendAsync(command, either.Token);
+            return await stream.ReceiveAsync<T>(either.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            throw new NodeStreamException($"node {nodeId} timed out", isTransient: true);
+        }
+    }
+
+    private sealed class Staged(NodeStream stream) : IStagedVolume
+    {
+        public async Task InstallAsync(CancellationToken cancellationToken)
+        {
+            await stream.SendAsync(new Empty(), cancellationToken);
+            await stream.ReceiveAsync<Empty>(cancellationToken);
+        }
+
+        public void Dispose() => stream.Dispose();
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using Grpc.Net.Client;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Streams;
+
+/// <summary>Opens byte streams to agents, from any manager.</summary>
+public interface INodeStreams
+{
+    /// <summary>A stream to the agent's handler for <paramref name="protocol"/>. Disposing it closes it.</summary>
+    /// <exception cref="NodeStreamException">The agent is unreachable or does not support streams.</exception>
+    Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken);
+}
+
+/// <summary>
+/// Offers a stream in the node's session and waits for its agent to dial back, or relays through the manager that has the session. Every hop is a connection of
+/// its own, so bulk data never queues in front of heartbeats or Raft.
+/// </summary>
+internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatcher, Func<string, GrpcChannel> dial, IIdSource ids, TimeProvider time) : INodeStreams
+{
+    private static readonly TimeSpan AttachTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly ConcurrentDictionary<(string NodeId, string OfferId), TaskCompletionSource<NodeStream>> _offers = new();
+
+    public async Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken)
+    {
+        var view = store.Current;
+        if (!NodeCapabilities.Streams.IsSupportedBy(view.Find<Node>(nodeId)))
+        {
+            throw new NodeStreamException($"{PeerName(nodeId)} does not support {NodeCapabilities.Streams.Feature}: it is a stock engine, an older swarmd, or not in the swarm");
+        }
+
+        var manager = view.Find<Manager>(view.Find<NodeSession>(nodeId)?.ManagerId ?? "") ?? throw NotConnected(nodeId);
+        if (manager.Id == store.ManagerId)
+        {
+            return await OfferAsync(nodeId, protocol, cancellationToken);
+        }
+
+        var channel = dial(manager.Addr);
+        var call = new NodeStreams.NodeStreamsClient(channel).Open(cancellationToken: CancellationToken.None);
+        var stream = new NodeStream(PeerName(nodeId), call.ResponseStream, call.RequestStream, channel.Dispose);
+        try
+        {
+            await stream.SendAsync(new StreamTarget { NodeId = nodeId, Protocol = protocol }, cancellationToken);
+            return stream;
+        }
+        catch
+        {
+            stream.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Opens a stream to an agent whose session this manager serves.</summary>
+    public async Task<NodeStream> OfferAsync(string nodeId, string protocol, CancellationToken cancellationToken)
+    {
+        var offer = new StreamOffer { Id = ids.NewId(), Protocol = protocol };
+        var attached = _offers[(nodeId, offer.Id)] = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (dispatcher.TryOfferStream(nodeId, offer))
+        {
+            await Task.WhenAny(attached.Task.WithinAsync(AttachTimeout, time, cancellationToken));
+        }
+
+        // Whoever removes the offer decides: a stream that has been attached must reach a caller who disposes it.
+        if (!_offers.TryRemove((nodeId, offer.Id), out _))
+        {
+            return await attached.Task;
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        throw NotConnected(nodeId);
+    }
+
+    /// <summary>Hands an agent's stream to the caller that waits for it; false if that node has no such offer.</summary>
+    public bool TryAttach(string nodeId, string offerId, NodeStream stream) => _offers.TryRemove((nodeId, offerId), out var waiting) && waiting.TrySetResult(stream);
+
+    public string PeerName(string nodeId) => $"node {store.Current.Find<Node>(nodeId)?.DisplayName() ?? nodeId}";
+
+    private NodeStreamException NotConnected(string nodeId) => new($"{PeerName(nodeId)} is not responding", isTransient: true);
+}
