@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>Prints the warnings in responses to service create and update requests.</summary>
+/// <summary>Prints the warnings in responses.</summary>
 internal sealed class WarningNotice(TextWriter error) : Interceptor
 {
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
@@ -21,6 +21,8 @@ internal sealed class WarningNotice(TextWriter error) : Interceptor
         {
             CreateServiceResponse created => created.Warnings,
             UpdateServiceResponse updated => updated.Warnings,
+            UpdateNodeResponse node => node.Warnings,
+            ListLocalVolumesResponse volumes => volumes.Warnings,
             _ => [],
         })
         {

@@ -72,6 +72,7 @@ internal static class ClusterCommands
             .Head("Orchestration settings")
             .Add("  Task history entries", (spec.Orchestration?.TaskHistoryRetentionLimit ?? 5).ToString(CultureInfo.InvariantCulture))
             .Add("  Placement strategy", spec.PlacementStrategy == Placement.Types.Strategy.Binpack ? "binpack" : "spread")
+            .Add("  Volume affinity", spec.VolumeAffinity == VolumeAffinity.Default ? "prefer" : spec.VolumeAffinity.ToString().ToLowerInvariant())
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
@@ -115,8 +116,9 @@ internal static class ClusterCommands
         var approval = new Option<bool?>("--join-approval") { Description = "require approval of new nodes with node accept; =false to disable" };
         var limit = new Option<string?>("--data-limit") { Description = "maximum size of the cluster state, such as 512m; 0 for no limit" };
         var strategy = new Option<string?>("--placement-strategy") { Description = "default placement strategy of services: spread or binpack" };
+        var affinity = new Option<string?>("--volume-affinity") { Description = "default volume affinity of services: prefer, require or none" };
         var revisions = new Option<uint?>("--revision-history") { Description = "number of revisions to keep per service; 0 for the default of 10" };
-        var command = new Command("update", "Update cluster settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, strategy, revisions };
+        var command = new Command("update", "Update cluster settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, strategy, affinity, revisions };
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -145,6 +147,12 @@ internal static class ClusterCommands
             if (result.GetValue(revisions) is { } count)
             {
                 spec.Orchestration.RevisionHistoryLimit = count;
+            }
+
+            if (result.GetValue(affinity) is { } policy)
+            {
+                spec.VolumeAffinity = VolumeAffinities.Parse(affinity.Name, policy);
+                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.LocalVolumes], cancellationToken);
             }
 
             spec.PlacementStrategy = result.GetValue(strategy) is { } word ? PlacementStrategies.Parse(strategy.Name, word) : spec.PlacementStrategy;

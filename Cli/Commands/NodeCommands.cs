@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.LocalVolumes;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Availability = SwarmOrleans.Contracts.NodeSpec.Types.Availability;
@@ -151,12 +152,19 @@ internal static class NodeCommands
         {
             Description = "stop all tasks at once, instead of following each service's update settings",
         };
+        var moveVolumes = new Option<bool>("--move-volumes") { Description = "first move the claimed local volumes, with their tasks, to other nodes" };
         var dryRun = PlanOutput.DryRun();
-        var command = BatchCommand.Command(globals, "drain", "Move all tasks off nodes and stop scheduling on them", "NODE", (result, name, cancellationToken) =>
-            result.GetValue(dryRun)
-                ? PlanOutput.PlanDrainAsync(globals, result, name, result.GetValue(force), cancellationToken)
-                : SetAsync(globals.Client(result), name, Availability.Drain, "was already drained", result.GetValue(force), cancellationToken));
+        var command = BatchCommand.Command(globals, "drain", "Move all tasks off nodes and stop scheduling on them", "NODE", async (result, name, cancellationToken) =>
+        {
+            // Volumes move first: if that fails or is interrupted, no task has been separated from its data.
+            var moves = result.GetValue(moveVolumes);
+            var moved = moves ? await ClaimCommands.MoveAllAsync(globals, result, name, result.GetValue(dryRun), cancellationToken) : [];
+            await (result.GetValue(dryRun)
+                ? PlanOutput.PlanDrainAsync(globals, result, name, result.GetValue(force), moved, cancellationToken)
+                : SetAsync(globals.Client(result), name, Availability.Drain, moves ? null : "was already drained", result.GetValue(force), cancellationToken));
+        });
         command.Add(force);
+        command.Add(moveVolumes);
         command.Add(dryRun);
         return command;
     }
@@ -166,12 +174,12 @@ internal static class NodeCommands
             SetAsync(globals.Client(result), name, availability, already, isForced: false, cancellationToken));
 
     private static Task SetAsync(
-        ControlRpc.ControlClient client, string name, Availability availability, string already, bool isForced, CancellationToken cancellationToken) => ChangeAsync(
+        ControlRpc.ControlClient client, string name, Availability availability, string? already, bool isForced, CancellationToken cancellationToken) => ChangeAsync(
         client,
         name,
         spec =>
         {
-            if (spec.Availability == availability && (!isForced || spec.ForceDrain))
+            if (already is not null && spec.Availability == availability && (!isForced || spec.ForceDrain))
             {
                 throw new CommandException($"Node {name} {already}");
             }

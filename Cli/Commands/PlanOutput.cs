@@ -34,11 +34,16 @@ internal static class PlanOutput
         Write(globals, result, response, new RepeatedField<ServicePlan> { response.Plan });
     }
 
-    public static async Task PlanDrainAsync(GlobalOptions globals, ParseResult result, string node, bool force, CancellationToken cancellationToken)
+    public static async Task PlanDrainAsync(
+        GlobalOptions globals, ParseResult result, string node, bool force, List<string> movedServiceIds, CancellationToken cancellationToken)
     {
         var request = new PlanDrainRequest { NodeId = (await Lookup.NodeAsync(globals.Client(result), node, cancellationToken)).Id, Force = force };
         var response = await globals.ExplainerClient(result).PlanDrainAsync(request, cancellationToken: cancellationToken);
-        Write(globals, result, response, response.Plans);
+        SpecFlags.Replace(response.Plans, [.. response.Plans.Where(p => !movedServiceIds.Contains(p.Service.Id))]);
+        if (response.Plans.Count > 0 || movedServiceIds.Count == 0)
+        {
+            Write(globals, result, response, response.Plans);
+        }
     }
 
     private static void Write(GlobalOptions globals, ParseResult result, IMessage response, RepeatedField<ServicePlan> plans)
@@ -68,6 +73,7 @@ internal static class PlanOutput
             .Add("Ports", Ports.Format(Ports.Of(plan.Service)))
             .Add("Update", outcome?.UpdateStatus is { } update ? $"{ServiceSummary.Format(update.State)}: {update.Message}" : "")
             .Add("Outcome", outcome?.Summary).Add("Truncated", plan.CutShort).WriteTo(output);
+        plan.Warnings.ToList().ForEach(warning => output.WriteLine($"Warning: {warning}"));
         WriteSteps(output, plan, showsIds);
         WriteNodes(output, plan, showsIds);
         if (outcome is not null)

@@ -69,6 +69,8 @@ internal static class ServiceSummary
             summary.Add(" Constraints", string.Join(", ", placement.Constraints));
         }
 
+        summary.Add(" Volume affinity", task.Placement is { VolumeAffinity: not VolumeAffinity.Default and var affinity } ? affinity.ToString().ToLowerInvariant() : "")
+            .Add(" Shares volumes", task.Placement?.ShareVolumes == true ? "yes" : "");
         if (task.Placement is { Strategy: not Placement.Types.Strategy.Default and var strategy })
         {
             summary.Add(" Strategy", strategy.ToString().ToLowerInvariant());

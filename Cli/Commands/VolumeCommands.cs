@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using SwarmOrleans.Cli.Commands.LocalVolumes;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Availability = SwarmOrleans.Contracts.VolumeSpec.Types.VolumeAvailability;
@@ -9,18 +10,27 @@ using Sharing = SwarmOrleans.Contracts.VolumeAccessMode.Types.Sharing;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl volume</c>: cluster volumes.</summary>
+/// <summary><c>swarmctl volume</c>, and its commands for cluster volumes.</summary>
 internal static class VolumeCommands
 {
-    public static Command Create(GlobalOptions globals) => new("volume", "Manage cluster volumes")
+    public static Command Create(GlobalOptions globals) => new("volume", "Manage local and cluster volumes")
     {
-        List(globals), CreateVolume(globals), Inspect(globals), Remove(globals),
         ClusterVolumeCommands.Update(globals), ClusterVolumeCommands.Detach(globals),
+        LocalVolumeListing.ExtendList(globals, List(globals)),
+        CreateVolume(globals),
+        LocalVolumeListing.ExtendInspect(globals, Inspect(globals)),
+        LocalVolumeListing.ExtendRemove(globals, Remove(globals)),
+        ClaimCommands.Move(globals),
+        ArchiveCommands.Backup(globals),
+        ArchiveCommands.Restore(globals),
+        ClaimCommands.Claim(globals),
+        ClaimCommands.Release(globals),
+        ClaimCommands.Cancel(globals),
     };
 
     private static Command List(GlobalOptions globals) => ListCommand.Create<Volume>(
         globals,
-        "volumes",
+        "cluster volumes, or local ones with --local",
         new TextTable("ID", "Name", "Group", "Driver", "Availability"),
         async (result, cancellationToken) =>
         {
@@ -116,7 +126,7 @@ internal static class VolumeCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return BatchCommand.Command(globals, "inspect", "Show details of cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of cluster volumes, or of local ones with --node", "VOLUME", async (result, name, cancellationToken) =>
         {
             var volume = await Lookup.VolumeAsync(globals.Client(result), name, cancellationToken);
             if (globals.IsJson(result))
@@ -143,7 +153,7 @@ internal static class VolumeCommands
     private static Command Remove(GlobalOptions globals)
     {
         var force = new Option<bool>("--force", "-f") { Description = "remove volumes without waiting for their driver" };
-        var command = BatchCommand.Command(globals, "remove", "Remove cluster volumes", "VOLUME", async (result, name, cancellationToken) =>
+        var command = BatchCommand.Command(globals, "remove", "Remove cluster volumes, or local ones with --node", "VOLUME", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var volume = await Lookup.VolumeAsync(client, name, cancellationToken);

@@ -33,6 +33,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             ["services", var id] when ServiceView.Of(view, id, now) is { } service => await OfServiceAsync(service, request.IsOperator, cancellationToken),
             ["nodes", var id] when NodeView.Of(view, id, leader) is { } node => await OfNodeAsync(node, request, cancellationToken),
             ["tasks", var id] when view.Find<SwarmTask>(id) is { } task => OfTask(view, task, now),
+            ["volumes"] => new PageContent("Volumes", typeof(Volumes.VolumesPage), new() { ["View"] = view }),
             ["files"] => new PageContent("Secrets and configs", typeof(FilesPage), new() { ["Files"] = FileList.Of(view) }),
             ["events"] => new PageContent("Events", typeof(EventsPage), new() { ["Events"] = changes.Events(), ["Max"] = SwarmChanges.MaxEvents }),
             _ => NotFound,

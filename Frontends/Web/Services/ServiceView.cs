@@ -22,6 +22,9 @@ public sealed class ServiceView
     /// <summary>Slots of the update under way, and how many of them are done; zero when there is none.</summary>
     public required (int Done, int Total) Update { get; init; }
 
+    /// <summary>Data that its tasks have left behind.</summary>
+    public required IReadOnlyList<string> VolumeWarnings { get; init; }
+
     public Service Service => Summary.Service;
 
     /// <summary>Null when there is no such service.</summary>
@@ -40,6 +43,7 @@ public sealed class ServiceView
             Summary = new ServiceSummary(service, ServiceStatuses.Of(id, service, tasks)) { Tasks = list.Tally },
             Explanation = ServiceExplainer.Explain(service, Explanations.InputOf(view, now)),
             Tasks = list,
+            VolumeWarnings = [.. LocalVolumeQueries.LeftBehindBy(view, service)],
             Revisions = [.. (progress?.Revisions ?? []).Reverse()],
             Update = progress?.Update is { Done: false } run ? (run.Slots.Count(s => s.SettledAt is not null), (int)run.Total) : (0, 0),
         };
