@@ -111,7 +111,8 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
             {
                 json.WriteStartObject();
                 json.WriteString("ID", created.Service.Id);
-                json.WriteNull("Warnings");
+                json.WritePropertyName("Warnings");
+                JsonSerializer.Serialize<string[]?>(json, created.Warnings.Count > 0 ? [.. created.Warnings] : null);
                 json.WriteEndObject();
             },
             StatusCodes.Status201Created);
@@ -142,7 +143,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         {
             json.WriteStartObject();
             json.WritePropertyName("Warnings");
-            JsonSerializer.Serialize<string[]?>(json, DockerSocketMount.IsNewAccess(service.Spec, updated.Service.Spec) ? [DockerSocketMount.Notice] : null);
+            JsonSerializer.Serialize<string[]?>(json, updated.Warnings.Count > 0 ? [.. updated.Warnings] : null);
             json.WriteEndObject();
         });
     }
