@@ -9,6 +9,9 @@ public sealed class SimulationTests
     public void Modes_ThreeManagersTenAgents_ComeToWhatWasAcknowledged() => new Campaign("modes", seed => new Scenario(Plot.Modes, seed).Run()).Run("1-40");
 
     [Fact]
+    public void Moves_UnderFaults_LeaveOneClaimedCompleteCopy() => new Campaign("moves", seed => new VolumeMoves(seed).Run()).Run("1-30");
+
+    [Fact]
     public void Managers_FiveManagersFiftyAgents_LoseNothingThatWasAcknowledged() =>
         new Campaign("managers", seed => new Scenario(Plot.ManagerLoss, seed).Run()).Run("1-30");
 

@@ -45,7 +45,7 @@ public sealed record ClaimChange(VolumeClaim? Old, VolumeClaim New, IReadOnlyLis
 
         return mark == Mark.Stale ? $"{demand.SlotName} starts on {node} with a stale copy of volume {claim.Volume}"
             : location is { Source: LocationSource.UnclaimedCopy, NodeIds.Count: > 1 }
-                ? $"volume {claim.Volume} has unclaimed copies on {VolumeMessages.Names(location.NodeIds, nodes)}; {demand.SlotName} uses the one on {node}"
+                ? $"volume {claim.Volume} has unclaimed copies on {VolumeMessages.Names(location.NodeIds, nodes)}; {demand.SlotName} uses one of them, see \"swarmctl volume ls --local\""
             : "";
     }
 }

@@ -61,6 +61,7 @@ internal sealed class SimManager(SimWorld world, string id)
             [
                 new AllocatorLoop(Store),
                 new SchedulerLoop(Store, Clock),
+                new LocalVolumeLoop(Store, world.LocalVolumes, Clock),
                 new ConstraintEnforcerLoop(Store, Clock),
                 new VolumeEnforcerLoop(Store, Clock),
                 new ReaperLoop(Store),

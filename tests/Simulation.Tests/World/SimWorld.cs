@@ -18,6 +18,7 @@ internal sealed class SimWorld
         Saboteur = new Saboteur(bug, Keyring);
         Group = new SimGroup(scheduler, seed, managers, Saboteur);
         Ids = new RandomIdSource(new Random(seed));
+        LocalVolumes = new SimLocalVolumes(this);
         Secrets = new SecretChecker(() => Time.Elapsed);
         Commits = new CommitWatch(
             new SwarmStore(new SwarmStoreOptions { ManagerId = "observer", BootId = "observer", Keyring = Keyring, TimeProvider = Time }),
@@ -52,6 +53,8 @@ internal sealed class SimWorld
     public List<SimClock> Clocks { get; } = [];
 
     public SimStorage Storage => field ??= new SimStorage(this);
+
+    public SimLocalVolumes LocalVolumes { get; }
 
     public IIdSource Ids { get; }
 

@@ -1,0 +1,76 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+
+namespace SwarmOrleans.Tests.Simulation.World;
+
+/// <summary>The machines' volumes and the agents' volume protocol. A volume's content is the number of the last write that it has.</summary>
+internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
+{
+    private readonly Dictionary<(string Node, string Volume), Staged> _staged = [];
+
+    public Dictionary<(string Node, string Volume), int> Content { get; } = [];
+
+    public HashSet<string> FullDisks { get; } = [];
+
+    public async Task<NodeVolumes> InspectAsync(string nodeId, IEnumerable<string> volumes, bool measure, CancellationToken cancellationToken)
+    {
+        await TravelAsync(nodeId, 20, cancellationToken);
+        return new NodeVolumes { FreeBytes = 1L << 40, Volumes = { volumes.Where(v => Content.ContainsKey((nodeId, v))).Select(v => new NodeVolume { Name = v, HasData = true }) } };
+    }
+
+    public async Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken)
+    {
+        await TravelAsync(nodeId, 20, cancellationToken);
+        Content.Remove((nodeId, volume));
+    }
+
+    public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
+    {
+        await TravelAsync(sourceNodeId, 50, cancellationToken);
+        if (world.Agents[sourceNodeId].Machine.Running.Any() || !Content.TryGetValue((sourceNodeId, volume), out var content))
+        {
+            throw new NodeStreamException("in use or missing", isTransient: true);
+        }
+
+        await TravelAsync(targetNodeId, 50, cancellationToken);
+        var staged = _staged[(targetNodeId, volume)] = new Staged(this, (targetNodeId, volume), content);
+        await TravelAsync(sourceNodeId, 2000, cancellationToken);
+        progress(1);
+        await TravelAsync(targetNodeId, 2000, cancellationToken);
+        return FullDisks.Contains(targetNodeId) ? throw new NodeStreamException("the disk is full")
+            : overwrite || !Content.ContainsKey((targetNodeId, volume)) ? staged
+            : throw new NodeStreamException("not empty");
+    }
+
+    private async Task TravelAsync(string nodeId, int milliseconds, CancellationToken cancellationToken)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(world.Group.Random.Next(1, milliseconds)), world.Time, cancellationToken);
+        if (world.Agents[nodeId] is { IsUp: false } or { IsIsolated: true })
+        {
+            throw new NodeStreamException($"lost the connection to {nodeId}", isTransient: true);
+        }
+    }
+
+    // The request arrives even if its manager has died meanwhile, and possibly very late.
+    private async Task DeliverAsync(Staged staged, (string Node, string Volume) target, int content)
+    {
+        await TravelAsync(target.Node, world.Group.Random.Next(5) == 0 ? 30_000 : 50, CancellationToken.None);
+        Content[target] = _staged[target] == staged ? content : throw new NodeStreamException("superseded", isTransient: true);
+    }
+
+    private sealed class Staged(SimLocalVolumes volumes, (string Node, string Volume) target, int content) : IStagedVolume
+    {
+        public async Task InstallAsync(CancellationToken cancellationToken)
+        {
+            var delivery = volumes.DeliverAsync(this, target, content);
+            await Task.WhenAny(delivery).OrCancelledAsync(cancellationToken);
+            await delivery;
+            await volumes.TravelAsync(target.Node, 500, cancellationToken);
+        }
+
+        public void Dispose()
+        {
+            // The agent may never see the stream close.
+        }
+    }
+}

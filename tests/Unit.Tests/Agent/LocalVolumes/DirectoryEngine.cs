@@ -1,0 +1,89 @@
+using System.Threading.Channels;
+using Google.Protobuf;
+using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.Streams;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.Streams;
+
+namespace SwarmOrleans.Tests.Unit.Agent.LocalVolumes;
+
+/// <summary>An engine whose volumes are temporary directories, with the real agent behind in-memory streams.</summary>
+internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisposable
+{
+    private readonly List<Task> _handlers = [];
+    private readonly LocalVolumeAgent _agent;
+
+    public DirectoryEngine() => _agent = new LocalVolumeAgent(this, "n", TimeProvider.System, NullLogger.Instance);
+
+    public string Root { get; } = Directory.CreateTempSubdirectory("volumes").FullName;
+
+    public List<VolumeUser> Users { get; } = [];
+
+    public bool WasMounted { get; set; }
+
+    public static (NodeStream Near, NodeStream Far) Pair()
+    {
+        var (up, down) = (new FramePipe(), new FramePipe());
+        return (new NodeStream("far", down, up, up.Close), new NodeStream("near", up, down, down.Close));
+    }
+
+    public string PathOf(string volume, string file = "") => Path.Combine(Root, volume, "_data", file);
+
+    public Task IdleAsync() => Task.WhenAny(Task.WhenAll(_handlers));
+
+    public Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken)
+    {
+        var (near, far) = Pair();
+        _handlers.Add(new StreamAcceptor(new Dictionary<string, Func<NodeStream, CancellationToken, Task>>(), NullLogger.Instance).ServeAsync(far, nodeId, _agent.ServeAsync));
+        return Task.FromResult(near);
+    }
+
+    public Task<(string Root, string UserMapping)> DescribeAsync(CancellationToken cancellationToken) => Task.FromResult((Root, ""));
+
+    public Task<VolumeInventory> ListAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new VolumeInventory { Local = { new DirectoryInfo(Root).GetFileSystemInfos().Select(f => f.Name) } });
+
+    public Task<NodeVolume?> FindAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(Directory.Exists(PathOf(name)) ? new NodeVolume { Name = name, Mountpoint = PathOf(name) } : null);
+
+    public Task<string> CreateAsync(string name, IDictionary<string, string> labels, CancellationToken cancellationToken) =>
+        Task.FromResult(Directory.CreateDirectory(PathOf(name)).FullName);
+
+    public Task RemoveAsync(string name, CancellationToken cancellationToken) => ToolProcess.OutputOfAsync("rm", ["-rf", Path.Combine(Root, name)], cancellationToken);
+
+    public Task<IReadOnlyList<VolumeUser>> UsersAsync(string name, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<VolumeUser>>(Users);
+
+    public Task<bool> WasMountedSinceAsync(string name, DateTimeOffset since, CancellationToken cancellationToken) => Task.FromResult(WasMounted);
+
+    public Task WaitForChangeAsync(TimeSpan interval, CancellationToken cancellationToken) => Task.Delay(interval, cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await IdleAsync();
+        Directory.Delete(Root, recursive: true);
+    }
+
+    private sealed class FramePipe : IAsyncStreamReader<StreamFrame>, IAsyncStreamWriter<StreamFrame>
+    {
+        private readonly Channel<byte[]> _frames = Channel.CreateUnbounded<byte[]>();
+
+        public StreamFrame Current { get; private set; } = new();
+
+        public WriteOptions? WriteOptions { get; set; }
+
+        public void Close() => _frames.Writer.TryComplete();
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            var hasNext = await _frames.Reader.WaitToReadAsync(cancellationToken);
+            Current = hasNext ? StreamFrame.Parser.ParseFrom(await _frames.Reader.ReadAsync(cancellationToken)) : Current;
+            return hasNext;
+        }
+
+        public Task WriteAsync(StreamFrame message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(StreamFrame message, CancellationToken cancellationToken) => _frames.Writer.WriteAsync(message.ToByteArray(), cancellationToken).AsTask();
+    }
+}
