@@ -134,6 +134,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             LocalVolumes = localVolumes,
             StreamHandlers =
             {
+                [DirectoryProbe.Protocol] = (stream, stop) => ProjectDirectoryHandler.ServeAsync(stream, docker, stop),
                 [VolumeStreams.Protocol] = (stream, stop) =>
                     localVolumes?.ServeAsync(stream, stop) ?? throw new NodeStreamException("access to volumes needs a Docker engine on a unix socket"),
             },

@@ -83,6 +83,11 @@ public sealed class TaskFiles
             // Tasks of several users have theirs in it: they pass through, and see nothing.
             Directory.CreateDirectory(_root);
             File.SetUnixFileMode(_root, RootMode);
+            if (Shipped.Count > 0)
+            {
+                ExecutableMount.Ensure(Directory.CreateDirectory(_directory, DirectoryMode).FullName);
+            }
+
             foreach (var directory in new[] { _directory, SecretsDirectory, ConfigsDirectory })
             {
                 Directory.CreateDirectory(directory, DirectoryMode);
@@ -112,7 +117,7 @@ public sealed class TaskFiles
         {
             if (_root.Length > 0 && Directory.Exists(_directory))
             {
-                Directory.Delete(_directory, recursive: true);
+                ExecutableMount.Delete(_directory);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -47,7 +47,7 @@ internal sealed class TaskInputs(DependencySet dependencies, string directory, F
 
         foreach (var path in Directory.GetDirectories(directory).ExceptBy(taskIds, Path.GetFileName))
         {
-            Directory.Delete(path, recursive: true);
+            ExecutableMount.Delete(path);
         }
     }
 }

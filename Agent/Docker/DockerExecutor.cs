@@ -59,6 +59,9 @@ public sealed partial class DockerExecutor : IExecutor
     /// <summary>Gives managers access to the engine's volumes. The engine must be on this machine.</summary>
     public LocalVolumes.LocalVolumeAgent CreateLocalVolumes(string nodeId, TimeProvider time, ILogger logger) => new(new DockerVolumes(_engine, time), nodeId, time, logger);
 
+    /// <summary>Whether the agent runs in a container of this engine.</summary>
+    internal async Task<bool> ContainsAgentAsync(CancellationToken cancellationToken) => await OwnContainer.InspectAsync(_engine.Client, cancellationToken) is not null;
+
     /// <summary>The version to speak with an engine that speaks up to <paramref name="newest"/> and down to <paramref name="oldest"/>.</summary>
     public static Version Agree(string newest, string? oldest)
     {

@@ -99,6 +99,7 @@ internal static class ManagerApi
         builder.Services.AddSingleton<ControlService>();
         builder.Services.AddSingleton<ExplainerService>();
         builder.Services.AddSingleton<StackService>();
+        builder.Services.AddSingleton(s => new ProjectDirectoryService(store, s.GetRequiredService<INodeStreams>(), options.TimeProvider));
         builder.Services.AddSingleton<WatchService>();
         builder.Services.AddSingleton<DispatcherService>();
         builder.Services.AddSingleton<CertificateAuthorityService>();
@@ -136,6 +137,7 @@ internal static class ManagerApi
         app.MapGrpcService<VolumeAttachmentService>();
         app.MapGrpcService<ExplainerService>();
         app.MapGrpcService<StackService>();
+        app.MapGrpcService<ProjectDirectoryService>();
         app.MapGrpcService<WatchService>();
         app.MapGrpcService<DispatcherService>();
         app.MapGrpcService<ResourceAllocatorService>();

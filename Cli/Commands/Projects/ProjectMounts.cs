@@ -57,7 +57,7 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     // A guess could put an empty volume in the place of a node's data, so every node that is asked must answer.
     private async Task<IReadOnlyList<DirectoryReport>> LocateAsync(MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, CancellationToken cancellationToken)
     {
-        if (Ships || (record.HasCopies && record.Directory is null))
+        if (Ships || (record is { HasCopies: true, Directory: null } && mounts.TrueForAll(m => record[m.Name] is not null)))
         {
             return [];
         }

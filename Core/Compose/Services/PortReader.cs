@@ -36,8 +36,10 @@ internal static class PortReader
         var mode = map.Word("mode", ("ingress", PortConfig.Types.PublishMode.Ingress), ("host", PortConfig.Types.PublishMode.Host)) ?? default;
         foreach (var port in ports)
         {
-            port.PublishMode = mode;
             port.HostIp = map.Parse("host_ip", Ports.HostAddress) ?? port.HostIp;
+
+            // The routing mesh is IPv4 only.
+            port.PublishMode = map.IsProject && port.HostIp.Contains(':', StringComparison.Ordinal) ? PortConfig.Types.PublishMode.Host : mode;
         }
 
         map.Ignore("ports.", "name", "app_protocol");

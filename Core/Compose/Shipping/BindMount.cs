@@ -42,7 +42,7 @@ internal sealed record BindMount(ServiceSpec Service, Mount Mount, string Source
 
     public MountException Refusal(string reason) => new($"cannot mount {Name} in service {Service.Annotations.Name}: {reason}");
 
-    private static string RelativeName(string directory, string source) =>
+    public static string RelativeName(string directory, string source) =>
         Path.GetRelativePath(directory, source) switch { ("." or ".." or ['.', '.', '/', ..]) and var outside => outside, var inside => $"./{inside}" };
 }
 

@@ -68,8 +68,9 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
     private (string Name, string Source)? VolumeOf(BindMount mount)
     {
         (string, string)? found = null;
-        for (var (name, source) = (mount.Name, mount.Source); name is { Length: > 0 } && source is not null; (name, source) = (Path.GetDirectoryName(name), Path.GetDirectoryName(source)))
+        for (var source = mount.Source; source is not null; source = Path.GetDirectoryName(source))
         {
+            var name = BindMount.RelativeName(project.Directory, source);
             if (record[name] == MountKind.Volume || mounts.Any(m => m.Name == name && m.IsWritableDirectory))
             {
                 found = (name, source);

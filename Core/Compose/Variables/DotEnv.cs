@@ -32,6 +32,7 @@ internal sealed partial class DotEnv
         try
         {
             text = TextFiles.Decode("env file", file, content);
+            text = text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
             while ((at += Blank().Match(text, at).Length) < text.Length)
             {
                 at += ReadStatement(Statement().Match(text, at));

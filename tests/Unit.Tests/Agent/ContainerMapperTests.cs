@@ -118,6 +118,13 @@ public sealed class ContainerMapperTests
     }
 
     [Fact]
+    public void MissingBindSource_IsCreatedByOldEnginesToo()
+    {
+        var mount = new Mount { Type = Mount.Types.Type.Bind, Source = "/a", Target = "/b", BindOptions = new() { Createmountpoint = true } };
+        Assert.Equal(["/a:/b:rw"], Map(s => s.Mounts.Add(mount), engine: Engine with { Api = new Version(1, 41) }).Host.Binds);
+    }
+
+    [Fact]
     public void OptionsOfTmpfs_ReachEveryEngine()
     {
         var host = Map(s => s.Mounts.Add(Tmpfs("""[["noexec"],["uid","1000"]]"""))).Host;

@@ -66,6 +66,22 @@ public sealed class StackWaitTests : IDisposable
     }
 
     [Fact]
+    public async Task JobThatFailsLate_IsReportedWithItsTask_AndFailsItsDependant()
+    {
+        _services["db"].Service.Spec.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        _services["web"].Service.DependencyWait = new DependencyWait { Service = "db" };
+        Put("web", TaskState.Running);
+        Put("db", TaskState.Running);
+        var wait = Wait("db");
+        Advance(60);
+        Assert.False(wait.IsCompleted);
+        _services["db"].Tasks[0].Status.State = TaskState.Failed;
+        Advance(6);
+        _thread.Finish(wait);
+        Assert.Equal([("db", "db.0"), ("web", null)], (await wait).Select(f => (f.Service, f.Task?.Id)));
+    }
+
+    [Fact]
     public void Screen_ShowsWhatFits()
     {
         var screen = new StackScreen(_shown, width: 12, height: 4);
@@ -90,10 +106,11 @@ public sealed class StackWaitTests : IDisposable
         });
     }
 
-    private Task<IReadOnlyList<ServiceFailure>> Wait() => new StackWait(
+    private Task<IReadOnlyList<ServiceFailure>> Wait(params string[] jobs) => new StackWait(
         (ids, _) => Task.FromResult<IReadOnlyList<ServiceState>>([.. _services.Values.Where(s => ids.Contains(s.Service.Id)).Select(s => new ServiceState(s.Service, [.. s.Tasks], [.. s.Tasks]))]),
         new StackLines(_shown),
-        _thread.Time).RunAsync(_services.Keys, TestContext.Current.CancellationToken);
+        _thread.Time)
+    { Jobs = [.. jobs] }.RunAsync(_services.Keys, TestContext.Current.CancellationToken);
 
     private void Advance(int seconds) => _thread.Advance(TimeSpan.FromSeconds(seconds));
 }

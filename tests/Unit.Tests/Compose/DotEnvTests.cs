@@ -14,6 +14,7 @@ public sealed class DotEnvTests
     [InlineData("A='$SHELL \\n \\''", "$SHELL \\n '")]
     [InlineData("\ufeffexport A = b#c # note\r\n", "b#c")]
     [InlineData("E=\nA=${E-unset}${E:-${N:-empty}}", "empty")]
+    [InlineData("A=1\rB=2\r", "1")]
     [InlineData("A", null)]
     public void Value_IsReadAsByCompose(string text, string? expected) => Assert.Equal(expected, Read(text).ValueOf("A"));
 

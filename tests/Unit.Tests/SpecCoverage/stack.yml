@@ -35,7 +35,7 @@ services:
     oom_score_adj: 1
     logging: {driver: local, options: {a: b}}
     networks: {default: {driver_opts: {a: b}}}
-    ports: [{target: 53, published: 54, protocol: udp, mode: host}]
+    ports: [{target: 53, published: 54, host_ip: 127.0.0.1, protocol: udp, mode: host}]
     deploy:
       endpoint_mode: dnsrr
       labels:

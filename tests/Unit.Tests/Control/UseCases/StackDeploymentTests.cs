@@ -155,6 +155,21 @@ public sealed class StackDeploymentTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task SilentRegistry_IsAWarningAfterTheTimeout()
+    {
+        var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
+        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(5)), time, null, (_, _, _) =>
+        {
+            time.Advance(TimeSpan.FromSeconds(5));
+            return new TaskCompletionSource<(string, IReadOnlyList<Platform>)>().Task;
+        });
+        var request = Request("one");
+        (request.ResolveImage, request.ResolveTimeout) = (DeployStackRequest.Types.ResolveImage.Always, new() { Seconds = 5 });
+
+        Assert.EndsWith("the registry did not answer within 5 s", Assert.Single(await deployments.PinImagesAsync(request, Stop)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task RemovedStack_IsGone_AndCanBeDeployedAgainAtOnce()
     {
         await DeployAsync(Request("one"));
