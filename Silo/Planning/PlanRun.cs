@@ -88,6 +88,7 @@ internal sealed class PlanRun : IAsyncDisposable
         await FollowAsync();
         await _placement.PlaceAsync(cancellationToken);
         await FollowAsync();
+        await _store.CommitAllAsync([.. PlannedDetaches.Of(_store.Current)], cancellationToken);
         await _store.CommitAllAsync([.. _store.Current.Tasks.OfService(_serviceId).Select(Act).OfType<StoreTransaction>()], cancellationToken);
         await FollowAsync();
 

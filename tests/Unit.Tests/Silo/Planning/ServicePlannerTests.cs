@@ -210,6 +210,21 @@ public sealed class ServicePlannerTests : IAsyncDisposable
         await _world.DisposeAsync();
     }
 
+    [Theory]
+    [InlineData("n1", 1UL)]
+    [InlineData("removed", 0UL)]
+    public async Task ClusterVolume_MovesInAPlan_UnlessItsNodeIsLost(string holder, ulong running)
+    {
+        await NodesAsync(2);
+        var target = _world.Store.Current.Find<Node>("n2")!.Clone();
+        target.Description.CsiInfo.Add(new NodeCSIInfo { PluginName = "loop", NodeId = "n2" });
+        await _world.CommitAsync(new StoreTransaction().Update(target).Create(VolumeSamples.On(VolumePublishStatus.Types.State.Published, holder)));
+
+        var response = await CreateAsync(ControlWorld.Spec("db", s => s.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Cluster, Source = "data", Target = "/d" })));
+
+        Assert.Equal(running, response.Outcome.Running);
+    }
+
     private ServicePlanner PlannerOf(Func<PlanBounds> bounds) => new(_world.Store, new RandomIdSource(new Random(5)), _world.Time) { Bounds = bounds };
 
     private Task<PlanServiceResponse> CreateAsync(ServiceSpec spec) => PlanAsync(new PlanServiceRequest { Spec = spec });
