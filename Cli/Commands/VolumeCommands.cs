@@ -73,6 +73,7 @@ internal static class VolumeCommands
 
             await AddSecretsAsync(client, spec, result.GetValue(secrets) ?? [], cancellationToken);
             var created = (await client.CreateVolumeAsync(new CreateVolumeRequest { Spec = spec }, cancellationToken: cancellationToken)).Volume;
+            await ClusterVolumeCommands.WarnOfMissingPluginAsync(globals, client, created, cancellationToken);
             globals.WriteResult(result, created, created.Id);
         });
         return command;

@@ -48,6 +48,16 @@ internal static class ClusterVolumeCommands
         return command;
     }
 
+    /// <summary>Creation runs in the background, so a misspelled driver would otherwise go unnoticed.</summary>
+    public static async Task WarnOfMissingPluginAsync(GlobalOptions globals, Contracts.Control.ControlClient client, Volume volume, CancellationToken cancellationToken)
+    {
+        var managers = (await client.ListNodesAsync(new() { Filters = new() { Roles = { NodeRole.Manager } } }, cancellationToken: cancellationToken)).Nodes;
+        if (string.Join(", ", managers.Where(n => volume.PluginOn(n) is null).Select(Lookup.NameOf)) is { Length: > 0 } names)
+        {
+            globals.Error.WriteLine($"Warning: CSI plugin {volume.Spec.Driver.Name} is not reported by manager {names}; check swarmctl volume inspect {volume.Spec.Annotations.Name}");
+        }
+    }
+
     private static async Task<Volume> DetachedAsync(Contracts.Control.ControlClient client, string volumeId, string nodeId, CancellationToken cancellationToken)
     {
         for (var poll = 0; ; poll++)
