@@ -56,7 +56,7 @@ calls() { uniq "$pool/vol-$1.log" | sed -n "s/Volume//; /$2/p" | xargs; }
 remove() { # NAME DOCKER...
   "${@:2}" service rm "$1" > /dev/null
   until_true 60 "$1 is released" "${@:2}" volume rm "$1"
-  until_true 60 'its storage is deleted' test ! -e "$pool/vol-$1.img"
+  until_true 60 'its storage is deleted' grep ^DeleteVolume "$pool/vol-$1.log"
   is 'the plugin rejected no call' "$(grep REJECTED "$pool/vol-$1.log")" ''
 }
 
@@ -108,6 +108,16 @@ STACK
   until_true 90 'the device moves with its data' prints '^written$' inside $((3 - from)) raw_disk 'head -c 7 /dev/disk'
   api 0 node update --availability active h$from > /dev/null
   remove raw_disk api 0
+}
+
+part_shared() {
+  swarm volume create shared --driver socket --type block --scope multi --sharing all > /dev/null
+  swarm service create --name shared --image "$image" --mode global --mount type=cluster,source=shared,target=/dev/disk > /dev/null
+  until_true 60 'it runs everywhere' prints 'shared .* 3/3' api 0 service ls
+  until_true 60 'three nodes have the volume' prints 'in use .3 nodes' api 0 volume ls --cluster
+  until_true 60 'one writes' prints '^ok$' inside 1 shared 'test -b /dev/disk && echo written | dd of=/dev/disk conv=fsync && echo ok'
+  until_true 60 'another reads' prints '^written$' inside 2 shared 'head -c 7 /dev/disk'
+  remove shared api 0
 }
 
 part_power_loss() {
@@ -193,6 +203,6 @@ if [ ! -d "$pool" ]; then
     restart_agent $host
   done
 fi
-[ $# -gt 0 ] || set -- managed socket block power_loss stock_worker docker_swarm
+[ $# -gt 0 ] || set -- managed socket block shared power_loss stock_worker docker_swarm
 for part; do echo "$part"; "part_$part"; done
 echo OK

@@ -17,10 +17,14 @@ internal sealed class Pool(string directory)
     public async Task<T> RunAsync<T>(string id, string nodeId, ServerCallContext context, Func<PoolVolume, Task<T>> call)
     {
         var entry = $"{Path.GetFileName(context.Method)} {nodeId}".TrimEnd();
+
+        // Calls for different nodes of a shared volume may overlap, and take turns.
+        await using var exclusive = TryLock(PathOf($"{id}@{nodeId}", "lock"));
+        await using var file = await LockAsync(PathOf(id, "json"), context.CancellationToken);
         try
         {
             Rules.Argument(id.Length > 0, "a volume id or name is required");
-            await using var file = Lock(id);
+            Rules.Require(exclusive is not null, StatusCode.Aborted, "another call for this volume and node is in progress");
             var volume = file.Length == 0 ? new PoolVolume() : (await JsonSerializer.DeserializeAsync<PoolVolume>(file))!;
             var response = await call(volume);
             file.SetLength(0);
@@ -35,15 +39,26 @@ internal sealed class Pool(string directory)
         }
     }
 
-    private FileStream Lock(string id)
+    private static async Task<FileStream> LockAsync(string path, CancellationToken cancellationToken)
+    {
+        FileStream? file;
+        while ((file = TryLock(path)) is null)
+        {
+            await Task.Delay(10, cancellationToken);
+        }
+
+        return file;
+    }
+
+    private static FileStream? TryLock(string path)
     {
         try
         {
-            return new FileStream(PathOf(id, "json"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException)
+        catch (IOException) when (File.Exists(path))
         {
-            throw new RpcException(new Status(StatusCode.Aborted, "another call for this volume is in progress"));
+            return null;
         }
     }
 

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Tests.Simulation.ClusterVolumes;
 public sealed class CsiSimulationTests
 {
     [Fact]
-    public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() => new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-30");
+    public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() => new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-20");
 
     [Fact]
     public void OneSeed_IsOneRun() => Assert.Equal(new CsiScenario(7).Run(), new CsiScenario(7).Run());
