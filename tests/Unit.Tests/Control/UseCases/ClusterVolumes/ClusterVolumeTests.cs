@@ -20,6 +20,10 @@ public sealed class ClusterVolumeTests : IAsyncDisposable
         await RefusedAsync(UseCaseError.FailedPrecondition, "upgrade swarmd on old", () => MountAsync("data"));
     }
 
+    [Fact]
+    public async Task OlderNode_CannotBecomeAManager_OnceAVolumeExists() =>
+        Assert.Contains("which volume data uses", ManagerCapabilities.AdmissionError(await _world.CreateAsync(VolumeSamples.On(default)), []), StringComparison.Ordinal);
+
     [Theory]
     [InlineData("")]
     [InlineData("data-{{.Task.Slot}}")]
