@@ -39,6 +39,7 @@ part_ports() {
 }
 
 part_access() {
+  engine 2 run --rm --privileged "$image" true || { echo "  skipped: needs an engine that can run privileged containers"; return; }
   create device --device /dev/zero:/dev/probe:r --shm-size 128m --pull-policy never "$image"
   create root --mode global --privileged --pid host --ipc host "$image"
   create gpu --gpus 64 "$image"

@@ -63,6 +63,14 @@ public sealed class HostAccessTests : ReconciledTest
     public Task BadValue_IsRefused(string flags, string message) => RefusedAsync($"create {flags} x", message);
 
     [Fact]
+    public async Task StackPlan_NamesTheFlagThatNoNodeHas()
+    {
+        await World.CreateAsync(ReadyNode("n1"));
+        await RunAsync("services: {a: {image: x, deploy: {labels: [swarmorleans.privileged=true]}}}", exitCode: 2, ["stack", "deploy", "--dry-run", "-c", "-", "t"]);
+        Assert.Contains("no node can run service t_a: missing swarmd flag --allow privileged on 1 node", LastError, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Node_OffersTheAllowedDevicesThatExist()
     {
         var root = Directory.CreateTempSubdirectory();

@@ -57,6 +57,9 @@ public sealed class StackDeployments(
         return request.PinAsync(store.Current, resolveImage, time, cancellationToken);
     }
 
+    /// <summary>Warnings about the services that a deployment changes.</summary>
+    public IEnumerable<string> WarningsOf(IEnumerable<StackChange> changes) => HostAccessWarnings.Of(store.Current, changes);
+
     /// <summary>Deploys on a trial, where nothing is in the way of the request.</summary>
     /// <returns>What changes.</returns>
     /// <exception cref="UseCaseException">It would be refused.</exception>
