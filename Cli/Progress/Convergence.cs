@@ -24,11 +24,11 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         var runsOnce = spec.Task?.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
         var iteration = service.JobStatus?.JobIteration?.Index ?? 0;
 
-        // Of the tasks in one place, the one that is to run longest, and of those the one that has the longest way to go.
+        // Of the tasks in one place, the one that is to run longest, and of those the one that has the longest way to go; then the newest.
         var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration)
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
-            .Select(g => g.MinBy(t => ((int)t.DesiredState, (int)t.Status.State))!)
+            .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt).MinBy(t => ((int)t.DesiredState, isJob ? t.Status.State : Progress(t)))!)
             .Where(t => isJob || !isGlobal || !HasLeft(t))
             .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob, runsOnce))).ToList();
         ulong? wanted = spec.ModeCase switch
@@ -39,6 +39,9 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         };
         return new Convergence((ulong)slots.Count(p => p.IsDone), wanted, slots, isJob);
     }
+
+    // All ends rank the same, so that an earlier success does not hide a later failure.
+    private static TaskState Progress(SwarmTask task) => task.Status.State > TaskState.Running ? TaskState.Complete : task.Status.State;
 
     // A global service has no task to wait for on a node that was drained or lost.
     private static bool HasLeft(SwarmTask task) => task.DesiredState >= TaskState.Shutdown && task.Status.State is not (TaskState.Complete or TaskState.Failed or TaskState.Rejected);

@@ -49,7 +49,7 @@ internal sealed class FailureWatch(TimeProvider time)
     private bool IsQuiet(Service service, List<SwarmTask> tasks)
     {
         var isQuiet = tasks.Where(t => t.DesiredState != TaskState.Remove && (t.Slot > 0 || _failed.Count > 0)).GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
-            .Any(s => s.All(t => t.Status?.State > TaskState.Running) && s.All(t => t.Status.State != TaskState.Complete));
+            .Any(s => s.All(t => t.Status?.State > TaskState.Running) && s.MaxBy(t => t.Meta?.CreatedAt)!.Status.State != TaskState.Complete);
         _quietSince = isQuiet ? _quietSince ?? time.GetTimestamp() : null;
         var timeout = service.Spec.Task.Restart is { Condition: RestartPolicy.Types.RestartCondition.None } && _failed.Count > 0 ? ReplacementTimeout
             : (service.Spec.Task.Restart?.Delay?.ToTimeSpan() ?? DefaultRestart) + RestartTimeout;

@@ -19,7 +19,7 @@ internal sealed class LineDisplay(TextWriter output) : IProgressDisplay
     private string _last = "";
 
     public static string Summary(Convergence progress) => progress.Wanted is { } wanted
-        ? $"{progress.Done} of {wanted} tasks {(progress.IsJob ? "completed" : "running")}"
+        ? $"{progress.Done} of {wanted} tasks {(progress is { IsJob: true } or { HasCompleted: true, Done: > 0 } ? "completed" : "running")}"
         : "no task yet";
 
     public void Show(Convergence progress, string note)

@@ -66,7 +66,7 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         {
             Path = project.Directory,
             Identity = DirectoryProbe.IdentityOf(project.Directory),
-            DataPaths = { mounts.Where(m => m is { IsOfProject: true, IsWritableDirectory: true }).Select(m => m.Source).Distinct() },
+            DataPaths = { mounts.Where(m => m is { IsOfProject: false } or { IsWritableDirectory: true } or { Type: SourceType.Missing }).Select(m => m.Source).Distinct() },
             NodeId = record.NodeId ?? "",
         };
         var reports = (await new ProjectDirectories.ProjectDirectoriesClient(globals.Connect(result)).LocateDirectoryAsync(request, cancellationToken: cancellationToken)).Nodes;
@@ -79,13 +79,16 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     {
         var located = reports.Where(r => r.HasDirectory).Select(r => r.NodeId).ToList();
         var tasks = deployed.SelectMany(s => s.Latest).Where(t => t.NodeId.Length > 0).ToLookup(t => t.NodeId, StringComparer.Ordinal);
-        var id = record.NodeId ?? nodes.Values.OrderByDescending(n => (located.Contains(n.Id), IsUsable(n), tasks[n.Id].Count(), n.Role == NodeRole.Manager))
+        var holders = reports.Where(r => !r.HasDirectory).SelectMany(r => r.DataPaths, (r, path) => (path, r.NodeId)).ToLookup(d => d.path, d => d.NodeId, StringComparer.Ordinal);
+        var unique = holders.Where(h => h.Count() == 1).ToLookup(h => h.Single(), h => h.Key, StringComparer.Ordinal);
+        var id = record.NodeId ?? nodes.Values.OrderByDescending(n => (located.Contains(n.Id), IsUsable(n), unique[n.Id].Count(), tasks[n.Id].Count(), n.Role == NodeRole.Manager))
             .ThenBy(n => n.Id, StringComparer.Ordinal).FirstOrDefault()?.Id ?? "";
         return new ProjectSite(id, NameOf(nodes, id), located.Contains(id))
         {
             Deployed = Relocates ? [] : [.. deployed.Select(s => s.Service.Spec)],
             Elsewhere = [.. tasks.Where(node => node.Key != id).SelectMany(node => node).Select(t => t.ServiceAnnotations?.Name ?? "").Distinct()],
-            ForeignData = reports.Where(r => !r.HasDirectory).SelectMany(r => r.DataPaths, (r, path) => (path, Node: NameOf(nodes, r.NodeId))).DistinctBy(d => d.path).ToDictionary(),
+            ForeignData = holders.ToDictionary(h => h.Key, h => NameOf(nodes, h.First()), StringComparer.Ordinal),
+            OnlyHere = [.. unique[id]],
         };
     }
 }

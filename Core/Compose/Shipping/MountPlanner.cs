@@ -58,7 +58,7 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
             || (!mount.Mount.Readonly && mount.Service.Replicated?.Replicas > 1);
         var isPlaced = mount.Service is { Global: not null } or { GlobalJob: not null } or { Task.Placement.Constraints.Count: > 0 };
         var runsElsewhere = mounts.Any(m => m.Overlaps(mount) && DeployedBind(m) is not null && site.Elsewhere.Contains(m.Service.Annotations.Name));
-        return isPlaced ? MountKind.AnyNode : record[mount.Name] ?? ((_bindsNew || isShared) && !runsElsewhere ? MountKind.Bound : MountKind.AnyNode);
+        return isPlaced ? MountKind.AnyNode : record[mount.Name] ?? ((_bindsNew || isShared || site.OnlyHere.Contains(mount.Source)) && !runsElsewhere ? MountKind.Bound : MountKind.AnyNode);
     }
 
     private Mount? DeployedBind(BindMount mount) => site.Deployed.Where(s => s.Annotations.Name == mount.Service.Annotations.Name)
@@ -92,16 +92,16 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
             throw mount.Refusal("the source does not exist; create it, or set bind.create_host_path");
         }
 
+        if (record[mount.Name] is null && site.ForeignData.TryGetValue(mount.Source, out var node))
+        {
+            throw mount.Refusal($"node {node} has other data in {mount.Source}; deploy from that node to use it, or pass --ship to start from this machine's copy");
+        }
+
         if (VolumeOf(mount) is not var (name, source))
         {
             return mounts.FirstOrDefault(m => m is { IsOfProject: true, IsWritableDirectory: true } && m.Overlaps(mount)) is { } inner
                 ? throw mount.Refusal($"a read-only copy would not show what is written to {inner.Name}; deploy from a node, or separate the directories")
                 : _shipper.Ship(mount);
-        }
-
-        if (record[name] is null && site.ForeignData.TryGetValue(source, out var node))
-        {
-            throw mount.Refusal($"node {node} has other data in {source}; deploy from that node to use it, or pass --ship to start from this machine's copy");
         }
 
         return _shipper.ToVolume(mount, name, source, mounts.Where(m => m.Type == SourceType.Missing && m.Source != source && BindMount.IsWithin(m.Source, source)));

@@ -14,6 +14,9 @@ internal sealed record ProjectSite(string NodeId, string NodeName, bool HasDirec
     /// <summary>The names of the deployed services that have tasks on other nodes.</summary>
     public IReadOnlyCollection<string> Elsewhere { get; init; } = [];
 
+    /// <summary>The paths at which this node has data, and no other.</summary>
+    public IReadOnlyCollection<string> OnlyHere { get; init; } = [];
+
     /// <summary>The paths at which a node has data that the client does not see, with that node's hostname.</summary>
     public IReadOnlyDictionary<string, string> ForeignData { get; init; } = new Dictionary<string, string>();
 }

@@ -94,6 +94,7 @@ public sealed class ComposeMountTests : ComposeTest
     [InlineData("'./noise:/n:ro'", "exceed 4 MiB compressed")]
     [InlineData("'./broken:/b'", "is a broken symbolic link")]
     [InlineData("'./data:/d'", "node n1 has other data")]
+    [InlineData("'./data:/d:ro'", "node n1 has other data")]
     public Task SourceThatCannotBeShipped_IsRefused(string mounts, string reason)
     {
         Services($"a: {{image: x, volumes: [{mounts}]}}");
@@ -108,6 +109,18 @@ public sealed class ComposeMountTests : ComposeTest
         }
 
         return FailsAsync(reason, Up);
+    }
+
+    [Fact]
+    public async Task HostDirectoryThatOneNodeHas_KeepsItsServiceThere()
+    {
+        Services("a: {image: x, volumes: ['/srv/media:/m:ro']}, b: {image: x, volumes: ['/srv/new:/n']}");
+        Files.Write("node/srv/media/film", "");
+        Directories.Root = $"{Files.Root}/node";
+
+        await DoAsync(Up);
+
+        Assert.Equal(["node.id==node1", ""], Constraints("a", "b"));
     }
 
     [Fact]

@@ -82,6 +82,21 @@ public sealed class StackWaitTests : IDisposable
     }
 
     [Fact]
+    public async Task ServiceThatRunsOnce_IsJudgedByItsLatestRun()
+    {
+        _services["db"].Service.Spec.Task.Restart = _services["web"].Service.Spec.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.OnFailure };
+        Put("web", TaskState.Failed);
+        Put("web", TaskState.Complete);
+        Put("db", TaskState.Complete);
+        Put("db", TaskState.Failed);
+        var wait = Wait();
+        Advance(17);
+        _thread.Finish(wait);
+        Assert.Equal("db", Assert.Single(await wait).Service);
+        Assert.Contains("web: 1 of 1 tasks completed", _shown.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Screen_ShowsWhatFits()
     {
         var screen = new StackScreen(_shown, width: 12, height: 4);
@@ -100,6 +115,7 @@ public sealed class StackWaitTests : IDisposable
         {
             Id = $"{service}.{tasks.Count}",
             Slot = 1,
+            Meta = new Meta { CreatedAt = new() { Seconds = tasks.Count } },
             SpecVersion = owner.SpecVersion,
             DesiredState = TaskState.Running,
             Status = new SwarmTaskStatus { State = state, Err = error },
