@@ -47,7 +47,11 @@ public sealed class SpecCoverageTests : CommandLineTest
     public async Task StackServices_AreTheSameThroughTheDockerApi()
     {
         await DeployStackAsync();
-        Assert.Equal(Stored, await RecreateFromDockerJsonAsync());
+
+        // Docker's port has no host address.
+        var expected = Stored.ConvertAll(s => s.Clone());
+        expected.SelectMany(s => s.Endpoint.Ports).ToList().ForEach(p => p.HostIp = "");
+        Assert.Equal(expected, await RecreateFromDockerJsonAsync());
     }
 
     [Fact]

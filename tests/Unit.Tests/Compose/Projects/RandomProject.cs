@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace SwarmOrleans.Tests.Unit.Compose;
 
 /// <summary>
-/// Writes a project with random env files, interpolation, overrides, <c>include</c> and <c>extends</c>. It avoids the inputs whose result in Compose depends on
-/// list or map syntax; docs/compose.md names them.
+/// Writes a project with random env files, interpolation, overrides, <c>include</c> and <c>extends</c>. It avoids the differences from Compose
+/// that docs/compose.md lists.
 /// </summary>
 internal sealed class RandomProject(Random random)
 {
@@ -55,7 +55,7 @@ internal sealed class RandomProject(Random random)
     {
         (string Key, string Value)[] keys =
         [
-            ("environment", Pick(List(() => Quote(Pick(Name(), $"{Name()}={Template()}"))), Map(name == "more" ? "7" : "null"))),
+            ("environment", Pick(Subset([.. Some(4, Name).Append("A").Distinct().Select(n => Quote(Pick(n, $"{n}={Template()}")))]), Map(name == "more" ? "7" : "null"))),
             ("env_file", Pick("a.env", "[b.env, a.env]", "[{path: none.env, required: false}, b.env]")),
             ("command", Command()),
             ("entrypoint", Command()),
