@@ -69,11 +69,11 @@ internal sealed class CsiScenario(int seed, bool fences = true)
         await ServicesOf(store).CreateAsync(new() { Annotations = new() { Name = name }, Task = task, Replicated = new() { Replicas = 1 }, Update = update }, default);
     }
 
-    private Task MoveAsync(ISwarmStore store, string name)
+    private async Task MoveAsync(ISwarmStore store, string name)
     {
         var service = View.FindByName<Service>(name)!.Clone();
         service.Spec.Task.Placement = new Placement { Constraints = { $"node.labels.{SimMachines.Zone}=={Pick(["a", "b"])}" } };
-        return ServicesOf(store).UpdateAsync(service.Id, service.Meta.Version, service.Spec, default, default);
+        await ServicesOf(store).UpdateAsync(service.Id, service.Meta.Version, service.Spec, default, default);
     }
 
     private Task SetAsync(ISwarmStore store, string name, Availability availability)
