@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Times "swarmctl volume move" between two workers beside "tar | nc" between the same hosts. As root; needs netcat-openbsd and what tests/networks/hosts.sh needs.
-#   benchmarks/volume-move.sh [ROUNDS]
+#   benchmarks/volume-move.sh [ROUNDS]    needs 10 GiB of disk space, and 3 more per round
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-move}
@@ -40,8 +40,6 @@ compare() {
   done
   awk -v name="$1" -v ours="$(median "${ours[@]}")" -v piped="$(median "${piped[@]}")" -v synced="$(median "${synced[@]}")" -v memory="$(memory)" 'BEGIN {
     printf "%s: move %d ms; tar | nc %d ms (ratio %.2f), with sync %d ms (ratio %.2f); peak MiB of manager, source, target:%s\n", name, ours, piped, ours / piped, synced, ours / synced, memory }'
-  rm -rf "${lab:?}/engine2/$1"-*
-  engine 1 volume rm "$1" > /dev/null
 }
 
 use_lab > /dev/null

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Agent.LocalVolumes;
 internal static class GnuTar
 {
     // SELinux labels belong to the node.
-    private static readonly string[] Common = ["--file=-", "--blocking-factor=128", "--numeric-owner", "--xattrs", "--xattrs-include=*", "--xattrs-exclude=security.selinux"];
+    private static readonly string[] Common = ["--file=-", "--blocking-factor=512", "--numeric-owner", "--xattrs", "--xattrs-include=*", "--xattrs-exclude=security.selinux"];
 
     // A socket is useless without its process.
     private static readonly string[] Create = ["--create", "--format=posix", "--sparse", "--pax-option=delete=atime,delete=ctime", "--warning=no-file-ignored"];

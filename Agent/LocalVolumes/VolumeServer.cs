@@ -7,6 +7,8 @@ namespace SwarmOrleans.Agent.LocalVolumes;
 /// <summary>The agent's side of the volume protocol. It checks again what the manager has checked, because containers start without the swarm too.</summary>
 internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, TimeProvider time)
 {
+    private static readonly TimeSpan SyncInterval = TimeSpan.FromMilliseconds(500);
+
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<VolumeCommand>(cancellationToken);
@@ -71,9 +73,7 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
 
     private async Task ImportAsync(string name, VolumeCommand command, string staged, NodeStream stream, CancellationToken cancellationToken)
     {
-        using var directory = VolumeFiles.OpenDirectory(staged);
-        var summary = await GnuTar.ReceiveAsync(staged, stream, cancellationToken);
-        await VolumeFiles.SyncAsync(directory);
+        var summary = await ExtractAsync(staged, stream, cancellationToken);
 
         // A move notes that it may overwrite the volume once this reply arrives.
         await FindReplaceableAsync(name, command.Force, cancellationToken);
@@ -84,6 +84,23 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
         await RequireUnusedAsync(name, cancellationToken);
         VolumeFiles.Install(staged, target);
         await stream.SendAsync(new Empty(), cancellationToken);
+    }
+
+    // Syncing meanwhile keeps the disk busy, so that little is left for the final sync.
+    private async Task<ArchiveSummary> ExtractAsync(string staged, NodeStream stream, CancellationToken cancellationToken)
+    {
+        // Each descriptor is told of a write error once, so only the final sync uses the first.
+        using var final = VolumeFiles.OpenDirectory(staged);
+        using var interim = VolumeFiles.OpenDirectory(staged);
+        var extraction = GnuTar.ReceiveAsync(staged, stream, cancellationToken);
+        while (!await Task.WhenAny(extraction).WithinAsync(SyncInterval, time, CancellationToken.None))
+        {
+            await Task.WhenAny(VolumeFiles.SyncAsync(interim));
+        }
+
+        var summary = await extraction;
+        await VolumeFiles.SyncAsync(final);
+        return summary;
     }
 
     private async Task<NodeVolume?> FindAsync(string name, CancellationToken cancellationToken)

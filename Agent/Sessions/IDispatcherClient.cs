@@ -46,8 +46,8 @@ public interface IManagerLink : IAsyncDisposable
     /// <summary>Calls to it beyond the dispatcher's; null where there are none.</summary>
     Grpc.Core.CallInvoker? Invoker => null;
 
-    /// <summary>Another connection to the same manager; null where there are none.</summary>
-    IManagerLink? Redial() => null;
+    /// <summary>Accepts its offer of a stream, on a new connection.</summary>
+    Task<NodeStream> AttachAsync(StreamOffer offer, CancellationToken cancellationToken) => throw new NodeStreamException("this link has no streams");
 
     /// <summary>Its log broker; null where nobody reads logs.</summary>
     ILogClient? Logs => null;

@@ -21,10 +21,7 @@ internal sealed partial class StreamAcceptor(IReadOnlyDictionary<string, Func<No
             var handler = _running.Count >= MaxStreams
                 ? (_, _) => throw new NodeStreamException($"a node serves at most {MaxStreams} streams at once", isTransient: true)
                 : handlers.GetValueOrDefault(offer.Protocol) ?? ((_, _) => throw new NodeStreamException($"its agent does not serve {offer.Protocol}"));
-            if (link.Redial() is { } connection)
-            {
-                _running.Add(AttachAsync(connection, offer, message.Node?.Description?.Hostname ?? "", handler));
-            }
+            _running.Add(AttachAsync(link, offer, message.Node?.Description?.Hostname ?? "", handler));
         }
     }
 
@@ -55,21 +52,16 @@ internal sealed partial class StreamAcceptor(IReadOnlyDictionary<string, Func<No
         await stream.DrainAsync(_life.Token);
     }
 
-    private async Task AttachAsync(IManagerLink connection, StreamOffer offer, string node, Func<NodeStream, CancellationToken, Task> handler)
+    private async Task AttachAsync(IManagerLink link, StreamOffer offer, string node, Func<NodeStream, CancellationToken, Task> handler)
     {
-        await using (connection)
+        try
         {
-            var call = new NodeStreams.NodeStreamsClient(connection.Invoker).Attach(cancellationToken: _life.Token);
-            using var stream = new NodeStream("the manager", call.ResponseStream, call.RequestStream, call.Dispose);
-            try
-            {
-                await stream.SendAsync(offer, _life.Token);
-                await ServeAsync(stream, node, handler);
-            }
-            catch (Exception e) when (e is NodeStreamException || _life.IsCancellationRequested)
-            {
-                // The manager sees the broken stream and reports it.
-            }
+            using var stream = await link.AttachAsync(offer, _life.Token);
+            await ServeAsync(stream, node, handler);
+        }
+        catch (Exception e) when (e is NodeStreamException || _life.IsCancellationRequested)
+        {
+            // The manager sees the broken stream and reports it.
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed partial class ManagerSupervisor(
         {
             await using var manager = await starting;
             await using var console = await ConsoleHost.StartAsync(options, manager.Store, loggers, serving.Token);
-            managers.Local = new LocalManager(options.ControlSocket, options.AdvertiseRemoteApi.ToString(), () => manager.IsServing);
+            managers.Local = new LocalManager(options.ControlSocket, options.AdvertiseRemoteApi.ToString(), () => manager.IsServing, options.ListenRemoteApi);
             local.Manager = manager.Api;
             _settled.TrySetResult();
             using var gauges = new ManagerGauges(manager.Store);

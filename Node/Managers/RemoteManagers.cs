@@ -58,7 +58,7 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
         var local = Local;
         if (!remoteOnly && local is not null && (local.IsServing() || Addresses.All(a => a == local.Address)))
         {
-            return new ManagerLink("this node", () => UnixSocketChannel.Open(local.Socket));
+            return new ManagerLink("this node", local.StreamAddress, _security, UnixSocketChannel.Open(local.Socket));
         }
 
         string address;
@@ -73,7 +73,7 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
             (address, _failed) = (picked, null);
         }
 
-        return new ManagerLink(address, () => GrpcChannel.ForAddress(
+        return new ManagerLink(address, address, _security, GrpcChannel.ForAddress(
             $"https://{address}",
             new GrpcChannelOptions { HttpHandler = _security.CreateHandler(), DisposeHttpClient = true, MaxReceiveMessageSize = null }));
     }
@@ -106,13 +106,8 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
         }
     }
 
-    private sealed class ManagerLink(string address, GrpcChannel channel, Func<GrpcChannel> dial) : IManagerLink, IAuthorityLink
+    private sealed class ManagerLink(string address, string streamAddress, SecurityConfig security, GrpcChannel channel) : IManagerLink, IAuthorityLink
     {
-        public ManagerLink(string address, Func<GrpcChannel> dial)
-            : this(address, dial(), dial)
-        {
-        }
-
         public string Address => address;
 
         public CallInvoker Invoker { get; } = channel.CreateCallInvoker();
@@ -121,7 +116,8 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
 
         public ILogClient Logs { get; } = new GrpcLogClient(channel.CreateCallInvoker());
 
-        public IManagerLink Redial() => new ManagerLink(address, dial);
+        public Task<NodeStream> AttachAsync(StreamOffer offer, CancellationToken cancellationToken) =>
+            security.DialAsync(streamAddress, new StreamHello { Attach = offer }, "the manager", cancellationToken);
 
         public ValueTask DisposeAsync()
         {

@@ -41,8 +41,7 @@ public sealed class PeerChannels(SecurityConfig security) : IDisposable
         }
     }
 
-    /// <summary>A channel with its own connection, which the caller disposes.</summary>
-    internal GrpcChannel Create(string address) => GrpcChannel.ForAddress(
+    private GrpcChannel Create(string address) => GrpcChannel.ForAddress(
         $"https://{address}",
         new GrpcChannelOptions
         {

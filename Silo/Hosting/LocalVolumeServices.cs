@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
@@ -12,8 +11,8 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <summary>Registers streams to agents, and the local volume services on top of them.</summary>
 internal static class LocalVolumeServices
 {
-    // Enough for the descriptions of all of a node's volumes.
-    private const int LargestFrame = 8 << 20;
+    // Enough for the names of all of a node's volumes.
+    private const int LargestReport = 4 << 20;
 
     public static void AddLocalVolumes(this IServiceCollection services, ManagerOptions options, ISwarmStore store, NodeStreamBroker streams, IIdSource ids)
     {
@@ -21,16 +20,8 @@ internal static class LocalVolumeServices
         var operations = new VolumeOperations(store, agents, ids);
         services.AddSingleton<INodeStreams>(streams);
         services.AddSingleton<IVolumeAgents>(agents);
-        services.AddSingleton(new NodeStreamService(streams, options.Security));
         services.AddSingleton(new LocalVolumeService(
             new LocalVolumeCatalog(store, agents), operations, new VolumeArchives(store, operations, agents, options.TimeProvider), options.Security));
-        services.AddGrpc().AddServiceOptions<NodeStreamService>(o => o.MaxReceiveMessageSize = LargestFrame)
-            .AddServiceOptions<LocalVolumeService>(o => o.MaxReceiveMessageSize = LargestFrame);
-    }
-
-    public static void MapLocalVolumes(this WebApplication app)
-    {
-        app.MapGrpcService<NodeStreamService>();
-        app.MapGrpcService<LocalVolumeService>();
+        services.AddGrpc().AddServiceOptions<LocalVolumeService>(o => o.MaxReceiveMessageSize = LargestReport);
     }
 }

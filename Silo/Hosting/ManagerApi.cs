@@ -49,6 +49,7 @@ internal static class ManagerApi
         // The empty one: the others look for settings in files, and watch a directory for them.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(options.LoggerFactory);
+        var streams = new NodeStreamBroker(store, dispatcher, options.Security, RandomIdSource.Secure, options.TimeProvider);
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
@@ -62,7 +63,7 @@ internal static class ManagerApi
             // Twice that much, since what was read of the connection's window is given back only when it comes to half of it.
             kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindow;
             kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindow * (LogListener.MaxLogs + 28);
-            kestrel.Listen(options.ListenRemoteApi, o => o.UseSwarm(options.Security, listener, connections, silos));
+            kestrel.Listen(options.ListenRemoteApi, o => o.UseSwarm(options.Security, listener, connections, silos, new StreamEndpoint(streams, store, options.TimeProvider).ServeAsync));
             kestrel.ListenUnixSocket(options.ControlSocket, UseControlSocket);
         });
         var ids = RandomIdSource.Secure;
@@ -111,7 +112,7 @@ internal static class ManagerApi
         builder.Services.AddSingleton(new UsageService(store, usages, peers, options.TimeProvider));
         builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
-        builder.Services.AddLocalVolumes(options, store, new NodeStreamBroker(store, dispatcher, peers.Create, ids, options.TimeProvider), ids);
+        builder.Services.AddLocalVolumes(options, store, streams, ids);
         builder.Services.AddSingleton<LockingService>();
         builder.Services.AddSingleton(new LoginService(new UserLogins(store, options.TimeProvider)));
         builder.Services.AddSingleton(new BackupService(store, options));
@@ -148,7 +149,7 @@ internal static class ManagerApi
         app.MapGrpcService<UsageService>();
         app.MapGrpcService<HistoryService>();
         app.MapTaskLogs();
-        app.MapLocalVolumes();
+        app.MapGrpcService<LocalVolumeService>();
         app.MapGrpcService<LockingService>();
         app.MapGrpcService<LoginService>();
         app.MapGrpcService<BackupService>();

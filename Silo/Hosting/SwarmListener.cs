@@ -15,7 +15,7 @@ using SwarmOrleans.Silo.Group;
 
 namespace SwarmOrleans.Silo.Hosting;
 
-/// <summary>The remote API's listener: gRPC, Raft and the traffic between silos behind one mutually authenticated port.</summary>
+/// <summary>The remote API's listener: gRPC, Raft, node streams and the traffic between silos behind one mutually authenticated port.</summary>
 public static class SwarmListener
 {
     // Agents send a heartbeat every five seconds: only who is silent is asked.
@@ -28,8 +28,10 @@ public static class SwarmListener
     /// <param name="raft">Takes connections of Raft; null to refuse them.</param>
     /// <param name="peers">Knows who may speak Raft, and ends connections of removed nodes; null to let everybody with a certificate.</param>
     /// <param name="silos">Takes connections of silos; null to refuse them.</param>
+    /// <param name="streams">Serves node streams; null to refuse them.</param>
     public static void UseSwarm(
-        this ListenOptions options, SecurityConfig security, RaftListener? raft, PeerConnections? peers = null, SiloLink? silos = null)
+        this ListenOptions options, SecurityConfig security, RaftListener? raft, PeerConnections? peers = null, SiloLink? silos = null,
+        Func<Stream, PeerIdentity, CancellationToken, Task>? streams = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Protocols = HttpProtocols.Http2;
@@ -41,6 +43,7 @@ public static class SwarmListener
         [
             .. raft is null ? (SslApplicationProtocol[])[] : [new SslApplicationProtocol(RaftListener.Protocol)],
             .. silos is null ? (SslApplicationProtocol[])[] : [new SslApplicationProtocol(SiloLink.Protocol)],
+            .. streams is null ? (SslApplicationProtocol[])[] : [new SslApplicationProtocol(StreamDialer.Protocol)],
             SslApplicationProtocol.Http2,
         ];
         options.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(security.ServerOptions(protocols)) });
@@ -49,6 +52,7 @@ public static class SwarmListener
         {
             RaftListener.Protocol when raft is not null => ServeRaftAsync(connection, raft, peers),
             SiloLink.Protocol when silos is not null => ServeSiloAsync(connection, silos, peers),
+            StreamDialer.Protocol when streams is not null => ServeAsync(connection, c => ServeStreamAsync(c, streams), peers),
             "" => ServeWithoutAlpnAsync(connection, next, peers),
             _ => ServeAsync(connection, next, peers),
         });
@@ -87,6 +91,17 @@ public static class SwarmListener
         {
             await silos.HandleAsync(connection);
         }
+    }
+
+    private static async Task ServeStreamAsync(ConnectionContext connection, Func<Stream, PeerIdentity, CancellationToken, Task> serve)
+    {
+        if (PeerOf(connection) is { } peer)
+        {
+            await serve(connection.Features.GetRequiredFeature<ISslStreamFeature>().SslStream, peer, connection.ConnectionClosed);
+        }
+
+        // A graceful close would wait for a peer that has stopped reading.
+        connection.Abort();
     }
 
     private static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, PeerConnections? peers)

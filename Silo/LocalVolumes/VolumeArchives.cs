@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
@@ -55,7 +56,7 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
     }
 
     // The labels that a task would have created the volume with, such as its stack's.
-    private IDictionary<string, string> LabelsOf(VolumeOperation restore) => restore.ServiceIds.Select(store.Current.Find<Service>)
+    private MapField<string, string> LabelsOf(VolumeOperation restore) => restore.ServiceIds.Select(store.Current.Find<Service>)
         .SelectMany(s => s?.Spec.Task.Container?.Mounts ?? []).FirstOrDefault(m => m.Source == restore.Volumes[0])?.VolumeOptions?.Labels ?? [];
 
     private async Task<VolumeOperation> WhileStoppedAsync(

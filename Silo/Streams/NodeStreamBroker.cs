@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Grpc.Net.Client;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Store;
 
@@ -10,7 +10,7 @@ namespace SwarmOrleans.Silo.Streams;
 /// <summary>Opens byte streams to agents, from any manager.</summary>
 public interface INodeStreams
 {
-    /// <summary>A stream to the agent's handler for <paramref name="protocol"/>. Disposing it closes it.</summary>
+    /// <summary>A stream to the agent's handler for <paramref name="protocol"/>. Disposing it discards unsent frames, so a protocol ends with a reply from the agent.</summary>
     /// <exception cref="NodeStreamException">The agent is unreachable or does not support streams.</exception>
     Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken);
 }
@@ -19,7 +19,7 @@ public interface INodeStreams
 /// Offers a stream in the node's session and waits for its agent to dial back, or relays through the manager that has the session. Every hop is a connection of
 /// its own, so bulk data never queues in front of heartbeats or Raft.
 /// </summary>
-internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatcher, Func<string, GrpcChannel> dial, IIdSource ids, TimeProvider time) : INodeStreams
+internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatcher, SecurityConfig security, IIdSource ids, TimeProvider time) : INodeStreams
 {
     private static readonly TimeSpan AttachTimeout = TimeSpan.FromSeconds(15);
 
@@ -34,24 +34,9 @@ internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatc
         }
 
         var manager = view.Find<Manager>(view.Find<NodeSession>(nodeId)?.ManagerId ?? "") ?? throw NotConnected(nodeId);
-        if (manager.Id == store.ManagerId)
-        {
-            return await OfferAsync(nodeId, protocol, cancellationToken);
-        }
-
-        var channel = dial(manager.Addr);
-        var call = new NodeStreams.NodeStreamsClient(channel).Open(cancellationToken: CancellationToken.None);
-        var stream = new NodeStream(PeerName(nodeId), call.ResponseStream, call.RequestStream, channel.Dispose);
-        try
-        {
-            await stream.SendAsync(new StreamTarget { NodeId = nodeId, Protocol = protocol }, cancellationToken);
-            return stream;
-        }
-        catch
-        {
-            stream.Dispose();
-            throw;
-        }
+        return await (manager.Id == store.ManagerId
+            ? OfferAsync(nodeId, protocol, cancellationToken)
+            : security.DialAsync(manager.Addr, new StreamHello { Relay = new StreamTarget { NodeId = nodeId, Protocol = protocol } }, PeerName(nodeId), cancellationToken));
     }
 
     /// <summary>Opens a stream to an agent whose session this manager serves.</summary>

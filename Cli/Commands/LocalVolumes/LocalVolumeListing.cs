@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Google.Protobuf.Collections;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -82,5 +83,5 @@ internal static class LocalVolumeListing
 
     private static string SizeOf(LocalVolume volume) => volume.HasSizeBytes ? Text.Size(volume.SizeBytes) : "";
 
-    private static string Short(IList<string> names) => string.Join(", ", names.Take(3)) + (names.Count > 3 ? $" and {names.Count - 3} more" : "");
+    private static string Short(RepeatedField<string> names) => string.Join(", ", names.Take(3)) + (names.Count > 3 ? $" and {names.Count - 3} more" : "");
 }

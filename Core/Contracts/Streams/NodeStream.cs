@@ -5,7 +5,7 @@ namespace SwarmOrleans.Contracts;
 
 /// <summary>
 /// One end of a byte stream with control messages. A write waits while the other end does not read. One read and one write may be in progress at a time.
-/// Every failure is a <see cref="NodeStreamException"/>.
+/// Data that was read is valid until the next read. Every failure is a <see cref="NodeStreamException"/>.
 /// </summary>
 /// <param name="peer">The other end, for error messages.</param>
 /// <param name="reader">Incoming frames.</param>
@@ -13,8 +13,16 @@ namespace SwarmOrleans.Contracts;
 /// <param name="close">Releases the transport.</param>
 public sealed class NodeStream(string peer, IAsyncStreamReader<StreamFrame> reader, IAsyncStreamWriter<StreamFrame> writer, Action? close = null) : IDisposable
 {
-    /// <summary>The size of a full data frame. It keeps frames off the large object heap.</summary>
-    public const int FrameBytes = 64 << 10;
+    /// <summary>The size of a full data frame.</summary>
+    public const int FrameBytes = 256 << 10;
+
+    /// <summary>A stream that has a connection to itself.</summary>
+    public static NodeStream Over(Stream connection, string peer, TimeProvider time, Action close)
+    {
+        var (frames, life) = (new FrameConnection(connection, time), new CancellationTokenSource());
+        _ = frames.PingAsync(life.Token);
+        return new NodeStream(peer, frames, frames, life.Cancel + close);
+    }
 
     /// <summary>The next frame, whatever its kind; null once the other end has closed the stream.</summary>
     public async ValueTask<StreamFrame?> ReadFrameAsync(CancellationToken cancellationToken)
@@ -119,7 +127,7 @@ public sealed class NodeStream(string peer, IAsyncStreamReader<StreamFrame> read
 
     private NodeStreamException Unexpected(StreamFrame? frame) => frame switch
     {
-        null => new($"{peer} closed the stream", isTransient: true),
+        null => new($"lost the connection to {peer}", isTransient: true),
         { Error: { } error } => new(error.Text, error.Transient),
         _ => new($"{peer} sent an unexpected {frame.ContentCase} frame"),
     };

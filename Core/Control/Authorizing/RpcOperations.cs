@@ -53,7 +53,6 @@ public static class RpcOperations
         (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
-        (Operation.Administer, Ours + "NodeStreams", "Open Attach"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
 
     /// <summary>Looks up a method by its full name, <c>/package.Service/Method</c>.</summary>

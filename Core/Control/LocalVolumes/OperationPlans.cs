@@ -142,7 +142,8 @@ internal static class OperationPlans
 
     // A claim outlives its mount. Those of a removed service are taken as they are.
     private static bool IsMounted(StoreView view, VolumeClaim claim) => claim.Role != VolumeClaim.Types.Role.Unpinned && (view.FindByName<Service>(claim.Service) is { } service
-        ? LocalMounts.SourcesOf(new SwarmTask { Spec = service.Spec.Task, ServiceId = service.Id, ServiceAnnotations = service.Spec.Annotations, Slot = claim.Slot }, null).Contains(claim.Volume)
+        ? Array.Exists([service.Spec, service.ActiveSpec()], spec => LocalMounts.SourcesOf(
+            new SwarmTask { Spec = spec?.Task, ServiceId = service.Id, ServiceAnnotations = spec?.Annotations, Slot = claim.Slot }, null).Contains(claim.Volume))
         : !LocalMounts.IsBind(claim.Volume));
 
     private static void AddUsers(VolumeOperation operation, StoreView view)

@@ -41,8 +41,6 @@ public static class RoleTable
         // How a manager that was demoted while it was down finds out.
         ["swarmorleans.v1.ManagerGroup/GetLeader"] = Callers.Manager | Callers.FormerManager,
         ["swarmorleans.v1.NodeLogs/"] = Callers.Manager,
-        ["swarmorleans.v1.NodeStreams/Open"] = Callers.Manager,
-        ["swarmorleans.v1.NodeStreams/Attach"] = Callers.Node,
         ["swarmorleans.v1.LocalVolumeControl/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/ReportLocalVolumes"] = Callers.Node,
     }.ToFrozenDictionary();

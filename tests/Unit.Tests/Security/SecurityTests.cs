@@ -201,7 +201,10 @@ public sealed class SecurityTests
     public void Workers_MayCallOnlyWhatANodeNeeds()
     {
         var open = AllMethods().Where(m => RoleTable.Of(m).HasFlag(Callers.Worker)).Select(m => m.Split('/')[1]).Distinct().Order();
-        Assert.Equal(["docker.swarmkit.v1.Dispatcher", "docker.swarmkit.v1.LogBroker", "docker.swarmkit.v1.ResourceAllocator", "swarmorleans.v1.Doctor"], open);
+        Assert.Equal(
+            ["docker.swarmkit.v1.Dispatcher", "docker.swarmkit.v1.LogBroker", "docker.swarmkit.v1.ResourceAllocator", "swarmorleans.v1.Doctor", "swarmorleans.v1.LocalVolumeControl"], open);
+        Assert.EndsWith(
+            "/ReportLocalVolumes", AllMethods().Single(m => m.Contains(".LocalVolumeControl/", StringComparison.Ordinal) && RoleTable.Of(m).HasFlag(Callers.Worker)), StringComparison.Ordinal);
 
         // What a node finds when it examines itself; of others it learns nothing.
         Assert.Equal(["Probe", "Report"], AllMethods().Where(m => m.Contains(".Doctor/", StringComparison.Ordinal) && RoleTable.Of(m).HasFlag(Callers.Worker)).Select(m => m.Split('/')[2]));
