@@ -201,12 +201,11 @@ internal static class NodeCommand
         return option;
     }
 
-    private static Option<int> ElectionTimeout()
+    private static Option<int?> ElectionTimeout()
     {
-        var option = new Option<int>("--election-timeout")
+        var option = new Option<int?>("--election-timeout")
         {
-            Description = "Raft election timeout in milliseconds; raise it for busy machines or slow networks, equally on all managers",
-            DefaultValueFactory = _ => 300,
+            Description = "fixed Raft election timeout in milliseconds, the same on all managers; by default 300 after a closed connection, and adaptive for silence",
         };
         option.Validators.Add(given =>
         {

@@ -51,7 +51,8 @@ internal sealed record NodeOptions
 
     public bool ForceNewCluster { get; init; }
 
-    public required int ElectionTimeoutMs { get; init; }
+    /// <summary>A fixed Raft election timeout; null for the adaptive one.</summary>
+    public required int? ElectionTimeoutMs { get; init; }
 
     public required ExecutorKind Executor { get; init; }
 

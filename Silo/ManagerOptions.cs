@@ -39,8 +39,8 @@ public sealed class ManagerOptions
     /// <summary>True to go on as the only manager with what this one knows, after the others are lost.</summary>
     public bool ForceNewCluster { get; init; }
 
-    /// <summary>Milliseconds without a leader after which the first manager stands for election; each further one waits a third longer. Default 300.</summary>
-    public int ElectionTimeoutMs { get; init; } = 300;
+    /// <summary>A fixed Raft election timeout; null for the adaptive one.</summary>
+    public int? ElectionTimeoutMs { get; init; }
 
     /// <summary>host:port of managers to join through; empty on the first and on a restarted manager.</summary>
     public IReadOnlyList<string> Managers { get; init; } = [];

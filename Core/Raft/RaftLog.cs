@@ -7,6 +7,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Raft.Engine;
+using SwarmOrleans.Raft.FailureDetection;
 using SwarmOrleans.Raft.Group;
 using SwarmOrleans.Raft.Journaling;
 using SwarmOrleans.Raft.Snapshots;
@@ -33,6 +34,7 @@ public sealed class RaftLog : IConsensusLog
     private readonly MemberChanges _changes;
     private readonly PartsAgreement _parts;
     private readonly ReplicationTrigger _trigger;
+    private readonly FailureDetector? _detector;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -41,7 +43,8 @@ public sealed class RaftLog : IConsensusLog
     {
         _logger = options.LoggerFactory.CreateLogger<RaftLog>();
         (_peers, _snapshots, _machine, _members, _wal) = (peers, snapshots, machine, members, wal);
-        _cluster = new RaftCluster(EngineConfiguration.Of(options, members)) { AuditTrail = _wal };
+        _detector = options.AdaptsTimeouts ? new FailureDetector(options, TimeProvider.System) : null;
+        _cluster = new RaftCluster(EngineConfiguration.Of(options, members, _detector)) { AuditTrail = _wal };
         _guard = new LogGuardWriter(guard, wal, _cluster, options.Paths.Log, _logger);
         _leadership = new LeadershipTracker(_cluster, _wal, options.Address.ToString(), _logger);
         _trigger = new ReplicationTrigger(_cluster, _logger);
@@ -49,6 +52,7 @@ public sealed class RaftLog : IConsensusLog
         _barrier = new BarrierCoalescer(new ReadIndex(_cluster, _wal).FindAsync);
         _changes = new MemberChanges(_cluster, _leadership, peers, () => _wal.AppliedIndex);
         _parts = new PartsAgreement(() => Members, peers, options.Address.ToString(), TimeSpan.FromMilliseconds(options.ElectionTimeoutMs));
+        _detector?.Attach(_cluster, wal, _leadership);
     }
 
     /// <inheritdoc />
@@ -175,8 +179,7 @@ public sealed class RaftLog : IConsensusLog
     /// <inheritdoc />
     public async ValueTask SendToLeaderAsync(IReadOnlyList<ReadOnlyMemory<byte>> commands, CancellationToken cancellationToken)
     {
-        var leader = Leadership.LeaderAddress ?? throw new NotLeaderException("no leader is known");
-        await _peers.ForwardAsync(leader, commands, cancellationToken);
+        await _leadership.CallLeaderAsync((leader, stop) => _peers.ForwardAsync(leader, commands, stop), cancellationToken);
     }
 
     /// <inheritdoc />
@@ -190,8 +193,8 @@ public sealed class RaftLog : IConsensusLog
         }
 
         // A follower's own barrier asks the leader for its commit index without proof that it still leads.
-        var leader = leadership.LeaderAddress ?? throw new NotLeaderException("no leader is known");
-        var index = await _peers.ReadIndexAsync(leader, cancellationToken);
+        var index = 0L;
+        await _leadership.CallLeaderAsync(async (leader, stop) => index = await _peers.ReadIndexAsync(leader, stop), cancellationToken);
         await _wal.WaitUntilAppliedAsync(index, cancellationToken);
     }
 
@@ -249,7 +252,8 @@ public sealed class RaftLog : IConsensusLog
             ("leadership monitor", _leadership.RunAsync),
             ("commit notification", _trigger.RunAsync),
             ("term checkpoint", _guard.RunAsync),
-            ("disk monitor", new DiskStallMonitor(_wal, HandOverAsync, _logger).RunAsync));
+            ("failure detector", stop => _detector?.RunAsync(stop) ?? Task.Delay(Timeout.Infinite, stop)),
+            ("disk monitor", new DiskStallMonitor(_wal, HandOverAsync, _logger, _detector?.Timeout).RunAsync));
     }
 
     // Written when it has changed alone: a full disk must not keep the member from starting.

@@ -11,6 +11,9 @@ namespace SwarmOrleans.Raft;
 /// <summary>Configuration of a <see cref="RaftLog"/>.</summary>
 public sealed class RaftLogOptions
 {
+    /// <summary>The default of <see cref="ElectionTimeoutMs"/>.</summary>
+    public const int DefaultElectionTimeoutMs = 300;
+
     /// <summary>Directory of the log; the folders <c>journal</c>, <c>log</c> (term and vote) and <c>snapshots</c> and the files of the guard are made in it.</summary>
     public required string Directory { get; init; }
 
@@ -42,7 +45,13 @@ public sealed class RaftLogOptions
     public Func<int, CancellationToken, Task> ObtainKey { get; init; } = (id, _) => Task.FromException(new UnknownKeyException(id));
 
     /// <summary>A follower stands for election after this time without a leader, and a sixth of it more for each <see cref="Place"/>. Default 300 ms.</summary>
-    public int ElectionTimeoutMs { get; init; } = 300;
+    public int ElectionTimeoutMs { get; init; } = DefaultElectionTimeoutMs;
+
+    /// <summary>True to apply <see cref="ElectionTimeoutMs"/> only to a leader that has closed its connection. Silence then has an adaptive timeout.</summary>
+    public bool AdaptsTimeouts { get; init; }
+
+    /// <summary>Whether the member at host:port has a connection open to this one.</summary>
+    public Func<string, bool> IsConnectedFrom { get; init; } = _ => false;
 
     /// <summary>Place among the members, from 0. Better no two have the same: when they stand for election at once, they take each other's votes.</summary>
     public int Place { get; init; }

@@ -144,9 +144,18 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             ?? Task.Delay(Timeout.Infinite, cancellationToken));
     }
 
-    private async Task<ReconcileResult> ReconcileAsync(ReconcileKey key, CancellationToken cancellationToken) => key.IsNode
-        ? await Factory().GetGrain<INodeGrain>(key.Id).ReconcileAsync().WaitAsync(cancellationToken)
-        : await Factory().GetGrain<IServiceGrain>(key.Id).ReconcileAsync().WaitAsync(cancellationToken);
+    private async Task<ReconcileResult> ReconcileAsync(ReconcileKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await (key.IsNode ? Factory().GetGrain<INodeGrain>(key.Id).ReconcileAsync() : Factory().GetGrain<IServiceGrain>(key.Id).ReconcileAsync()).WaitAsync(cancellationToken);
+        }
+        catch (OrleansMessageRejectionException)
+        {
+            // Routine while a dead silo is still a member.
+            return new ReconcileResult(0, options.TimeProvider.GetUtcNow() + RebuildPause);
+        }
+    }
 
     private IGrainFactory Factory() => Grains ?? throw new SiloUnavailableException("the silo is not running");
 
@@ -177,7 +186,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         {
             o.ProbeTimeout = TimeSpan.FromSeconds(1);
             o.MinProbeTimeout = TimeSpan.FromSeconds(0.5);
-            o.MaxProbeTimeout = TimeSpan.FromSeconds(1.5);
+            o.MaxProbeTimeout = TimeSpan.FromSeconds(3);
             o.NumMissedProbesLimit = 3;
             o.NumVotesForDeathDeclaration = 2;
             o.NumProbedSilos = 10;

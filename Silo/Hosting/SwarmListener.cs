@@ -76,7 +76,7 @@ public static class SwarmListener
 
         using (peers?.Track(connection, peer.NodeId, isManagers: true, address))
         {
-            await raft.HandleAsync(connection);
+            await raft.HandleAsync(connection, address);
         }
     }
 

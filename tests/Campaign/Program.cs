@@ -8,7 +8,7 @@ var clients = new Option<int>("--clients") { Description = "concurrent readers a
 var seed = new Option<int>("--seed") { Description = "decides what goes wrong and when", DefaultValueFactory = _ => Random.Shared.Next() };
 var directory = new Option<string>("--directory") { Description = "where the managers' disks and logs are; a directory made in it is left there after a failure", DefaultValueFactory = _ => Path.GetTempPath() };
 
-var election = new Option<int>("--election-timeout") { Description = "the managers', in milliseconds: longer where the machine has too much else to do", DefaultValueFactory = _ => 300 };
+var election = new Option<int?>("--election-timeout") { Description = "a fixed one for the managers, in milliseconds" };
 
 var faults = new Command("faults", "kills, suspensions, partitions, full, slow and lost disks, while clients read and write; then every answer is checked")
 {

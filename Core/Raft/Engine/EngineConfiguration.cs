@@ -1,14 +1,15 @@
 using DotNext.Net.Cluster.Consensus.Raft;
+using SwarmOrleans.Raft.FailureDetection;
 
 namespace SwarmOrleans.Raft.Engine;
 
 /// <summary>The engine's times and limits, all from a member's election timeout and its place among the members.</summary>
 internal static class EngineConfiguration
 {
-    public static RaftCluster.CustomTransportConfiguration Of(RaftLogOptions options, MemberStorage members)
+    public static RaftCluster.CustomTransportConfiguration Of(RaftLogOptions options, MemberStorage members, FailureDetector? detector = null)
     {
         var turn = StaggeredTimeout.Of(options.Place, options.ElectionTimeoutMs);
-        return new(options.Address, options.Listener, options.Connector)
+        return new(options.Address, options.Listener, detector ?? options.Connector)
         {
             PublicEndPoint = options.Address,
             ConfigurationStorage = members,
@@ -16,7 +17,9 @@ internal static class EngineConfiguration
             LowerElectionTimeout = turn.LowerMs,
             UpperElectionTimeout = turn.UpperMs,
             HeartbeatThreshold = HeartbeatPeriod(options).TotalMilliseconds / turn.LowerMs,
-            RequestTimeout = RequestTimeout(options),
+
+            // The detector times requests out itself.
+            RequestTimeout = detector is null ? RequestTimeout(options) : 6 * AdaptiveTimeout.Max,
             ConnectTimeout = TimeSpan.FromMilliseconds(0.6 * options.ElectionTimeoutMs),
             WarmupRounds = 100,
 
@@ -36,5 +39,5 @@ internal static class EngineConfiguration
     public static TimeSpan RequestTimeout(RaftLogOptions options) => TimeSpan.FromMilliseconds(0.8 * options.ElectionTimeoutMs);
 
     /// <summary>How long an answer should take at most: less than until a member is asked beside the log whether it still follows, and then some.</summary>
-    public static TimeSpan TargetRequestLatency(RaftLogOptions options) => RequestTimeout(options) / 2;
+    public static TimeSpan TargetRequestLatency(RaftLogOptions options) => RequestTimeout(options) * (options.AdaptsTimeouts ? 0.85 : 0.5);
 }

@@ -20,6 +20,7 @@ internal sealed partial class LeadershipTracker : IDisposable
     private TaskCompletionSource _changed = New();
     private LeadershipState _known = LeadershipState.None;
     private CancellationToken _token;
+    private CancellationTokenSource _unchanged = new();
     private long _electedTerm;
 
     public LeadershipTracker(RaftCluster cluster, IPersistentState state, string address, ILogger logger)
@@ -29,6 +30,9 @@ internal sealed partial class LeadershipTracker : IDisposable
     }
 
     public LeadershipState State => Volatile.Read(ref _known);
+
+    /// <summary>Called when this member stops being the leader.</summary>
+    public Action SteppedDown { get; set; } = () => { };
 
     public bool TryGetToken(long term, out CancellationToken token)
     {
@@ -58,6 +62,20 @@ internal sealed partial class LeadershipTracker : IDisposable
         }
     }
 
+    /// <summary>Calls the leader, and gives up as soon as the leadership changes: a silent leader would hold the call until its deadline.</summary>
+    public async Task CallLeaderAsync(Func<string, CancellationToken, Task> call, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(Volatile.Read(ref _unchanged).Token, cancellationToken);
+        try
+        {
+            await call(State.LeaderAddress ?? throw new Store.Log.NotLeaderException("no leader is known"), either.Token);
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new Store.Log.NotLeaderException("the leader has changed", e);
+        }
+    }
+
     /// <summary>Follows this member's leaderships until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -80,6 +98,7 @@ internal sealed partial class LeadershipTracker : IDisposable
             }
 
             LogLeadingNoMore(term);
+            SteppedDown();
 
             lock (_lock)
             {
@@ -116,6 +135,7 @@ internal sealed partial class LeadershipTracker : IDisposable
         }
 
         changed.TrySetResult();
+        _ = Interlocked.Exchange(ref _unchanged, new CancellationTokenSource()).CancelAsync();
     }
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);

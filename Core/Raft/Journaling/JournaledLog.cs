@@ -66,6 +66,9 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// <summary>Called when a member has taken in a part of what it lacks: it waits for the next one.</summary>
     public Action Continue { get; set; } = () => { };
 
+    /// <summary>Called for each request with a leader's entries.</summary>
+    public Action Appending { get; set; } = () => { };
+
     /// <summary>For how long entries that a majority has have not been committed because this member's disk did not take them.</summary>
     public TimeSpan DiskDelay => Interlocked.Read(ref _lateSince) is > 0 and var since ? Stopwatch.GetElapsedTime(since) : TimeSpan.Zero;
 
@@ -167,6 +170,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
     {
+        Appending();
         var index = startIndex;
         using (await _entries.LockAsync(token).ConfigureAwait(false))
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
@@ -15,12 +16,16 @@ public sealed class RaftListener(EndPoint endPoint) : IConnectionListenerFactory
 
     private readonly Channel<ConnectionContext> _accepted = Channel.CreateUnbounded<ConnectionContext>();
     private readonly CancellationTokenSource _stopping = new();
+    private readonly ConcurrentDictionary<ConnectionContext, string> _callers = new();
 
     /// <inheritdoc />
     public EndPoint EndPoint => endPoint;
 
-    /// <summary>Serves one connection until it ends. A Kestrel connection delegate.</summary>
-    public async Task HandleAsync(ConnectionContext connection)
+    /// <summary>Whether the member at host:port has a connection open.</summary>
+    public bool IsConnectedFrom(string address) => _callers.Any(caller => caller.Value == address);
+
+    /// <summary>Serves a connection from the member at <paramref name="address"/> until it ends.</summary>
+    public async Task HandleAsync(ConnectionContext connection, string address = "")
     {
         ArgumentNullException.ThrowIfNull(connection);
         var owned = new OwnedConnection(connection);
@@ -31,7 +36,9 @@ public sealed class RaftListener(EndPoint endPoint) : IConnectionListenerFactory
 
         using (_stopping.Token.Register(() => owned.Abort(new ConnectionAbortedException("the manager is shutting down"))))
         {
+            _callers[owned] = address;
             await owned.Ended;
+            _callers.TryRemove(owned, out _);
         }
     }
 

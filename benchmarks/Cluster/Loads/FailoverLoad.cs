@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Benchmarks.ClusterLoad.Agents;
+using SwarmOrleans.Benchmarks.ClusterLoad.Etcd;
 using SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
 using SwarmOrleans.Contracts;
@@ -8,7 +10,7 @@ using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
 
 namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 
-/// <summary>The leader is killed; when is a write accepted again, and did any task or node suffer.</summary>
+/// <summary>The leader is killed or suspended; when is a write accepted again, beside etcd with its defaults, and did any task or node suffer.</summary>
 internal static class FailoverLoad
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
@@ -26,25 +28,36 @@ internal static class FailoverLoad
         }
 
         await Task.Delay(Settle);
-        var before = await RunningAsync(managers, -1);
-        report.Line($"{managerCount} managers, {agentCount} agents, {before.Count} tasks running; kill -9 of the leader");
-        report.Row("round", "write s", "sessions s", "tasks moved", "nodes down");
-        var (writes, sessions) = (new List<double>(), new List<double>());
+        foreach (var isSilent in (bool[])[false, true])
+        {
+            report.Line($"{managerCount} managers, {agentCount} agents, {tasks} tasks; the leader is {(isSilent ? "suspended" : "killed")}");
+            await RunRoundsAsync(managers, fleet, isSilent, rounds, directories.Disk, report);
+        }
+
+        var pause = await GracefulStopAsync(managers);
+        report.Line($"slowest write while the leader shuts down on SIGTERM: {pause:F2} s");
+        report.Set("gracefulStopWriteMaxSeconds", pause);
+    }
+
+    private static async Task RunRoundsAsync(ManagerProcesses managers, AgentFleet fleet, bool isSilent, int rounds, string disk, Report report)
+    {
+        var (before, name) = (await RunningAsync(managers, -1), isSilent ? "silentFailover" : "failover");
+        report.Row("round", "write s", "etcd s", "sessions s", "tasks moved", "nodes down");
+        var (writes, etcd, sessions) = (new List<double>(), new List<double>(), new List<double>());
         var (moved, down) = (0, 0);
         for (var round = 1; round <= rounds; round++)
         {
-            var killed = await managers.LeaderAsync();
-            await managers[killed].KillAsync();
-            var connected = ConnectedAsync(fleet, managers.Addresses[killed]);
-            writes.Add(await WriteAsync(managers, killed, $"after-{round}"));
+            var failed = await managers.LeaderAsync();
+            managers[failed].Fail(isSilent);
+            var connected = ConnectedAsync(fleet, managers.Addresses[failed]);
+            writes.Add(await WriteAsync(managers, failed, $"{name}-{round}"));
             sessions.Add(await connected);
-            await Task.Delay(Settle);
-            var after = await RunningAsync(managers, killed);
-            var nodes = await DownAsync(managers, killed);
-            moved += before.Except(after).Count();
-            down += nodes;
-            report.Row(round, writes[^1], sessions[^1], before.Except(after).Count(), nodes);
-            managers.Restart(killed);
+            await managers[failed].KillAsync();
+            etcd.Add(await EtcdAsync(disk, isSilent));
+            var (lost, nodes) = (before.Except(await RunningAsync(managers, failed)).Count(), await DownAsync(managers, failed));
+            (moved, down) = (moved + lost, down + nodes);
+            report.Row(round, writes[^1], etcd[^1], sessions[^1], lost, nodes);
+            managers.Restart(failed);
             await managers.ReadyAsync();
 
             // Agents stay with those that stayed up: the next leader would be killed with none.
@@ -52,17 +65,35 @@ internal static class FailoverLoad
             await Task.Delay(Settle);
         }
 
-        report.Line($"write accepted again: median {Report.Median(writes):F2} s, longest {writes.Max():F2} s (SwarmKit 10 to 25 s, etcd 1.1 to 2.1 s)");
-        report.Line($"every agent has a session again: median {Report.Median(sessions):F2} s, longest {sessions.Max():F2} s (SwarmKit 21 to 36 s)");
-        report.Set("failoverSessionsMaxSeconds", sessions.Max());
-        report.Set("failoverWriteP50Seconds", Report.Median(writes));
-        report.Set("failoverWriteMaxSeconds", writes.Max());
-        report.Set("tasksMoved", moved);
-        report.Set("nodesDown", down);
+        var ratio = Report.Median(writes) / Report.Median(etcd);
+        report.Line($"write accepted again: median {Report.Median(writes):F2} s, longest {writes.Max():F2} s; etcd {Report.Median(etcd):F2} s; ratio {ratio:F2}");
+        report.Line($"every agent has a session again: median {Report.Median(sessions):F2} s, longest {sessions.Max():F2} s");
+        report.Set($"{name}SessionsMaxSeconds", sessions.Max());
+        report.Set($"{name}WriteP50Seconds", Report.Median(writes));
+        report.Set($"{name}WriteMaxSeconds", writes.Max());
+        report.Set($"{name}RatioToEtcd", ratio);
+        report.Set(isSilent ? "silentTasksMoved" : "tasksMoved", moved);
+        report.Set(isSilent ? "silentNodesDown" : "nodesDown", down);
+    }
 
-        var pause = await GracefulStopAsync(managers);
-        report.Line($"slowest write while the leader shuts down on SIGTERM: {pause:F2} s");
-        report.Set("gracefulStopWriteMaxSeconds", pause);
+    // etcd loses a write that it has forwarded to the dead leader, so each attempt has a short deadline.
+    private static async Task<double> EtcdAsync(string disk, bool isSilent)
+    {
+        await using var etcd = await EtcdProcesses.StartAsync(disk, isSecure: true);
+        using var channel = etcd.Open(etcd.Follower);
+        var (client, put) = (new KV.KVClient(channel), new PutRequest { Key = ByteString.CopyFromUtf8("key") });
+        await client.PutAsync(put);
+        await Task.Delay(Settle / 2);
+        etcd.LeaderProcess.Fail(isSilent);
+        var watch = Stopwatch.StartNew();
+        while (!(await Task.WhenAny(client.PutAsync(put, deadline: DateTime.UtcNow.AddMilliseconds(50)).ResponseAsync)).IsCompletedSuccessfully)
+        {
+            await (watch.Elapsed < WaitTimeout ? Task.Delay(1) : throw new TimeoutException($"etcd accepted no write within {WaitTimeout}"));
+        }
+
+        watch.Stop();
+        await etcd.KillAllAsync();
+        return watch.Elapsed.TotalSeconds;
     }
 
     private static async Task<double> GracefulStopAsync(ManagerProcesses managers)

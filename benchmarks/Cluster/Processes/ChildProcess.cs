@@ -10,6 +10,7 @@ internal sealed partial class ChildProcess : IAsyncDisposable
 {
     private const int Terminate = 15;
     private const int Kill = 9;
+    private const int Stop = 19;
     private const double TicksPerSecond = 100;
 
     private readonly Process _process;
@@ -61,6 +62,9 @@ internal sealed partial class ChildProcess : IAsyncDisposable
 
     /// <summary>The most that was ever resident, in MiB.</summary>
     public double PeakRssMiB => StatusMiB("VmHWM:");
+
+    /// <summary>Kills it, or suspends it: then it stays connected and never answers, like a machine that has lost power.</summary>
+    public void Fail(bool isSilent) => _ = SysKill(_process.Id, isSilent ? Stop : Kill);
 
     /// <summary>kill -9.</summary>
     public async Task KillAsync()

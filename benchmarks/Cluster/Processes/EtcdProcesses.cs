@@ -26,6 +26,10 @@ internal sealed class EtcdProcesses : IAsyncDisposable
     /// <summary>The member that leads.</summary>
     public string Leader { get; private set; } = "";
 
+    public ChildProcess LeaderProcess => _processes[_addresses.IndexOf(Leader)];
+
+    public string Follower => _addresses.First(a => a != Leader);
+
     public static async Task<EtcdProcesses> StartAsync(string directory, bool isSecure)
     {
         var etcd = new EtcdProcesses(Directory.CreateDirectory(Path.Combine(directory, $"etcd-{Guid.NewGuid():N}")).FullName, isSecure);
@@ -57,6 +61,8 @@ internal sealed class EtcdProcesses : IAsyncDisposable
             },
         },
     });
+
+    public Task KillAllAsync() => Task.WhenAll(_processes.Where(p => !p.HasExited).Select(p => p.KillAsync()));
 
     public async ValueTask DisposeAsync()
     {

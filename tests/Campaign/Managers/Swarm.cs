@@ -14,9 +14,9 @@ internal sealed class Swarm : IAsyncDisposable
     private readonly List<Machine> _machines = [];
     private readonly List<ManagerClient> _clients = [];
 
-    private readonly int _electionTimeoutMs;
+    private readonly int? _electionTimeoutMs;
 
-    private Swarm(string directory, VirtualNetwork network, int electionTimeoutMs) => (Directory, Network, _electionTimeoutMs) = (directory, network, electionTimeoutMs);
+    private Swarm(string directory, VirtualNetwork network, int? electionTimeoutMs) => (Directory, Network, _electionTimeoutMs) = (directory, network, electionTimeoutMs);
 
     /// <summary>Where its disks, sockets and logs are.</summary>
     public string Directory { get; }
@@ -30,11 +30,11 @@ internal sealed class Swarm : IAsyncDisposable
 
     /// <summary>Starts <paramref name="count"/> managers and waits until all are reachable.</summary>
     /// <param name="count">How many.</param>
-    /// <param name="electionTimeoutMs">After how many milliseconds without a leader they elect another.</param>
+    /// <param name="electionTimeoutMs">After how many milliseconds without a leader they elect another; null for the default.</param>
     /// <param name="directory">Where their disks, sockets and logs are.</param>
     /// <exception cref="NotPossibleHereException">No machines can be made on this one.</exception>
     /// <exception cref="CampaignException">The managers did not come up.</exception>
-    public static async Task<Swarm> StartAsync(int count, int electionTimeoutMs, string directory)
+    public static async Task<Swarm> StartAsync(int count, int? electionTimeoutMs, string directory)
     {
         if (Environment.UserName != "root")
         {
@@ -128,7 +128,7 @@ internal sealed class Swarm : IAsyncDisposable
 
     private void Add(int number, params IEnumerable<string> join)
     {
-        var machine = new Machine(number, Network.PathOf(number), _disks[number], Directory, ["--election-timeout", _electionTimeoutMs.ToString(CultureInfo.InvariantCulture), .. join]);
+        var machine = new Machine(number, Network.PathOf(number), _disks[number], Directory, _electionTimeoutMs is { } ms ? ["--election-timeout", ms.ToString(CultureInfo.InvariantCulture), .. join] : [.. join]);
         _machines.Add(machine);
         _clients.Add(new ManagerClient(machine));
         machine.Start();
