@@ -74,6 +74,12 @@ internal static class NodeCommands
             output.WriteLine();
             output.WriteLine($"Manager {Lookup.NameOf(node)}: {node.ManagerStatus.Problem}");
         }
+
+        foreach (var held in nodes.Where(n => n.Status is { State: NodeStatus.Types.State.Unknown, Message.Length: > 0 }).CountBy(n => n.Status.Message))
+        {
+            output.WriteLine();
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{held.Value} unknown: {held.Key}"));
+        }
     }
 
     // Without their names: scripts look for a node's name to find its row.

@@ -32,6 +32,15 @@ internal sealed class AgentSession(string nodeId, string sessionId)
     /// <summary>Its agent follows examination orders.</summary>
     public bool TakesExaminations { get; set; }
 
+    /// <summary>The time of the last heartbeat, by the monotonic clock.</summary>
+    public long HeardAt { get; set; }
+
+    /// <summary>The interval after which the next one is due.</summary>
+    public TimeSpan Period { get; set; }
+
+    /// <summary>Extra grace, from how late its recent heartbeats were.</summary>
+    public TimeSpan Slack { get; set; }
+
     /// <summary>Until when the next heartbeat must come, in ticks of the monotonic clock.</summary>
     public long Deadline { get; set; }
 

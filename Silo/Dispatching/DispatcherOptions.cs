@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>How a dispatcher keeps time.</summary>
@@ -6,11 +8,20 @@ public sealed class DispatcherOptions
     /// <summary>Clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
+    /// <summary>Log; null for none.</summary>
+    public ILogger? Logger { get; init; }
+
     /// <summary>Spreads heartbeats.</summary>
     public required Random Random { get; init; }
 
     /// <summary>Missed heartbeats after which a node counts as DOWN. Default 3 periods.</summary>
     public int GraceMultiplier { get; init; } = 3;
+
+    /// <summary>The most periods that a node gets in addition for having been late. Default 3.</summary>
+    public int MaxSlackPeriods { get; init; } = 3;
+
+    /// <summary>How long agents have to reconnect after this manager had no leader. Default: six periods.</summary>
+    public TimeSpan? ReconnectGrace { get; init; }
 
     /// <summary>How often in a row a node may replace its session before the last one is as old as <see cref="RegistrationWindow"/>. Default 3.</summary>
     public int MaxRegistrations { get; init; } = 3;

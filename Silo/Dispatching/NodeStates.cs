@@ -6,17 +6,23 @@ namespace SwarmOrleans.Silo.Dispatching;
 /// <summary>Transactions that change a node's observed status.</summary>
 internal static class NodeStates
 {
+    /// <summary>How long agents have to reconnect after their manager was unavailable: six heartbeat periods, as in SwarmKit.</summary>
+    public static TimeSpan ReconnectGrace(StoreView view) => 6 * (view.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() ?? TimeSpan.FromSeconds(5));
+
+    /// <summary>The node exists and is not DOWN.</summary>
+    public static bool IsAwaited(StoreView view, string nodeId) => view.Find<Node>(nodeId) is { } node && node.Status?.State != NodeStatus.Types.State.Down;
+
     /// <summary>Notes that nothing is heard of the node any more, if its session is still the one that was given up; null when there is nothing to note.</summary>
-    public static StoreTransaction? Down(StoreView view, NodeSession session, string message)
+    public static StoreTransaction? Lost(StoreView view, NodeSession session, NodeStatus.Types.State state, string message)
     {
-        if (view.Find<Node>(session.Id) is not { } node || node.Status?.State == NodeStatus.Types.State.Down)
+        if (view.Find<Node>(session.Id) is not { } node || node.Status?.State == NodeStatus.Types.State.Down || node.Status?.State == state)
         {
             return null;
         }
 
         var down = node.Clone();
         down.Status ??= new NodeStatus();
-        down.Status.State = NodeStatus.Types.State.Down;
+        down.Status.State = state;
         down.Status.Message = message;
         return new StoreTransaction().RequireUnchanged(session).Update(down);
     }

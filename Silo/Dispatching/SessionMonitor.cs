@@ -7,7 +7,7 @@ namespace SwarmOrleans.Silo.Dispatching;
 /// <summary>Wakes sessions on relevant changes, and closes those whose node missed its heartbeats, was removed or moved to another manager.</summary>
 internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, SessionMessages messages, NetworkSubscriptions networks, DispatcherOptions options)
 {
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+    private readonly SessionExpiry _expiry = new(store, sessions, options);
 
     // What sessions were last woken for.
     private SessionMessages.Common? _routed;
@@ -18,7 +18,7 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
         try
         {
             var balancer = new SessionBalancer(store, sessions, options);
-            await LoopGroup.RunAsync(cancellationToken, RouteAsync, ExpireAsync, WatchLeaderAsync, balancer.RunAsync);
+            await LoopGroup.RunAsync(cancellationToken, RouteAsync, _expiry.ExpireAsync, _expiry.ReportSilenceAsync, WatchLeaderAsync, balancer.RunAsync);
         }
         finally
         {
@@ -56,7 +56,7 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
             case ObjectKind.Node when change.New is null:
                 sessions.Of(change.Id)?.End(new DispatcherException(DispatcherError.NotFound, "node not registered"));
                 break;
-            case ObjectKind.Node when store.Current.Find<Node>(change.Id) is { Status.State: NodeStatus.Types.State.Down }:
+            case ObjectKind.Node when store.Current.Find<Node>(change.Id) is { Status.Message: ReschedulingHold.Message } or { Status.State: NodeStatus.Types.State.Down }:
                 // Somebody could not see this session. The agent lives: registering again makes its node READY.
                 sessions.Of(change.Id)?.End(new DispatcherException(DispatcherError.Aborted, "the node was declared down"));
                 break;
@@ -73,43 +73,6 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
         }
     }
 
-    private async Task ExpireAsync(CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var wait = sessions.TakeExpired(out var expired);
-            foreach (var session in expired)
-            {
-                session.End(new DispatcherException(DispatcherError.NotFound, "node not registered"));
-                _ = SetDownAsync(session, cancellationToken);
-            }
-
-            if (wait is null)
-            {
-                await sessions.Opened.WaitAsync(cancellationToken);
-            }
-            else
-            {
-                await options.TimeProvider.DelayAsync(wait.Value < LookPeriod ? wait.Value : LookPeriod, cancellationToken);
-            }
-        }
-    }
-
-    // Until it is stored, or the node has another session: nobody else watches over this one.
-    private async Task SetDownAsync(AgentSession session, CancellationToken cancellationToken)
-    {
-        while (store.Current.Find<NodeSession>(session.NodeId) is { } row && row.SessionId == session.SessionId
-            && NodeStates.Down(store.Current, row, "heartbeat failure") is { } transaction)
-        {
-            var begin = options.TimeProvider.GetTimestamp();
-            var outcome = (await store.CommitAsync(transaction, cancellationToken)).Outcome;
-            if (outcome is CommitOutcome.Unavailable or CommitOutcome.Unknown && options.TimeProvider.GetElapsedTime(begin) < LookPeriod)
-            {
-                await options.TimeProvider.DelayAsync(LookPeriod, cancellationToken);
-            }
-        }
-    }
-
     private async Task WatchLeaderAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -122,6 +85,11 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
                 if (IsLost(store.Leadership))
                 {
                     EndAll("this manager has lost its leader");
+                    do
+                    {
+                        _expiry.NoteUnavailable();
+                    }
+                    while (!await changed.WithinAsync(TimeSpan.FromSeconds(0.5), options.TimeProvider, cancellationToken));
                 }
             }
 

@@ -56,13 +56,30 @@ internal sealed class SessionTable(DispatcherOptions options)
     /// <summary>The session lives and is to be heard of again within <paramref name="period"/>, times the grace.</summary>
     public void Extend(AgentSession session, TimeSpan period)
     {
-        Arm(session, period);
         lock (_lock)
         {
+            // A stall is half forgotten after 70 heartbeats.
+            var late = options.TimeProvider.GetElapsedTime(session.HeardAt) - session.Period;
+            session.Slack = TimeSpan.FromSeconds(Math.Min(Math.Max(2 * late.TotalSeconds, 0.99 * session.Slack.TotalSeconds), options.MaxSlackPeriods * period.TotalSeconds));
+            Arm(session, period);
             if (session.Deadline < session.QueuedFor)
             {
                 // The period has become shorter: the deadline under which it waits would notice its end too late.
                 Enqueue(session);
+            }
+        }
+    }
+
+    /// <summary>This process could not receive heartbeats from <paramref name="since"/> until now, so that time does not count.</summary>
+    public void ExcusePause(long since)
+    {
+        var pause = options.TimeProvider.GetTimestamp() - since;
+        lock (_lock)
+        {
+            foreach (var session in _deadlines.UnorderedItems.Select(item => item.Element).Distinct().Where(s => s.HeardAt < since + pause))
+            {
+                var excused = Math.Min(pause, since + pause - session.HeardAt);
+                (session.HeardAt, session.Deadline) = (session.HeardAt + excused, session.Deadline + excused);
             }
         }
     }
@@ -167,9 +184,11 @@ internal sealed class SessionTable(DispatcherOptions options)
         _ => known.Repeats + 1,
     };
 
-    private void Arm(AgentSession session, TimeSpan period) =>
-        session.Deadline = options.TimeProvider.GetTimestamp()
-            + (long)(period.TotalSeconds * options.GraceMultiplier * options.TimeProvider.TimestampFrequency);
+    private void Arm(AgentSession session, TimeSpan period)
+    {
+        (session.HeardAt, session.Period) = (options.TimeProvider.GetTimestamp(), period);
+        session.Deadline = session.HeardAt + (long)(((period * options.GraceMultiplier) + session.Slack).TotalSeconds * options.TimeProvider.TimestampFrequency);
+    }
 
     private void Enqueue(AgentSession session)
     {

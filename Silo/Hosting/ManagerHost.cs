@@ -130,7 +130,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var keys = new ManagerKeys(_options.State, _store, new KeySource(_peers, OtherManagers, time), time);
         var health = new ManagerHealth(_store, () => _log, _peers, time);
         var dispatcher = new DispatcherCore(
-            _store, RandomIdSource.Secure, new DispatcherOptions { TimeProvider = time, Random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal)) });
+            _store, RandomIdSource.Secure, new DispatcherOptions { TimeProvider = time, Logger = _logger, Random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal)) });
         var listener = new RaftListener(_options.AdvertiseRemoteApi);
         ManagerApi.PrepareSocket(_options.ControlSocket);
         var connections = new PeerConnections(_store);
@@ -163,7 +163,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new ReaperLoop(_store),
                 new NetworkReaperLoop(_store),
                 new StandaloneRangeLoop(_store, RandomIdSource.Secure, time),
-                new NodeMonitorLoop(_store, health.IsReachable, time),
+                new NodeMonitorLoop(_store, health.IsReachable, time, logger: _logger),
                 new ClusterVolumeLoop(_store, _options.CsiPlugins, time, _options.LoggerFactory.CreateLogger<ClusterVolumeLoop>()),
                 new NetworkKeyLoop(_store, time),
                 new DataKeyLoop(_store, keys, health.IsReachable, time),

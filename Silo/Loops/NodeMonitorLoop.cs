@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Store;
@@ -5,58 +6,44 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Loops;
 
 /// <summary>
-/// Monitors the sessions of failed or restarted managers. A node that has not reconnected after a full grace period, by this manager's clock, is DOWN.
+/// Monitors the sessions of failed or restarted managers. A node that has not reconnected after a full grace period, not counting pauses of this process, is DOWN.
 /// </summary>
-public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReachable, TimeProvider time, TimeSpan? grace = null) : ILeaderLoop
+public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReachable, TimeProvider time, TimeSpan? grace = null, ILogger? logger = null) : ILeaderLoop
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-    private const int GraceMultiplier = 3;
-
-    private TimeSpan Grace => grace
-        ?? GraceMultiplier * (store.Current.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() ?? TimeSpan.FromSeconds(5));
 
     /// <inheritdoc />
     public async Task RunAsync(long term, CancellationToken cancellationToken)
     {
-        var suspected = new Dictionary<string, (string SessionId, long Since)>();
+        var (hold, suspects) = (new ReschedulingHold(time, logger), new Dictionary<string, Suspect>());
         while (true)
         {
             var view = store.Current;
-            foreach (var managerId in view.All<Manager>().Select(m => m.Id).Concat(Removed(view)).ToList())
-            {
-                await CheckAsync(view, managerId, suspected, term, cancellationToken);
-            }
-
+            suspects = Orphans(view).ToDictionary(s => s.Session.Id, s => s.After(suspects.GetValueOrDefault(s.Session.Id)));
+            var writes =
+                from suspect in suspects.Values
+                let overdue = suspect.Waited - GraceOf(view, suspect)
+                where overdue > TimeSpan.Zero
+                select hold.Expire(view, suspect.Session, overdue, "heartbeat failure: the node did not reconnect after its manager failed", suspects.ContainsKey)?.UnderTerm(term);
+            await store.CommitAllAsync([.. writes.OfType<StoreTransaction>()], cancellationToken);
             await Task.Delay(Period, time, cancellationToken);
         }
     }
 
-    // Managers that are gone, or are workers now, may have left sessions behind.
-    private static IEnumerable<string> Removed(StoreView view) =>
-        view.All<NodeSession>().Select(s => s.ManagerId).Where(id => view.Find<Manager>(id) is null).Distinct();
+    // A dead manager's own agent has died with it, like any agent that misses three heartbeats.
+    private TimeSpan GraceOf(StoreView view, Suspect suspect) =>
+        grace ?? NodeStates.ReconnectGrace(view) / (suspect.Session.Id == suspect.Session.ManagerId && suspect.LiveBootId is null ? 2 : 1);
 
-    private async Task CheckAsync(
-        StoreView view, string managerId, Dictionary<string, (string SessionId, long Since)> suspected, long term, CancellationToken cancellationToken)
+    // Managers that are gone, or are workers now, may have left sessions behind too.
+    private IEnumerable<Suspect> Orphans(StoreView view)
     {
-        var manager = view.Find<Manager>(managerId);
-        var isAlive = manager is not null && isReachable(manager.Addr);
-        foreach (var session in view.Sessions.OfManager(managerId))
-        {
-            if (isAlive && session.ManagerBootId == manager!.BootId)
-            {
-                suspected.Remove(session.Id);
-                continue;
-            }
+        var boots = view.All<Manager>().Where(m => isReachable(m.Addr)).ToDictionary(m => m.Id, m => m.BootId);
+        return view.All<NodeSession>().Where(s => boots.GetValueOrDefault(s.ManagerId) != s.ManagerBootId && NodeStates.IsAwaited(view, s.Id))
+            .Select(s => new Suspect(s, boots.GetValueOrDefault(s.ManagerId), TimeSpan.Zero));
+    }
 
-            if (!suspected.TryGetValue(session.Id, out var known) || known.SessionId != session.SessionId)
-            {
-                suspected[session.Id] = (session.SessionId, time.GetTimestamp());
-            }
-            else if (time.GetElapsedTime(known.Since) > Grace
-                && NodeStates.Down(view, session, "heartbeat failure: the node did not reconnect after its manager failed") is { } transaction)
-            {
-                await store.CommitAsync(transaction.UnderTerm(term), cancellationToken);
-            }
-        }
+    private sealed record Suspect(NodeSession Session, string? LiveBootId, TimeSpan Waited)
+    {
+        public Suspect After(Suspect? previous) => previous?.Session.SessionId == Session.SessionId ? this with { Waited = previous.Waited + Period } : this;
     }
 }

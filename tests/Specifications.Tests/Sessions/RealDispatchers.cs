@@ -31,6 +31,10 @@ internal sealed class RealDispatchers : IDisposable
             Random = new Middle(),
             MaxRegistrations = int.MaxValue,
             ElectionWaitTimeout = TimeSpan.Zero,
+
+            // The shortest graces keep the state space small. SessionExpiryTests has the real ones.
+            MaxSlackPeriods = 0,
+            ReconnectGrace = Period,
         };
         _cores = [.. Enumerable.Range(0, 2).Select(_ => new DispatcherCore(_test.Store, ids, options))];
         _ = _test.CreateAsync(

@@ -58,7 +58,9 @@ internal static class SessionSpecification
         SessionAct.DeclareDown => EndAll(state, DispatcherError.Aborted) with { Node = NodeFate.Down },
         SessionAct.Remove => EndAll(state, DispatcherError.NotFound) with { Node = NodeFate.Removed },
         SessionAct.LoseLeader => state with { HasLeader = false, Answer = Ok },
-        SessionAct.FindLeader => FindLeader(state),
+
+        // A node whose time ran out meanwhile gets another period to reconnect.
+        SessionAct.FindLeader => state with { HasLeader = true, Answer = Ok },
         _ => Tick(state),
     };
 
@@ -108,19 +110,6 @@ internal static class SessionSpecification
         { End: { } end } => end.ToString(),
         _ => null,
     };
-
-    // What could not be stored without a leader is stored: a node whose time was over is down.
-    private static SessionState FindLeader(SessionState state)
-    {
-        var isDown = state.Node == NodeFate.Ready && state.Known.Any(s => s is { IsForgotten: true, Left: 0 } && s.Id == state.Current);
-        return state with
-        {
-            Node = isDown ? NodeFate.Down : state.Node,
-            Known = [.. state.Known.Select(s => s is { IsForgotten: true, Left: 0 } ? null : s)],
-            HasLeader = true,
-            Answer = Ok,
-        };
-    }
 
     private static SessionState Tick(SessionState state)
     {

@@ -192,7 +192,7 @@ public sealed class DispatcherSessionTests : IDisposable
     public void Heartbeat_GivesThreePeriods()
     {
         var session = _world.Register();
-        _world.Pass(13);
+        _world.Pass(5);
         _world.Core.Heartbeat(DispatcherWorld.NodeId, IdOf(session));
         _world.Pass(13);
         Assert.Equal(NodeStatus.Types.State.Ready, _world.Node.State);
@@ -242,9 +242,9 @@ public sealed class DispatcherSessionTests : IDisposable
         _world.Pass(3);
         Assert.Equal(DispatcherError.Aborted, session.End!.Error);
         _world.ChangeLeader();
-        _world.Pass(5);
+        _world.Pass(29);
         Assert.Equal(NodeStatus.Types.State.Ready, _world.Node.State);
-        _world.Pass(15);
+        _world.Pass(2);
         Assert.Equal(NodeStatus.Types.State.Down, _world.Node.State);
     }
 
