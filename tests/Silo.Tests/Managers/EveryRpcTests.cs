@@ -101,10 +101,11 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // Stated independently of the table under test.
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
-        ("Control" or "Explainer" or "Histories", var name) =>
+        (_, "BackupLocalVolume" or "RestoreLocalVolume" or "ReportLocalVolumes") => CallerRole.Administrator,
+        ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
         ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
-        ("Stacks" or "Locking" or "Watch", _) or (_, "GetUnlockKey" or "Diagnose") => CallerRole.Operator,
+        ("Stacks" or "Locking" or "Watch" or "VolumeAttachments" or "ProjectDirectories", _) or (_, "GetUnlockKey" or "Diagnose") => CallerRole.Operator,
         _ => CallerRole.Administrator,
     };
 
