@@ -24,12 +24,16 @@ internal sealed class FailureWatch(TimeProvider time)
     public SwarmTask? First { get; private set; }
 
     /// <returns>Why there is nothing more to wait for; null while there is.</returns>
-    public string? Observe(Service service, IReadOnlyList<SwarmTask> tasks, IReadOnlyList<SwarmTask> upToDate)
+    public string? Observe(ServiceState state)
     {
+        var service = state.Service;
+
         // A rollback returns to an earlier version: what has failed is of the one that was deployed.
         _version ??= service.SpecVersion?.Index ?? 0;
-        var own = tasks.Where(t => (t.SpecVersion?.Index ?? 0) == _version)
-            .UnionBy(upToDate.Where(t => t.DesiredState != TaskState.Remove && service.JobStatus is null && (service.SpecVersion?.Index ?? 0) == _version), t => t.Id).ToList();
+
+        // A change that replaces no task keeps those of an earlier version. Other old tasks are history, even if their spec has come back.
+        var kept = service.JobStatus is null && (service.SpecVersion?.Index ?? 0) == _version ? state.Latest.IntersectBy(state.UpToDate.Select(t => t.Id), t => t.Id) : [];
+        var own = state.Tasks.Where(t => (t.SpecVersion?.Index ?? 0) == _version).UnionBy(kept, t => t.Id).ToList();
         foreach (var task in own.Where(t => t.Status?.State is TaskState.Failed or TaskState.Rejected).OrderBy(t => t.Status.Timestamp?.ToDateTime()))
         {
             First ??= task;

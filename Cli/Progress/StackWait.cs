@@ -67,7 +67,7 @@ internal sealed class StackWait(
     {
         public (ConvergenceStatus Observe, ServiceFailure? Failure) Observe(ServiceState now, bool isJob, List<ServiceFailure> failures)
         {
-            var givesUp = now.Service.DependencyWait is not { } wait ? Failures.Observe(now.Service, now.Tasks, now.UpToDate)
+            var givesUp = now.Service.DependencyWait is not { } wait ? Failures.Observe(now)
                 : failures.Exists(f => f.Service == wait.Service) ? $"its dependency {wait.Service} has failed"
                 : null;
             var status = Convergence.Observe(now.Service, now.UpToDate);

@@ -97,6 +97,19 @@ public sealed class StackWaitTests : IDisposable
     }
 
     [Fact]
+    public void OldTaskOfASpecThatCameBack_DoesNotFailASlowRollout()
+    {
+        var ((web, tasks), watch) = (_services["web"], new FailureWatch(_thread.Time));
+        Put("web", TaskState.Shutdown);
+        Put("web", TaskState.Running);
+        web.SpecVersion = new ObjectVersion { Index = 9 };
+        var state = new ServiceState(web, tasks, [tasks[0]]);
+        watch.Observe(state);
+        Advance(60);
+        Assert.Null(watch.Observe(state));
+    }
+
+    [Fact]
     public void Screen_ShowsWhatFits()
     {
         var screen = new StackScreen(_shown, width: 12, height: 4);
