@@ -94,7 +94,8 @@ close_page
 case $1 in
   backup)
     open_page backup.md
-    follow; follow
+    follow; await 'a backup on each manager' prints 3 '\.backup$' on m1 swarmctl cluster status
+    follow; follow; follow
     destroy m1 m2 m3
     boot m4 192.0.2.1; boot m5 192.0.2.5; boot m6 192.0.2.6
     follow; managers m4 1

@@ -54,16 +54,24 @@ internal static class BackupCommands
     public static Command Restore(GlobalOptions globals)
     {
         var file = new Argument<string>("FILE");
-        var passphrase = PassphraseOption("or the unlock key that the cluster had when the backup was made");
-        passphrase.Required = true;
-        var command = new Command("restore", "Restore a backup into an empty cluster; existing workers reconnect automatically") { file, passphrase };
+        var passphrase = PassphraseOption("or the unlock key that the cluster had when the backup was made; with --private-key, that key's passphrase");
+        var privateKey = new Option<string?>("--private-key") { Description = "PEM file with the private key for an automatic backup; the key is not sent to the manager" };
+        var command = new Command("restore", "Restore a backup into an empty cluster; existing workers reconnect automatically") { file, passphrase, privateKey };
+        command.Validators.Add(given =>
+        {
+            if (given.GetResult(passphrase) is null && given.GetResult(privateKey) is null)
+            {
+                given.AddError("--passphrase-file or --private-key is required");
+            }
+        });
         command.SetAction(async (result, cancellationToken) =>
         {
             using var call = new Backups.BackupsClient(globals.Connect(result)).Restore(cancellationToken: cancellationToken);
             try
             {
                 await using var stream = File.OpenRead(result.GetValue(file)!);
-                await call.RequestStream.WriteAsync(new RestorePart { Passphrase = await ReadAsync(result.GetValue(passphrase), cancellationToken) }, cancellationToken);
+                var first = await FirstPartAsync(stream, result.GetValue(passphrase), result.GetValue(privateKey), cancellationToken);
+                await call.RequestStream.WriteAsync(first, cancellationToken);
                 var buffer = new byte[PartLength];
                 int read;
                 while ((read = await stream.ReadAsync(buffer, cancellationToken)) > 0)
@@ -73,7 +81,7 @@ internal static class BackupCommands
 
                 await call.RequestStream.CompleteAsync();
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
             {
                 throw new CommandException($"{result.GetValue(file)}: {e.Message}");
             }
@@ -89,6 +97,27 @@ internal static class BackupCommands
                 $"cluster {backup.ClusterId} as of {backup.CreatedAt.ToDateTimeOffset():u} is restored; the manager restarts and, if the cluster was auto-locked, needs its unlock key");
         });
         return command;
+    }
+
+    private static async Task<RestorePart> FirstPartAsync(Stream backup, string? passphraseFile, string? keyFile, CancellationToken cancellationToken)
+    {
+        var passphrase = await ReadAsync(passphraseFile, cancellationToken);
+        if (keyFile is null)
+        {
+            return new RestorePart { Passphrase = passphrase };
+        }
+
+        // The header is encoded again, because a pipe cannot be rewound.
+        var (header, _) = await BackupHeaders.ReadAsync(backup, cancellationToken);
+        try
+        {
+            var key = await ReadAsync(keyFile, cancellationToken);
+            return new RestorePart { Passphrase = BackupKey.Decrypt(header, key, passphrase), Content = ByteString.CopyFrom(BackupHeaders.Encode(header)) };
+        }
+        catch (FormatException e)
+        {
+            throw new CommandException($"--private-key: {keyFile}: {e.Message}");
+        }
     }
 
     private static void WarnOfCredentials(TextWriter error, RestoreResponse restored)
@@ -114,7 +143,7 @@ internal static class BackupCommands
         {
             return file is null ? "" : (await File.ReadAllTextAsync(file, cancellationToken)).Trim();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new CommandException($"{file}: {e.Message}");
         }

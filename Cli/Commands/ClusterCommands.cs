@@ -74,6 +74,7 @@ internal static class ClusterCommands
             .Add("  Placement strategy", spec.PlacementStrategy == Placement.Types.Strategy.Binpack ? "binpack" : "spread")
             .Add("  Volume affinity", spec.VolumeAffinity == VolumeAffinity.Default ? "prefer" : spec.VolumeAffinity.ToString().ToLowerInvariant())
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
+            .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
             .Head("Published port settings")
@@ -123,6 +124,8 @@ internal static class ClusterCommands
         authority.AddTo(command);
         var locking = new LockingFlags();
         locking.AddTo(command);
+        var backups = new BackupFlags();
+        backups.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
@@ -165,6 +168,7 @@ internal static class ClusterCommands
                 "manager" => new KeyRotation { ManagerJoinToken = true },
                 var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
+            await backups.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             locking.Apply(result, spec, rotation);
             var updated = (await client.UpdateAsync(cluster, spec, rotation, cancellationToken)).Cluster;
             globals.Output.WriteLine(updated.Id);

@@ -10,7 +10,7 @@ internal static class ClusterStatusCommand
 {
     public static Command Create(GlobalOptions globals)
     {
-        var command = new Command("status", "Show the Raft leader, and each manager's reachability and replication lag");
+        var command = new Command("status", "Show the Raft leader, and each manager's reachability, replication lag and newest backup");
         command.SetAction(async (result, cancellationToken) =>
         {
             var status = await globals.StatusClient(result).GetClusterStatusAsync(new GetClusterStatusRequest(), cancellationToken: cancellationToken);
@@ -39,6 +39,7 @@ internal static class ClusterStatusCommand
                 globals.Output.WriteLine($"Cluster state size: {Text.Size(status.DataBytes)}{(status.DataLimitBytes > 0 ? $" of at most {Text.Size(status.DataLimitBytes)}" : "")}.");
             }
 
+            BackupReport.Write(globals.Output, status);
             foreach (var manager in status.Managers.Where(m => m.Problem.Length > 0))
             {
                 globals.Output.WriteLine();

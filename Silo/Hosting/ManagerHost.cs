@@ -9,6 +9,7 @@ using SwarmOrleans.Raft;
 using SwarmOrleans.Raft.Group;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.AutomaticBackups;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.History;
@@ -137,8 +138,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var serving = new ServingStore(_store, time);
         var silos = new SiloLink(_store);
         var (cache, journal) = (new HistoryCache(), new DecisionJournal(time, _options.LoggerFactory.CreateLogger<DecisionJournal>()));
+        var backups = new BackupLoop(serving, new BackupDirectory(_options.State.BackupDirectory, self.ClusterId), time, _options.LoggerFactory.CreateLogger<BackupLoop>());
         _api = ManagerApi.Build(
-            _options, serving, dispatcher, health, listener, () => new ManagerGroupService(Log(), _store, _store.Keyring, id => ManagerRanks.Of(_store.Current, id)), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time));
+            _options, serving, dispatcher, health, listener, () => GroupService(backups), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time));
         Api = new LocalApi(
             _api.Services.GetRequiredService<ControlService>(), _api.Services.GetRequiredService<WatchService>(), _api.Services.GetRequiredService<CallGuard>(), _stop.Token);
         await _api.StartAsync(cancellationToken);
@@ -175,6 +177,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
             time,
             _options.LoggerFactory.CreateLogger<LeaderLoops>());
         _running.Add(dispatcher.RunAsync(_stop.Token));
+        _running.Add(backups.RunAsync(_stop.Token));
         _running.Add(loops.RunAsync(_stop.Token));
         _running.Add(_silo.RunAsync(_stop.Token));
         _running.Add(new KeyReconciler(_store, keys, _log!.CompactAsync, time, _options.LoggerFactory.CreateLogger<KeyReconciler>()).RunAsync(_stop.Token));
@@ -184,6 +187,11 @@ public sealed partial class ManagerHost : IAsyncDisposable
 
     private IEnumerable<string> OtherManagers() =>
         _store!.Current.All<Manager>().Select(m => m.Addr).Concat(_options.Managers).Where(a => a != _options.AdvertiseRemoteApi.ToString());
+
+    private ManagerGroupService GroupService(BackupLoop backups) => new(Log(), _store!, _store!.Keyring, id => ManagerRanks.Of(_store.Current, id))
+    {
+        AddStatus = status => status.Backup = backups.Status,
+    };
 
     private RaftLog Log() => _log ?? throw Starting();
 

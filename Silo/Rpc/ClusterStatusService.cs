@@ -28,6 +28,7 @@ public sealed class ClusterStatusService(ISwarmStore store, PeerChannels peers, 
         // A leader that has been replaced without noticing leads an older term.
         var leader = answers.Where(a => a?.IsLeader == true).MaxBy(a => a!.Term)?.Addr;
         var response = new GetClusterStatusResponse { AnsweredBy = store.ManagerId, DataBytes = view.Size, DataLimitBytes = view.Cluster?.Spec?.DataLimitBytes ?? 0 };
+        response.BackupPolicy = view.Cluster?.Spec?.BackupPolicy ?? new BackupPolicy();
         response.Managers.AddRange(managers.Zip(answers, (manager, answer) => new ManagerReport
         {
             NodeId = manager.Id,
@@ -39,6 +40,7 @@ public sealed class ClusterStatusService(ISwarmStore store, PeerChannels peers, 
             AppliedIndex = answer?.AppliedIndex ?? 0,
             Lag = answer is null ? 0 : foremost - answer.AppliedIndex,
             Problem = manager.Problem,
+            Backup = answer?.Backup,
         }));
         return response;
     }

@@ -8,6 +8,20 @@ groups:
         annotations:
           summary: No manager leads
           description: Writes wait until a majority of the managers is reachable. Start the managers that are missing; swarmctl cluster status shows them.
+      - alert: SwarmManagersDown
+        expr: absent(swarm_manager_leader)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: No manager reports metrics
+          description: Every manager is down, locked, or waiting for quorum after a restart, or Prometheus cannot scrape them.
+      - alert: SwarmBackupOverdue
+        expr: swarm_backup_interval_seconds unless (swarm_backup_age_seconds < 2 * swarm_backup_interval_seconds)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has no backup from the last two intervals"
+          description: swarmctl cluster status shows the error.
       - alert: SwarmManagerLost
         expr: count(swarm_node_manager == 1) < max_over_time(count(swarm_node_manager == 1)[1h:1m])
         for: 5m

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
@@ -6,6 +7,30 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class BackupTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task AutomaticBackup_IsRestoredOnAFreshNode_WithThePrivateKey()
+    {
+        await using var swarm = new TestSwarm();
+        await swarm.StartFirstAsync("m1");
+        await swarm.TryWithInputAsync("hidden", "secret", "create", "password");
+        using var key = RSA.Create(2048);
+        var (publicKey, privateKey) = (swarm.DirectoryOf("backup.pub"), swarm.DirectoryOf("backup.key"));
+        await File.WriteAllTextAsync(publicKey, key.ExportSubjectPublicKeyInfoPem(), Stop);
+        await File.WriteAllTextAsync(privateKey, key.ExportPkcs8PrivateKeyPem(), Stop);
+        Assert.Contains("Automatic backups: off", await swarm.DoAsync("cluster", "status"), StringComparison.Ordinal);
+        await swarm.DoAsync("cluster", "update", "default", "--backup-public-key", publicKey, "--backup-retention", "3");
+
+        await swarm.StartFirstAsync("m2");
+        swarm.Contact = "m1";
+        await swarm.UntilAsync("a backup", async () => (await swarm.RunAsync("cluster", "status")).Contains(".backup", StringComparison.Ordinal));
+        await swarm.KillAsync("m1");
+        swarm.Contact = "m2";
+        await swarm.DoAsync("cluster", "restore", Directory.GetFiles(Path.Combine(swarm.DirectoryOf("m1"), "backups")).Single(), "--private-key", privateKey);
+
+        await swarm.UntilAsync("the secret", async () => (await swarm.RunAsync("secret", "ls")).Contains("password", StringComparison.Ordinal));
+        Assert.Contains("keeping 3", await swarm.DoAsync("cluster", "status"), StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Restore_BringsTheClusterBack_WithItsWorkersAndTheirTasks()

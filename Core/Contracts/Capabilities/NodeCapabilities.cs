@@ -36,6 +36,9 @@ public static class NodeCapabilities
         IsUsedByTask = task => task.Container?.Secrets.Any(s => ShippedArchive.Of(s) is not null) == true,
     };
 
+    /// <summary>The manager writes backups as the cluster's backup policy says.</summary>
+    public static NodeCapability AutomaticBackups { get; } = new("automatic-backups", "automatic backups");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -44,6 +47,7 @@ public static class NodeCapabilities
         LocalVolumes,
         Streams,
         Projects,
+        AutomaticBackups,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
         new("depends-on", "service dependencies") { IsUsedByService = spec => spec.DependsOn.Count > 0 },
         new("schedule", "scheduled jobs") { IsUsedByService = spec => spec.Schedule is not null },

@@ -49,6 +49,7 @@ public static class ManagerCapabilities
         view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service ? $"service {service.Spec.Annotations.Name}"
         : capability == NodeCapabilities.LocalVolumes && (view.LocalVolumes.HasRows || view.Cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default }) ? "the swarm"
         : capability == NodeCapabilities.ClusterVolumes && view.All<Volume>().FirstOrDefault() is { } volume ? $"volume {volume.Spec.Annotations.Name}"
+        : capability == NodeCapabilities.AutomaticBackups && view.Cluster?.Spec?.BackupPolicy is { IsEnabled: true } ? "the swarm"
         : null;
 
     private static string? ErrorOf(StoreView view, NodeCapability capability)

@@ -55,6 +55,11 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.LocalVolumes);
         }
 
+        if (spec.BackupPolicy is { IsEnabled: true } backups && !backups.Equals(next.Spec.BackupPolicy))
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.AutomaticBackups);
+        }
+
         var before = next.Spec.CaConfig;
         CertificateBlacklist.DropExpired(next, time.GetUtcNow());
         next.Meta.Version = version;

@@ -48,5 +48,30 @@ internal static class ClusterSpecValidator
         {
             throw UseCaseException.Invalid("spec.annotations.name: modification of cluster name is not allowed, it must stay default");
         }
+
+        if (spec.BackupPolicy is { } backups)
+        {
+            Validate(backups);
+        }
+    }
+
+    private static void Validate(BackupPolicy policy)
+    {
+        if (policy.Interval is { Seconds: < 60 or > 8760 * 3600 } or { Nanos: not 0 })
+        {
+            throw UseCaseException.Invalid("spec.backup_policy.interval: must be between 1m and 8760h, in whole seconds");
+        }
+
+        try
+        {
+            if (policy.IsEnabled)
+            {
+                BackupKey.Parse(policy.PublicKey);
+            }
+        }
+        catch (FormatException e)
+        {
+            throw UseCaseException.Invalid($"spec.backup_policy.public_key: {e.Message}");
+        }
     }
 }

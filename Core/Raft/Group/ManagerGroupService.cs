@@ -15,6 +15,9 @@ public sealed class ManagerGroupService(RaftLog log, ILogConsumer consumer, Keyr
 {
     private const int PartLength = 1 << 18;
 
+    /// <summary>Adds the parts of the manager's status that the log does not know.</summary>
+    public Action<GetLeaderResponse>? AddStatus { get; init; }
+
     /// <inheritdoc />
     public override Task<ForwardResponse> Forward(ForwardRequest request, ServerCallContext context) =>
         Task.FromResult(new ForwardResponse { Queued = consumer.Submit([.. request.Commands.Select(c => c.Memory)]) });
@@ -89,6 +92,7 @@ public sealed class ManagerGroupService(RaftLog log, ILogConsumer consumer, Keyr
             response.Unreachable.AddRange(log.Members.Where(m => !m.IsReachable).Select(m => m.Address));
         }
 
+        AddStatus?.Invoke(response);
         return Task.FromResult(response);
     }
 }

@@ -33,6 +33,9 @@ public sealed class StateDirectory : IDisposable
     /// <summary>Directory of the Raft log and its snapshots.</summary>
     public string RaftDirectory => RaftDirectoryOf(Path);
 
+    /// <summary>Directory of automatic backups. They outlive a demotion and leaving the cluster.</summary>
+    public string BackupDirectory => System.IO.Path.Combine(Path, "backups");
+
     /// <summary>Directory of the worker's task database and its processes.</summary>
     public string WorkerDirectory => System.IO.Path.Combine(Path, "worker");
 

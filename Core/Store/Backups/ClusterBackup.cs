@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
@@ -18,9 +17,6 @@ public static class ClusterBackup
 {
     // As many as make a guess cost a tenth of a second and more.
     private const int Rounds = 600_000;
-    private const int MaxHeaderLength = 1 << 16;
-
-    private static ReadOnlySpan<byte> Magic => "SWOBACK1"u8;
 
     /// <summary>Writes a backup.</summary>
     /// <param name="view">What it holds.</param>
@@ -29,26 +25,19 @@ public static class ClusterBackup
     /// <param name="now">Goes into the header.</param>
     /// <param name="destination">The file.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public static async Task WriteAsync(
-        StoreView view, string passphrase, bool isUnlockKey, DateTimeOffset now, Stream destination, CancellationToken cancellationToken)
+    public static Task WriteAsync(
+        StoreView view, string passphrase, bool isUnlockKey, DateTimeOffset now, Stream destination, CancellationToken cancellationToken) =>
+        WriteAsync(view, new BackupHeader { Rounds = Rounds, IsUnlockKey = isUnlockKey }, passphrase, now, destination, cancellationToken);
+
+    /// <summary>Writes a backup with a random passphrase, which is stored in the header, encrypted to <paramref name="key"/>.</summary>
+    public static Task WriteAsync(StoreView view, BackupKey key, DateTimeOffset now, Stream destination, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(destination);
-        var header = new BackupHeader
-        {
-            ClusterId = view.Cluster?.Id ?? "",
-            Version = view.Version,
-            CreatedAt = Timestamp.FromDateTimeOffset(now),
-            Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16)),
-            Rounds = Rounds,
-            IsUnlockKey = isUnlockKey,
-        };
-        var key = KeyOf(header, passphrase);
-        header.Check = CheckOf(header, key);
-        await destination.WriteAsync(Encode(header), cancellationToken);
-        using var cipher = new FrameCipher(new Keyring([new(1, key)], 1));
-        var state = new StoreState(view.Version, 1, view.Tables, PersistentMap<OriginState>.Empty);
-        await new SnapshotWriter(state, cipher).WriteAsync(destination, cancellationToken);
+        ArgumentNullException.ThrowIfNull(key);
+
+        // 256 random bits need no key stretching.
+        var passphrase = RandomNumberGenerator.GetHexString(64);
+        var header = new BackupHeader { Rounds = 1, EncryptedPassphrase = key.Encrypt(passphrase), KeyFingerprint = key.Fingerprint };
+        return WriteAsync(view, header, passphrase, now, destination, cancellationToken);
     }
 
     /// <summary>Reads and checks a whole backup.</summary>
@@ -58,12 +47,13 @@ public static class ClusterBackup
     public static async Task<(BackupHeader Header, SwarmStore Store)> ReadAsync(Stream source, string passphrase, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(source);
-        var (header, length) = await ReadHeaderAsync(source, cancellationToken);
+        var (header, length) = await BackupHeaders.ReadAsync(source, cancellationToken);
         var key = KeyOf(header, passphrase);
         if (CheckOf(header, key) != header.Check)
         {
             throw new UnauthorizedAccessException(header.IsUnlockKey
                 ? "this backup needs the unlock key that the cluster had when the backup was created"
+                : header.KeyFingerprint.Length > 0 ? "this backup is encrypted to a public key: restore it with --private-key"
                 : "wrong passphrase for this backup");
         }
 
@@ -91,37 +81,21 @@ public static class ClusterBackup
         return (header, store);
     }
 
-    private static byte[] Encode(BackupHeader header)
+    private static async Task WriteAsync(
+        StoreView view, BackupHeader header, string passphrase, DateTimeOffset now, Stream destination, CancellationToken cancellationToken)
     {
-        var content = header.ToByteArray();
-        var bytes = new byte[Magic.Length + sizeof(int) + content.Length + SHA256.HashSizeInBytes];
-        Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(Magic.Length), content.Length);
-        content.CopyTo(bytes.AsSpan(Magic.Length + sizeof(int)));
-        SHA256.HashData(bytes.AsSpan(0, bytes.Length - SHA256.HashSizeInBytes), bytes.AsSpan(bytes.Length - SHA256.HashSizeInBytes));
-        return bytes;
-    }
-
-    private static async Task<(BackupHeader Header, long Length)> ReadHeaderAsync(Stream source, CancellationToken cancellationToken)
-    {
-        var start = new byte[Magic.Length + sizeof(int)];
-        if (await source.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken) < start.Length || !start.AsSpan().StartsWith(Magic))
-        {
-            throw new InvalidDataException("not a backup of a cluster");
-        }
-
-        var length = BinaryPrimitives.ReadInt32LittleEndian(start.AsSpan(Magic.Length));
-        if (length is > 0 and <= MaxHeaderLength)
-        {
-            var rest = new byte[length + SHA256.HashSizeInBytes];
-            if (await source.ReadAtLeastAsync(rest, rest.Length, throwOnEndOfStream: false, cancellationToken) == rest.Length
-                && SHA256.HashData([.. start, .. rest.AsSpan(0, length)]).AsSpan().SequenceEqual(rest.AsSpan(length)))
-            {
-                return (BackupHeader.Parser.ParseFrom(rest, 0, length), start.Length + rest.Length);
-            }
-        }
-
-        throw new InvalidDataException($"the backup is damaged at offset {Magic.Length}: its header does not match its checksum");
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(destination);
+        header.ClusterId = view.Cluster?.Id ?? "";
+        header.Version = view.Version;
+        header.CreatedAt = Timestamp.FromDateTimeOffset(now);
+        header.Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16));
+        var key = KeyOf(header, passphrase);
+        header.Check = CheckOf(header, key);
+        await destination.WriteAsync(BackupHeaders.Encode(header), cancellationToken);
+        using var cipher = new FrameCipher(new Keyring([new(1, key)], 1));
+        var state = new StoreState(view.Version, 1, view.Tables, PersistentMap<OriginState>.Empty);
+        await new SnapshotWriter(state, cipher).WriteAsync(destination, cancellationToken);
     }
 
     private static byte[] KeyOf(BackupHeader header, string passphrase) =>

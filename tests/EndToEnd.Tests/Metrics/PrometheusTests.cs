@@ -42,7 +42,10 @@ public sealed partial class PrometheusTests : IDisposable
             ],
         };
         await swarm.StartAsync(managers: 3, workers: 2);
-        await swarm.DoAsync("cluster", "update", "default", "--data-limit", "1g");
+        using var key = System.Security.Cryptography.RSA.Create(2048);
+        var keyFile = Path.Combine(_directory, "backup.pub");
+        await File.WriteAllTextAsync(keyFile, key.ExportSubjectPublicKeyInfoPem(), Stop);
+        await swarm.DoAsync("cluster", "update", "default", "--data-limit", "1g", "--backup-public-key", keyFile);
         await swarm.DoAsync("service", "create", "--name", "web", "--image", "none", "--replicas", "5", "--command", "sleep", "--args", "1000");
         await swarm.DoAsync("service", "create", "--name", "large", "--image", "none", "--reserve-memory", "9999g", "--command", "sleep", "--args", "1000");
         await swarm.DoAsync("service", "create", "--name", "broken", "--image", "none", "--restart-delay", "1s", "--command", "false");
@@ -54,7 +57,7 @@ public sealed partial class PrometheusTests : IDisposable
             var queries = dashboard.RootElement.GetProperty("panels").EnumerateArray().SelectMany(p => p.GetProperty("targets").EnumerateArray())
                 .Select(t => t.GetProperty("expr").GetString()!.Replace("$__rate_interval", "10s", StringComparison.Ordinal)).ToList();
             Assert.True(queries.Count > 15);
-            foreach (var query in queries.Concat(NamesOfOthers))
+            foreach (var query in queries.Concat(NamesOfOthers).Append("swarm_backup_age_seconds < swarm_backup_interval_seconds"))
             {
                 await swarm.UntilAsync($"data for {query}", async () => await ResultsAsync(client, query) > 0);
             }
@@ -72,7 +75,7 @@ public sealed partial class PrometheusTests : IDisposable
             prometheus.Dispose();
         }
 
-        var check = await Cli.Wrap("promtool").WithArguments(["check", "rules", Path.Combine(Deploy, "prometheus", "swarm.rules.yml")])
+        var check = await Cli.Wrap("promtool").WithArguments(["test", "rules", Path.Combine(Deploy, "prometheus", "swarm.rules.test.yml")])
             .WithValidation(CommandResultValidation.None).ExecuteBufferedAsync(Stop);
         Assert.True(check.ExitCode == 0, check.StandardOutput + check.StandardError);
     }

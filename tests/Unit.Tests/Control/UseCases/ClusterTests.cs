@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
@@ -31,6 +32,29 @@ public sealed class ClusterTests : IAsyncDisposable
         }));
 #pragma warning restore CS0612
         await UpdateAsync(s => s.CaConfig = new CAConfig { NodeCertExpiry = Minutes(30) });
+    }
+
+    [Fact]
+    public async Task BackupPolicy_NeedsAnRsaPublicKey_AndCapableManagers()
+    {
+        await CreateAsync();
+        using RSA key = RSA.Create(2048), weak = RSA.Create();
+        using var elliptic = ECDsa.Create();
+        weak.KeySize = 1024;
+        await InvalidAsync("must not contain a private key", () => SetAsync(key.ExportPkcs8PrivateKeyPem()));
+        await InvalidAsync("at least 2048 bits", () => SetAsync(weak.ExportSubjectPublicKeyInfoPem()));
+        await InvalidAsync("one RSA public key", () => SetAsync(elliptic.ExportSubjectPublicKeyInfoPem()));
+        await InvalidAsync("one RSA public key", () => SetAsync("ssh-rsa AAAA"));
+        await InvalidAsync("between 1m and", () => UpdateAsync(s => s.BackupPolicy = new BackupPolicy { Interval = Minutes(0) }));
+
+        await SetAsync(key.ExportSubjectPublicKeyInfoPem());
+        Assert.Contains("automatic backups", ManagerCapabilities.AdmissionError(_world.Store.Current, []), StringComparison.Ordinal);
+        await _world.CreateAsync(new Node { Id = "n", Role = NodeRole.Manager, Spec = new() { DesiredRole = NodeRole.Manager }, Description = new() { Hostname = "old" } });
+        await SetAsync("");
+        Assert.Null(ManagerCapabilities.AdmissionError(_world.Store.Current, []));
+        await RefusedAsync(UseCaseError.FailedPrecondition, "upgrade swarmd on old", () => SetAsync(key.ExportSubjectPublicKeyInfoPem()));
+
+        Task<Cluster> SetAsync(string pem) => UpdateAsync(s => s.BackupPolicy = new BackupPolicy { PublicKey = pem });
     }
 
     [Fact]
