@@ -31,6 +31,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var state = StateDirectory.Open(options.StateDirectory);
+        state.RollBackBootstrap();
         options = options with { ForceNewCluster = RestoredCluster.Adopt(state.Path) || options.ForceNewCluster };
         await OverlayNetworking.ResumeAsync(state.Path, TimeProvider.System, _logger).WaitAsync(cancellationToken);
         local.Become(state.IsLocked ? LocalNodeState.Locked : LocalNodeState.Pending);
@@ -61,6 +62,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
         await Task.WhenAny(duty.Settled, manager, Task.Delay(ManagerTimeout, cancellationToken));
+        using var stopAgent = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var agent = Task.CompletedTask;
         try
         {
             if (manager.IsCompleted)
@@ -68,10 +71,15 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 await manager;
             }
 
-            await RunAgentAsync(state, security, managers, renewer, plugins, random, cancellationToken).UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
+            agent = RunAgentAsync(state, security, managers, renewer, plugins, random, stopAgent.Token);
+            await agent.UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
         }
         finally
         {
+            // After a manager failure the agent still runs, and in a standby process it would outlive the node. Its tasks keep running.
+            options = options with { StopTasksOnExit = false };
+            await stopAgent.CancelAsync();
+            await Task.WhenAny(agent);
             await stopping.CancelAsync();
             await Task.WhenAny(Task.WhenAll(manager, renewing));
             newCluster?.Dispose();
@@ -95,6 +103,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         StateDirectory state, SecurityConfig security, RemoteManagers managers, CertificateRenewer renewer, CsiPlugins plugins, Random random, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(state.WorkerDirectory);
+        using var startup = new StartupWatchdog(TimeProvider.System, _logger) { Step = "the container engine" };
         await using var executor = await ExecutorSelection.WaitAsync(
             options.Executor,
             options.Engine,
@@ -109,7 +118,9 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         plugins.ListManaged = docker is null ? null : docker.ListCsiPluginsAsync;
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
+        startup.Step = "overlay networking";
         await (docker?.UseOverlayAsync(overlay!, database.Load(), cancellationToken) ?? Task.CompletedTask);
+        startup.Step = "the container engine";
         using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, await executor.DescribeAsync(cancellationToken), database);
         if (executor is DockerExecutor containers && options.Engine.Scheme == "unix" && local.ApiSockets is { } sockets)
         {
@@ -142,9 +153,11 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),
         });
+        startup.Step = "the engine's description and a session with a manager";
         var running = agent.RunAsync(() => options.StopTasksOnExit, cancellationToken);
         if (await Task.WhenAny(agent.Ready, running) == agent.Ready)
         {
+            startup.Step = null;
             LogReady();
             _settled.TrySetResult();
         }

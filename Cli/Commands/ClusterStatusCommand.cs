@@ -59,6 +59,7 @@ internal static class ClusterStatusCommand
     private static string StatusOf(ManagerReport manager) => manager switch
     {
         { IsReachable: false } => "UNREACHABLE",
+        { IsJoining: true } => "JOINING",
         { KnowsLeader: false } => "NO LEADER",
         { IsLeader: true } => "REACHABLE *" + (manager.Problem.Length > 0 ? " IMPAIRED" : ""),
         _ => "REACHABLE" + (manager.Problem.Length > 0 ? " IMPAIRED" : ""),

@@ -7,4 +7,10 @@ public sealed record StoredGroup(IReadOnlyList<string> Members, string? OwnAddre
 {
     /// <summary>True when this member is the only one, under the address that it had: it can move to another by itself.</summary>
     public bool IsAlone => Members.Count == 1 && Members[0] == OwnAddress;
+
+    /// <summary>
+    /// Whether this member's address has changed. A member that stopped while joining is not among <see cref="Members"/> either, but the others may already
+    /// need its vote.
+    /// </summary>
+    public bool HasMovedTo(string address) => address != OwnAddress && !Members.Contains(address);
 }

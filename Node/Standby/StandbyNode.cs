@@ -19,7 +19,9 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     private readonly StandbyFile _file = new(flags.StateDirectory);
     private readonly SemaphoreSlim _changing = new(1, 1);
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly StandbyState _state = new(flags);
     private ActiveNode? _active;
+    private Task _watching = Task.CompletedTask;
 
     /// <summary>Runs until cancelled, or until the node fails while it is part of a swarm.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -27,7 +29,8 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         await _changing.WaitAsync(cancellationToken);
         try
         {
-            if (_file.Load(flags) is { } entered)
+            // The API is already up, so a request may have come first.
+            if (_active is null && _file.Load(flags) is { } entered && _state.CanResume())
             {
                 if (flags.HasAdvertiseFlag && !flags.AdvertiseRemoteApi.Equals(entered.AdvertiseRemoteApi))
                 {
@@ -36,7 +39,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
 
                 Begin(entered);
             }
-            else
+            else if (_active is null)
             {
                 LogStandingBy();
             }
@@ -92,11 +95,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
     public Task LeaveAsync(CancellationToken cancellationToken) => ChangeAsync(async () =>
     {
         await StopAsync();
-        if (HasIdentity())
-        {
-            await LeaveCommand.LeaveAsync(flags.StateDirectory, force: true, flags.Executor, flags.Engine, CancellationToken.None);
-        }
-
+        await _state.EraseAsync();
         _file.Delete();
         local.Become(LocalNodeState.Inactive);
         LogStandingBy();
@@ -136,26 +135,39 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
             throw new MembershipException("this node is already joining a swarm");
         }
 
+        var isNew = !_state.HasIdentity();
         _file.Save(entered, addresses);
         var active = Begin(entered);
         var began = TimeProvider.System.GetTimestamp();
-        Task first;
         do
         {
-            first = await Task.WhenAny(active.Settled, active.Ended, Task.Delay(PollInterval, CancellationToken.None));
+            await Task.WhenAny(active.Settled.IsCompleted ? _watching : active.Settled, _watching, Task.Delay(PollInterval, CancellationToken.None));
         }
-        while (first != active.Settled && first != active.Ended && local.State != LocalNodeState.Locked
+        while (!IsReady(active) && !_watching.IsCompleted && local.State != LocalNodeState.Locked
             && !cancellationToken.IsCancellationRequested && TimeProvider.System.GetElapsedTime(began) < timeout);
-        if (first == active.Ended)
+        if (_watching.IsCompleted)
         {
-            // It never was part of the swarm.
-            _active = null;
-            _file.Delete();
-            local.Become(LocalNodeState.Inactive);
+            await (entered.ForceNewCluster ? Task.CompletedTask : RollBackAsync(entered, isNew));
             await active.Ended;
         }
 
-        return first == active.Settled;
+        return IsReady(active);
+    }
+
+    // A joining manager's agent can have a session before the manager is a Raft member.
+    private bool IsReady(ActiveNode active) => active.Settled.IsCompleted && (!local.IsManager || local.Manager is not null);
+
+    private async Task RollBackAsync(NodeOptions entered, bool isNew)
+    {
+        await StopAsync();
+        _file.Delete();
+        local.Become(LocalNodeState.Inactive);
+
+        // A manager that has joined keeps its log for the next attempt: the others may need it for quorum.
+        if (isNew && (entered.JoinAddresses.Count == 0 || !_state.HasLog))
+        {
+            await _state.EraseAsync();
+        }
     }
 
     private ActiveNode Begin(NodeOptions entered)
@@ -164,7 +176,7 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         var daemon = new NodeDaemon(entered with { RefreshAddresses = _file.Refresh }, local, loggers);
         var ended = Task.Run(() => daemon.RunAsync(stop.Token));
         _active = new ActiveNode(stop, daemon.Settled, ended);
-        _ = WatchAsync(_active);
+        _watching = WatchAsync(_active);
         return _active;
     }
 
@@ -188,13 +200,12 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         {
             _failed.TrySetException(e);
         }
-        catch (Exception e) when (OperatorErrors.Includes(e))
+#pragma warning disable CA1031 // The process stays up, so that the node can still leave.
+        catch (Exception e)
+#pragma warning restore CA1031
         {
-            // Unless the error was already returned to the client.
-            if (_active == active)
-            {
-                local.Become(LocalNodeState.Error, e.Message);
-            }
+            LogNotStarted(OperatorErrors.Includes(e) ? null : e, e.Message);
+            local.Become(LocalNodeState.Error, e.Message);
         }
     }
 
@@ -203,16 +214,10 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
         if (_active is { } active)
         {
             await active.Stop.CancelAsync();
-            await Task.WhenAny(active.Ended);
+            await _watching;
             active.Stop.Dispose();
             _active = null;
         }
-    }
-
-    private bool HasIdentity()
-    {
-        using var state = StateDirectory.Open(flags.StateDirectory);
-        return state.HasIdentity;
     }
 
     private static NetworkRanges RangesOf(SwarmCreation creation)
@@ -244,6 +249,9 @@ internal sealed partial class StandbyNode(NodeOptions flags, LocalNode local, IL
 
     [LoggerMessage(7043, LogLevel.Warning, "ignoring --advertise-remote-api: this manager is in the Raft group as {Address}; demote it to change its address")]
     private partial void LogAddressKept(System.Net.IPEndPoint address);
+
+    [LoggerMessage(7044, LogLevel.Error, "the node failed to start: {Reason}")]
+    private partial void LogNotStarted(Exception? exception, string reason);
 
     /// <summary>The node's time in one swarm.</summary>
     private sealed record ActiveNode(CancellationTokenSource Stop, Task Settled, Task Ended);

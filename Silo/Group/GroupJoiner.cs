@@ -139,7 +139,7 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
     {
         if (options.Managers.Count == 0)
         {
-            throw new IOException("can't initialize raft node: no other manager is known; pass --join-addr");
+            throw new IOException("can't initialize raft node: no other manager is known; pass --join-addr, or discard this node's state with swarmd leave --force");
         }
 
         if (IPAddress.IsLoopback(options.AdvertiseRemoteApi.Address)

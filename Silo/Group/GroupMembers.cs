@@ -20,6 +20,9 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
     /// <summary>host:port of the members.</summary>
     public IReadOnlyList<LogMember> All => log.Members;
 
+    /// <summary>host:port of the manager that is being added. The leader lists it as a member before the others have applied the change.</summary>
+    public string? Joining { get; private set; }
+
     /// <summary>
     /// Makes a manager that has no log yet a member. What the node was a member as before, at whatever address, it is no longer; nor is who was at its
     /// address before.
@@ -148,6 +151,7 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
 
         try
         {
+            Joining = row.Addr;
             await log.AddMemberAsync(new LogMember(row.Addr), cancellationToken);
             return row;
         }
@@ -155,6 +159,10 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
         {
             await store.CommitAsync(new StoreTransaction().Remove<Manager>(row.Id).UnderTerm(term), CancellationToken.None);
             throw;
+        }
+        finally
+        {
+            Joining = null;
         }
     }
 }

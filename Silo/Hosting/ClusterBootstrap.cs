@@ -18,6 +18,7 @@ public static class ClusterBootstrap
         var root = RootCa.Create(time.GetUtcNow());
         var request = CertificateSigningRequest.Create();
         var certificate = root.Issue(request.CsrPem, ids.NewId(), NodeRole.Manager, ids.NewId(), RootCa.DefaultNodeValidity, time.GetUtcNow());
+        state.BeginBootstrap(root.CertificatePem);
         state.SaveIdentity(certificate, request.KeyPem, root.CertificatePem);
         return root;
     }

@@ -8,10 +8,9 @@ using SwarmOrleans.Store.Log;
 namespace SwarmOrleans.Silo.Hosting;
 
 /// <summary>How the managers are, as the leader's log knows it: a follower has talked to the others only if it once asked for their votes.</summary>
-internal sealed class ManagerHealth(ISwarmStore store, Func<IConsensusLog?> log, PeerChannels peers, TimeProvider time) : IManagerHealth
+internal sealed class ManagerHealth(ISwarmStore store, Func<IConsensusLog?> log, Func<string?> joining, PeerChannels peers, TimeProvider time) : IManagerHealth
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
-    private static readonly HashSet<string> AllWell = [];
 
     /// <summary>True unless this manager has found that the other does not answer. To be asked on the leader.</summary>
     public bool IsReachable(string address) => log()?.Members.Any(m => m.Address == address && m.IsReachable) == true;
@@ -30,7 +29,7 @@ internal sealed class ManagerHealth(ISwarmStore store, Func<IConsensusLog?> log,
             var answer = await client.GetLeaderAsync(
                 new GetLeaderRequest(), deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken);
             return answer.Addr == leadership.LeaderAddress
-                ? new GroupHealth(answer.Addr, answer.Unreachable.ToHashSet())
+                ? new GroupHealth(answer.Addr, AllExcept(answer.Members.Except(answer.Unreachable), answer.Joining))
                 : new GroupHealth(answer.Addr.Length > 0 ? answer.Addr : null, Own());
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
@@ -39,17 +38,9 @@ internal sealed class ManagerHealth(ISwarmStore store, Func<IConsensusLog?> log,
         }
     }
 
-    private HashSet<string> Own()
-    {
-        HashSet<string>? found = null;
-        foreach (var member in log()?.Members ?? [])
-        {
-            if (!member.IsReachable)
-            {
-                (found ??= []).Add(member.Address);
-            }
-        }
+    private HashSet<string> Own() => AllExcept((log()?.Members ?? []).Where(m => m.IsReachable).Select(m => m.Address), joining());
 
-        return found ?? AllWell;
-    }
+    // A manager's row exists before it is a Raft member, and outlives an interrupted join. Until the join is complete, it adds nothing to quorum.
+    private HashSet<string> AllExcept(IEnumerable<string> reachable, string? joiner) =>
+        [.. store.Current.All<Manager>().Select(m => m.Addr).Except(reachable.Where(a => a != joiner))];
 }

@@ -129,13 +129,14 @@ public sealed partial class ManagerHost : IAsyncDisposable
             TimeProvider = time,
         });
         var keys = new ManagerKeys(_options.State, _store, new KeySource(_peers, OtherManagers, time), time);
-        var health = new ManagerHealth(_store, () => _log, _peers, time);
+        var health = new ManagerHealth(_store, () => _log, () => _members?.Joining, _peers, time);
         var dispatcher = new DispatcherCore(
             _store, RandomIdSource.Secure, new DispatcherOptions { TimeProvider = time, Logger = _logger, Random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal)) });
         var listener = new RaftListener(_options.AdvertiseRemoteApi);
         ManagerApi.PrepareSocket(_options.ControlSocket);
         var connections = new PeerConnections(_store);
-        var serving = new ServingStore(_store, time);
+        var bootstrapped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var serving = new ServingStore(_store, time) { Bootstrapped = _options.NewCluster is null ? Task.CompletedTask : bootstrapped.Task.WaitAsync(_stop.Token) };
         var silos = new SiloLink(_store);
         var (cache, journal) = (new HistoryCache(), new DecisionJournal(time, _options.LoggerFactory.CreateLogger<DecisionJournal>()));
         var backups = new BackupLoop(serving, new BackupDirectory(_options.State.BackupDirectory, self.ClusterId), time, _options.LoggerFactory.CreateLogger<BackupLoop>());
@@ -152,6 +153,11 @@ public sealed partial class ManagerHost : IAsyncDisposable
         _running.Add(connections.RunAsync(_stop.Token));
         _running.Add(serving.RunAsync(_stop.Token));
         await EnterAsync(cancellationToken).UnlessAsync(watching);
+        if (_options.NewCluster is not null)
+        {
+            _options.State.EndBootstrap();
+            bootstrapped.SetResult();
+        }
 
         _silo = new SiloHost(_store, _options, connections, silos, cache, journal);
         LeaderLoops loops = new(
@@ -190,7 +196,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
 
     private ManagerGroupService GroupService(BackupLoop backups) => new(Log(), _store!, _store!.Keyring, id => ManagerRanks.Of(_store.Current, id))
     {
-        AddStatus = status => status.Backup = backups.Status,
+        AddStatus = status => (status.Backup, status.Joining) = (backups.Status, _members?.Joining ?? ""),
     };
 
     private RaftLog Log() => _log ?? throw Starting();
@@ -203,7 +209,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var group = await RaftLog.ReadGroupAsync(directory, cancellationToken);
         var isNew = group is null;
         var place = _entry.FindPlaceAsync(group?.Members ?? [], cancellationToken);
-        var hasMoved = group?.Members.Contains(_options.AdvertiseRemoteApi.ToString()) == false && !_options.ForceNewCluster;
+        var hasMoved = group?.HasMovedTo(_options.AdvertiseRemoteApi.ToString()) == true && !_options.ForceNewCluster;
         if (hasMoved && !group!.IsAlone)
         {
             await _entry.AwaitOthersAsync(group.Members, cancellationToken);

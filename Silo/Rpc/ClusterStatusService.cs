@@ -26,7 +26,7 @@ public sealed class ClusterStatusService(ISwarmStore store, PeerChannels peers, 
         var foremost = answers.Max(a => a?.AppliedIndex) ?? 0;
 
         // A leader that has been replaced without noticing leads an older term.
-        var leader = answers.Where(a => a?.IsLeader == true).MaxBy(a => a!.Term)?.Addr;
+        var leader = answers.Where(a => a?.IsLeader == true).MaxBy(a => a!.Term);
         var response = new GetClusterStatusResponse { AnsweredBy = store.ManagerId, DataBytes = view.Size, DataLimitBytes = view.Cluster?.Spec?.DataLimitBytes ?? 0 };
         response.BackupPolicy = view.Cluster?.Spec?.BackupPolicy ?? new BackupPolicy();
         response.Managers.AddRange(managers.Zip(answers, (manager, answer) => new ManagerReport
@@ -34,7 +34,8 @@ public sealed class ClusterStatusService(ISwarmStore store, PeerChannels peers, 
             NodeId = manager.Id,
             Hostname = view.Find<Node>(manager.Id)?.Description?.Hostname ?? "",
             Addr = manager.Addr,
-            IsLeader = manager.Addr == leader,
+            IsLeader = manager.Addr == leader?.Addr,
+            IsJoining = answer?.Members.Contains(manager.Addr) == false || leader?.Members.Contains(manager.Addr) == false || leader?.Joining == manager.Addr,
             IsReachable = answer is not null,
             KnowsLeader = answer?.Addr.Length > 0,
             AppliedIndex = answer?.AppliedIndex ?? 0,

@@ -14,6 +14,9 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
 
     private CancellationTokenSource _lost = new();
 
+    /// <summary>Reads and writes wait for this, so that no client sees a new cluster that could still be rolled back.</summary>
+    public Task Bootstrapped { get; init; } = Task.CompletedTask;
+
     /// <inheritdoc />
     public string ManagerId => store.ManagerId;
 
@@ -89,6 +92,7 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     /// <inheritdoc />
     public async ValueTask<StoreView> ReadAsync(CancellationToken cancellationToken)
     {
+        await Bootstrapped.WaitAsync(cancellationToken);
         var lost = Volatile.Read(ref _lost).Token;
         try
         {
@@ -116,6 +120,7 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     // Waits for an election to end. False when there has been no leader for too long.
     private async ValueTask<bool> IsLedAsync(CancellationToken lost, CancellationToken cancellationToken)
     {
+        await Bootstrapped.WaitAsync(cancellationToken);
         for (var seen = store.Leadership; !IsLed(seen);)
         {
             try

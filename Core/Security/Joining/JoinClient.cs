@@ -30,6 +30,13 @@ public sealed class JoinClient(TimeProvider time)
         if (!state.HasIdentity)
         {
             var joined = await JoinAsync(addresses, token, availability, cancellationToken);
+
+            // Before the identity: a node that restarts without join addresses must still find its managers.
+            if (!new ManagersFile(state.ManagersFile).TrySave(addresses.Select(a => ("", a))))
+            {
+                throw new IOException($"cannot write {state.ManagersFile}");
+            }
+
             state.SaveIdentity(joined.CertificatePem, joined.KeyPem, joined.RootPem);
         }
         else if (token.Length > 0 && !JoinToken.Matches(token, state.LoadIdentity(allowExpired: true).RootPem))

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Security;
 /// A node's state directory: certificates, key and keyring, and the lock that keeps a second process out. A manager's key and keyring are sealed with
 /// the unlock key while the cluster has one.
 /// </summary>
-public sealed class StateDirectory : IDisposable
+public sealed partial class StateDirectory : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Readable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -205,11 +205,7 @@ public sealed class StateDirectory : IDisposable
     /// <summary>Deletes the Raft log and its keys, on demotion or before rejoining.</summary>
     public void EraseManager()
     {
-        if (Directory.Exists(RaftDirectory))
-        {
-            Directory.Delete(RaftDirectory, recursive: true);
-        }
-
+        DeleteLog();
         _keys.Change(old => old is { LogKeys.Count: > 0 } ? old with { LogKeys = new Dictionary<int, byte[]>(), CurrentLogKey = 0 } : old);
     }
 
@@ -218,7 +214,8 @@ public sealed class StateDirectory : IDisposable
     {
         // The identity last: until then the node can be erased again.
         File.Delete(ManagersFile);
-        foreach (var directory in new[] { RaftDirectory, WorkerDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
+        DeleteLog();
+        foreach (var directory in new[] { WorkerDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
         {
             Directory.Delete(directory, recursive: true);
         }
