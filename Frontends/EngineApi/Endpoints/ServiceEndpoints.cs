@@ -131,6 +131,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         var spec = await ReadSpecAsync(context);
         var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
         KeepRegistryAuth(context, service, spec);
+        KeepSecurityOptions(context.Version(), service, spec);
         var updated = await _shown.UpdateAsync(
             service,
             version,
@@ -153,6 +154,16 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
         await swarm.Control.RemoveServiceAsync(new RemoveServiceRequest { ServiceId = service.Id }, cancellationToken: context.RequestAborted);
         await context.Done();
+    }
+
+    // A client below API 1.44 neither receives nor sends these fields, so their absence is no request to remove them.
+    private static void KeepSecurityOptions(ApiVersion version, Service stored, ServiceSpec next)
+    {
+        if (version < new ApiVersion(1, 44) && stored.Spec.Task?.Container?.Privileges is { } old && (old.Seccomp is not null || old.Apparmor is not null || old.NoNewPrivileges))
+        {
+            var kept = next.Task.Container.Privileges ??= new Privileges();
+            (kept.Seccomp, kept.Apparmor, kept.NoNewPrivileges) = (old.Seccomp?.Clone(), old.Apparmor?.Clone(), old.NoNewPrivileges);
+        }
     }
 
     // An update that brings no login for the registry keeps the one that is stored.

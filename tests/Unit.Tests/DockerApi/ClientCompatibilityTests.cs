@@ -19,6 +19,23 @@ public sealed class ClientCompatibilityTests : DockerApiTest
     }
 
     [Theory]
+    [InlineData("1.43", true)]
+    [InlineData("1.44", false)]
+    public async Task Update_KeepsTheSecurityOptions_ThatItsVersionCannotExpress(string version, bool areKept)
+    {
+        const string Options = """{"NoNewPrivileges":true,"Seccomp":{"Mode":"unconfined"},"AppArmor":{"Mode":"disabled"}}""";
+        await PostAsync("/v1.44/services/create", Body(Options), HttpStatusCode.Created);
+        var before = Stored();
+        Assert.True(before.NoNewPrivileges);
+
+        await PostAsync($"/v{version}/services/w/update?version={(await GetAsync("/services/w"))!["Version"]!["Index"]}", Body("null"));
+        Assert.Equal(areKept ? before : null, Stored());
+
+        static string Body(string privileges) => $$"""{"Name":"w","TaskTemplate":{"ContainerSpec":{"Image":"x","Privileges":{{privileges}} } } }""";
+        Privileges Stored() => World.Store.Current.FindByName<Service>("w")!.Spec.Task.Container.Privileges;
+    }
+
+    [Theory]
     [InlineData("1.41", "", "top")]
     [InlineData("1.43", """{"Target":"shop","Aliases":["own"]}""", "own")]
     [InlineData("1.44", "", "")]
