@@ -25,7 +25,7 @@ internal static class RebalanceCommand
                 ServiceVersion = service.Meta.Version,
                 Rollout = isDryRun ? RolloutAction.PlanRebalance : RolloutAction.Rebalance,
             };
-            var response = await client.UpdateServiceAsync(request, cancellationToken: cancellationToken);
+            var response = await client.UpdateAsync(service, request, cancellationToken);
             if (!isDryRun)
             {
                 globals.WriteResult(result, response.Service, response.Service.Id);

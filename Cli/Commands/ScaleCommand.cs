@@ -26,7 +26,7 @@ internal static class ScaleCommand
                     var spec = service.Spec.Clone();
                     PlacementFlags.SetReplicas(spec, name, wanted.Last(w => w.Key == name).Replicas);
                     var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = spec };
-                    var updated = (await client.UpdateServiceAsync(request, cancellationToken: cancellationToken)).Service;
+                    var updated = (await client.UpdateAsync(service, request, cancellationToken)).Service;
                     globals.WriteResult(result, updated, updated.Id);
                     changed.Add(updated.Id);
                 },

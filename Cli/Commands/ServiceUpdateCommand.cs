@@ -54,7 +54,7 @@ internal static class ServiceUpdateCommand
                 return;
             }
 
-            var updated = (await client.UpdateServiceAsync(request, cancellationToken: cancellationToken)).Service;
+            var updated = (await client.UpdateAsync(service, request, cancellationToken)).Service;
             globals.WriteResult(result, updated, updated.Id);
             await wait.WaitAsync(globals, result, updated.Id, cancellationToken);
         });
