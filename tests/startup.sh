@@ -27,6 +27,9 @@ interrupt() { # NUMBER FLAG...
   done
   [[ $step != *+* ]] || sleep "${step#*+}"
   crash "$1"
+  restart "$@"
+}
+restart() { # NUMBER FLAG...
   : > "$work/m$1.log"
   start "$@"
   await "m$1 after a kill at $step" grep -q ' is ready at ' "$work/m$1.log"
@@ -40,10 +43,18 @@ for step in ${STEPS:-$steps}; do
   else
     start 1
     managers 1
-    interrupt 2 --join-addr 127.0.0.1:4241 --join-token "$(swarmctl cluster inspect default | sed -n 's/ *Manager: //p')"
+    join=(--join-addr 127.0.0.1:4241 --join-token "$(swarmctl cluster inspect default | sed -n 's/ *Manager: //p')")
+    interrupt 2 "${join[@]}"
+    cp "$work/m2/raft/members" "$work/members"
+    interrupt 3 "${join[@]}"
+
+    # Too brief to hit with a kill: the leader has added m3, whose own member list still lacks it.
+    crash 3
+    cp "$work/members" "$work/m3/raft/members"
+    restart 3
   fi
   await 'a write' swarmctl cluster update default --taskhistory 3
   for n in "${!pids[@]}"; do crash "$n"; done
-  rm -r "$work"/m[12]*
+  rm -r "$work"/m[123]*
   echo "ok: $1, killed at $step"
 done
