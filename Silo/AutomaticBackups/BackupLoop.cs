@@ -24,15 +24,22 @@ internal sealed partial class BackupLoop(ISwarmStore store, BackupDirectory dire
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var meter = new Meter(ManagerInstruments.Name);
-        meter.CreateObservableGauge(
-            "swarm.backup.age", () => Seconds(time.GetUtcNow() - Status?.CreatedAt?.ToDateTimeOffset()), "s", "Age of this manager's newest automatic backup");
-        meter.CreateObservableGauge("swarm.backup.interval", () => Seconds(Policy?.EffectiveInterval), "s", "Interval of automatic backups, while they are on");
+        using var gauges = CreateGauges();
         while (true)
         {
             await time.DelayAsync(PollInterval, cancellationToken);
             await StepAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Publishes the backup metrics until the result is disposed.</summary>
+    public Meter CreateGauges()
+    {
+        var meter = new Meter(ManagerInstruments.Name);
+        meter.CreateObservableGauge(
+            "swarm.backup.age", () => Seconds(time.GetUtcNow() - Status?.CreatedAt?.ToDateTimeOffset()), "s", "Age of this manager's newest automatic backup");
+        meter.CreateObservableGauge("swarm.backup.interval", () => Seconds(Policy?.EffectiveInterval), "s", "Interval of automatic backups, while they are on");
+        return meter;
     }
 
     /// <summary>Writes a backup if one is due, and applies the retention.</summary>

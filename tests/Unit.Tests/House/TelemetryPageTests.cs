@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.AutomaticBackups;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Testing;
 
@@ -33,6 +35,7 @@ public sealed partial class TelemetryPageTests
         await using var test = TestStore.Create();
         await test.CreateAsync(new Node { Id = "n" });
         using var gauges = new ManagerGauges(test.Store);
+        using var backups = new BackupLoop(test.Store, new BackupDirectory("", ""), TimeProvider.System, NullLogger<BackupLoop>.Instance).CreateGauges();
         ManagerInstruments.SessionJoins.Add(0);
 
         Assert.Equal(Rows().Matches(Page).Select(m => (m.Groups[1].Value, (string?)m.Groups[2].Value)).Order(), metrics.Order());
