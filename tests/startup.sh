@@ -27,6 +27,8 @@ interrupt() { # NUMBER FLAG...
   done
   [[ $step != *+* ]] || sleep "${step#*+}"
   crash "$1"
+  # The worst case of this step: the file is created, but not written yet.
+  [ "$step" != raft/members ] || : > "$work/m$1/$step"
   restart "$@"
 }
 restart() { # NUMBER FLAG...

@@ -71,7 +71,7 @@ public sealed class RaftLog : IConsensusLog
     public Task Failed => _wal.Failed;
 
     /// <summary>True when the directory holds the log of a member.</summary>
-    public static bool Exists(string directory) => File.Exists(new LogPaths(directory).Members);
+    public static bool Exists(string directory) => new FileInfo(new LogPaths(directory).Members) is { Exists: true, Length: > 0 };
 
     /// <summary>What the log in a directory knows of its group; null where there is no log.</summary>
     public static async Task<StoredGroup?> ReadGroupAsync(string directory, CancellationToken cancellationToken)
@@ -98,6 +98,12 @@ public sealed class RaftLog : IConsensusLog
         {
             // What a crash cut short.
             File.Delete(file);
+        }
+
+        if (!Exists(options.Directory))
+        {
+            // The engine's first write of the member list is not atomic, and it cannot read the empty file that a crash leaves.
+            File.Delete(options.Paths.Members);
         }
 
         var peers = new GroupClient(options.Peers);

@@ -18,6 +18,20 @@ public sealed class RestartTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _group.DisposeAsync();
 
     [Fact]
+    public async Task CrashDuringTheFirstWriteOfTheMemberList_DoesNotPreventTheJoin()
+    {
+        (await RaftGroup.CommitAsync(await _group.AddAsync("a", bootstrap: true), "before")).MustBeCommitted();
+        var b = await _group.AddAsync("b", bootstrap: false);
+        await _group.RemoveAsync(b);
+        await File.WriteAllBytesAsync(Path.Combine(b.Directory, "members"), [], Stop);
+
+        Assert.Null(await SwarmOrleans.Raft.RaftLog.ReadGroupAsync(b.Directory, Stop));
+        b = await _group.RestartAsync(b);
+        await _group.JoinAsync(b);
+        (await RaftGroup.CommitAsync(b, "after")).MustBeCommitted();
+    }
+
+    [Fact]
     [Covers("TestRaftRejoin")]
     public async Task MemberThatWasAway_HasWhatWasWrittenMeanwhile()
     {
