@@ -45,6 +45,7 @@ part_policies() {
 
 part_archives() {
   local before task
+  # shellcheck disable=SC2016 # Expanded in the container.
   seed 1 docs 'head -c 50000000 /dev/urandom > big; echo a > é; echo b > "$(printf "\\377\\n")"'
   serve writer --mount type=volume,src=docs,dst=/d
   before=$(fingerprint 1 docs) task=$(container 1 writer)
