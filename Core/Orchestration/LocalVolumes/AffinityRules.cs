@@ -29,7 +29,7 @@ internal static class AffinityRules
 
         if (locations.Count == 0)
         {
-            return new(locations, Best(RelatedNodes(demand, table), nodes));
+            return new(locations, Best(RelatedNodes(demand, table, nodes), nodes));
         }
 
         var common = locations.Select(l => l.NodeIds.AsEnumerable()).Aggregate(Enumerable.Intersect).ToList();
@@ -73,7 +73,7 @@ internal static class AffinityRules
         }
 
         // Services that share a volume fail over to the same node.
-        var fallbacks = Ranked(demand.Volumes.SelectMany(v => VolumeLocation.Of(demand, v.Name, v.Role, table, nodes))).Append(RelatedNodes(demand, table));
+        var fallbacks = Ranked(demand.Volumes.SelectMany(v => VolumeLocation.Of(demand, v.Name, v.Role, table, nodes))).Append(RelatedNodes(demand, table, nodes));
         return new(locations, fallbacks.Select(equals => Best(equals, nodes)).FirstOrDefault(id => id is not null));
     }
 
@@ -85,11 +85,15 @@ internal static class AffinityRules
         .SelectMany(l => l.NodeIds, (location, id) => (Id: id, location.Source)).GroupBy(n => n.Id, n => n.Source)
         .GroupBy(node => (node.Max(), node.Count()), node => node.Key).OrderByDescending(rank => rank.Key);
 
-    // A new volume goes where a later task can have it together with its other volumes.
-    private static IEnumerable<string> RelatedNodes(VolumeDemand demand, ClaimTable table)
+    // A new volume goes where the services that share it can follow: next to their other volumes, or else within their constraints.
+    private static IEnumerable<string> RelatedNodes(VolumeDemand demand, ClaimTable table, INodeEligibility nodes)
     {
         var own = demand.Volumes.Select(v => v.Name).ToList();
-        return table.Related(own).Except(own).SelectMany(volume => table.ClaimsByOthers(demand.Service, volume)).Select(c => c.NodeId).Distinct();
+        var related = table.Related(own);
+        var claimed = related.Except(own).SelectMany(volume => table.ClaimsByOthers(demand.Service, volume)).Select(c => c.NodeId).Distinct().ToList();
+        return claimed.Count == 0 && table.ConstraintsOfOthers(demand.Task.ServiceId, related) is { Count: > 0 } constraints
+            ? nodes.All.Where(node => constraints.TrueForAll(c => c.Matches(node))).Select(node => node.Id)
+            : claimed;
     }
 
     private static string? Best(IEnumerable<string> nodeIds, INodeEligibility nodes) =>

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Contracts.Templates;
 
 namespace SwarmOrleans.Orchestration;
@@ -12,7 +13,7 @@ internal sealed class ClaimTable
     private readonly GroupedRows<string, string> _claimants = new();
     private readonly GroupedRows<string, VolumeCopy> _copies = new();
     private readonly GroupedRows<string, VolumeOperation> _operations = new();
-    private readonly GroupedRows<string, string[]> _mountedTogether = new();
+    private readonly GroupedRows<string, Service> _mountedBy = new();
 
     public VolumeClaim? Find(string id) => _claims.GetValueOrDefault(id);
 
@@ -35,7 +36,7 @@ internal sealed class ClaimTable
         var open = new Queue<string>(related);
         while (open.TryDequeue(out var volume))
         {
-            foreach (var other in _mountedTogether[volume].SelectMany(names => names).Where(related.Add))
+            foreach (var other in _mountedBy[volume].SelectMany(NamedVolumes).Where(related.Add))
             {
                 open.Enqueue(other);
             }
@@ -43,6 +44,10 @@ internal sealed class ClaimTable
 
         return related;
     }
+
+    /// <summary>The placement constraints of the other services that mount one of the volumes.</summary>
+    public List<ConstraintSet> ConstraintsOfOthers(string serviceId, IEnumerable<string> volumes) =>
+        [.. volumes.SelectMany(v => _mountedBy[v]).Where(s => s.Id != serviceId && s.Spec.Task.Placement?.Constraints.Count > 0).DistinctBy(s => s.Id).Select(s => ConstraintSet.Of(s.Spec.Task))];
 
     /// <summary>Applies a change of a claim, copy, operation or service.</summary>
     /// <returns>The volumes whose waiting tasks it may affect.</returns>
@@ -64,9 +69,8 @@ internal sealed class ClaimTable
 
                 return operation.Volumes;
             case Service service:
-                var names = NamedVolumes((Service?)now);
-                Array.ForEach(NamedVolumes((Service?)old), name => _mountedTogether.Set(name, service.Id, null));
-                Array.ForEach(names, name => _mountedTogether.Set(name, service.Id, names));
+                Array.ForEach(NamedVolumes((Service?)old), name => _mountedBy.Set(name, service.Id, null));
+                Array.ForEach(NamedVolumes((Service?)now), name => _mountedBy.Set(name, service.Id, service));
                 return [];
             default:
                 return [];
@@ -74,7 +78,7 @@ internal sealed class ClaimTable
     }
 
     private static string[] NamedVolumes(Service? service) =>
-        service?.Spec?.Task is { Container.Mounts: { Count: > 1 } mounts } task && !service.IsPerNode() && task.Placement?.VolumeAffinity != VolumeAffinity.None
+        service?.Spec?.Task is { Container.Mounts: { Count: > 0 } mounts } task && !service.IsPerNode() && task.Placement?.VolumeAffinity != VolumeAffinity.None
             ? [.. mounts.Where(m => m.Type == Mount.Types.Type.Volume && LocalMounts.IsLocal(m) && !TextTemplate.HasActions(m.Source)).Select(m => m.Source)]
             : [];
 

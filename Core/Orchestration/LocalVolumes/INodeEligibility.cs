@@ -1,8 +1,12 @@
+using SwarmOrleans.Contracts;
+
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>What the placement filters say about single nodes, for one task.</summary>
 internal interface INodeEligibility
 {
+    IEnumerable<Node> All { get; }
+
     string NameOf(string nodeId);
 
     /// <summary>Why the node cannot run the task now; null if it can.</summary>

@@ -8,6 +8,8 @@ internal sealed class PredictedEligibility(Service service, ExplainInput input) 
 {
     private readonly Dictionary<string, string?> _problems = [];
 
+    public IEnumerable<Node> All => input.AllNodes();
+
     public SwarmTask Sample(SlotKey slot) => TaskFactory.Create(service, input.Cluster, slot, TaskState.Running, "", Timestamp.FromDateTimeOffset(input.Now));
 
     public string NameOf(string nodeId) => input.FindNode(nodeId)?.DisplayName() ?? nodeId;

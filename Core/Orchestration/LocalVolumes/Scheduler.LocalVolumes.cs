@@ -148,6 +148,8 @@ public sealed partial class Scheduler
 
     private sealed class Eligibility(Dictionary<string, NodeLoad> nodes, PlacementGroup group) : INodeEligibility
     {
+        public IEnumerable<Node> All => nodes.Values.Select(n => n.Node).OfType<Node>();
+
         public string NameOf(string nodeId) => nodes.GetValueOrDefault(nodeId)?.Node?.DisplayName() ?? nodeId;
 
         public string? ProblemOf(string nodeId) => nodes.GetValueOrDefault(nodeId) is { Node: not null } node

@@ -134,6 +134,18 @@ public sealed class VolumeAffinityTests
     }
 
     [Theory]
+    [InlineData("a")]
+    [InlineData("c")]
+    public async Task NewSharedVolume_GoesWhereItsConstrainedUserCanFollow(string node)
+    {
+        var later = Spec("proxy", "static:ro", replicas: 0, VolumeAffinity.Require);
+        later.Task.Placement.Constraints.Add($"node.hostname=={node}");
+        await _world.DeployAsync(Spec("app", "static"), later);
+
+        Assert.Equal(node, _world.NodesOf("app"));
+    }
+
+    [Theory]
     [InlineData(false, 3)]
     [InlineData(true, 1)]
     public async Task Replicas_Spread_UnlessTheyShare(bool shares, int nodes)
