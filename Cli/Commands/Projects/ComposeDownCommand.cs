@@ -56,8 +56,11 @@ internal static class ComposeDownCommand
     {
         var client = new LocalVolumeControl.LocalVolumeControlClient(invoker);
         var listed = await client.ListLocalVolumesAsync(new ListLocalVolumesRequest { Details = true }, cancellationToken: cancellationToken);
-        var changes = listed.Warnings.Select(w => new StackChange { Action = StackChange.Types.Action.Keep, Kind = "volume", Name = "copies of an unreachable node", Reason = w }).ToList();
         var declared = (stack?.Services ?? []).SelectMany(s => s.Task.Container.Mounts).Where(m => m.Type == Mount.Types.Type.Volume).Select(m => m.Source).ToHashSet(StringComparer.Ordinal);
+
+        // Without its node's answer, a volume has no labels, and only its name suggests that it is the project's.
+        var changes = listed.Volumes.Where(v => listed.Warnings.Count > 0 && v.Mountpoint.Length == 0 && v.Name.StartsWith($"{project}_", StringComparison.Ordinal) && !declared.Contains(v.Name))
+            .Select(v => new StackChange { Action = StackChange.Types.Action.Keep, Kind = "volume", Name = $"{v.Name} on {v.NodeName}", Reason = "its node cannot be asked for its labels" }).ToList();
         foreach (var volume in listed.Volumes.Where(v => stack?.ExternalVolumes.Contains(v.Name) != true && (declared.Contains(v.Name) || IsLabelled(v))))
         {
             changes.Add(new StackChange { Action = StackChange.Types.Action.Remove, Kind = "volume", Name = $"{volume.Name} on {volume.NodeName}" });
