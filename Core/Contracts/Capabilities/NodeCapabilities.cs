@@ -18,6 +18,9 @@ public static class NodeCapabilities
     /// <summary>The agent accepts streams, and the manager relays them.</summary>
     public static NodeCapability Streams { get; } = new("node-streams", "streams to agents");
 
+    /// <summary>Agents report the resource usage of tasks, and the managers' grains hold it.</summary>
+    public static NodeCapability Usage { get; } = new("task-usage", "usage statistics");
+
     /// <summary>Managers call CSI plugins. Placement goes by the plugins that a node reports, so Docker's own agents qualify too.</summary>
     public static NodeCapability ClusterVolumes { get; } = new("cluster-volumes", "cluster volumes")
     {
@@ -49,6 +52,9 @@ public static class NodeCapabilities
         Projects,
         AutomaticBackups,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
+        Usage,
+        new("autoscale", "autoscaling") { IsUsedByService = spec => spec.Autoscale is not null },
+        new("canary", "canary updates") { IsUsedByService = spec => spec.Update?.Canary is not null },
         new("depends-on", "service dependencies") { IsUsedByService = spec => spec.DependsOn.Count > 0 },
         new("schedule", "scheduled jobs") { IsUsedByService = spec => spec.Schedule is not null },
         new("fixed-address", "fixed task addresses") { IsUsedByService = spec => spec.Task?.Networks.Any(n => n.Addresses.Count > 0) == true },

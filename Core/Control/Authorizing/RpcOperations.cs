@@ -19,7 +19,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
-        (Operation.Read, Ours + "Usages", "GetNodeUsage"),
+        (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
 
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
         (Operation.Write, SwarmKit + "Control", "CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig CreateVolume UpdateVolume RemoveVolume"),
@@ -53,6 +53,7 @@ public static class RpcOperations
         (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
+        (Operation.Administer, Ours + "Usages", "ReportUsage"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
 
     /// <summary>Looks up a method by its full name, <c>/package.Service/Method</c>.</summary>

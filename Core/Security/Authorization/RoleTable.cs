@@ -34,6 +34,7 @@ public static class RoleTable
         ["swarmorleans.v1.Doctor/Report"] = Callers.Node,
         ["swarmorleans.v1.VolumeAttachments/"] = Callers.Manager,
         ["swarmorleans.v1.Usages/"] = Callers.Manager,
+        ["swarmorleans.v1.Usages/ReportUsage"] = Callers.Node,
         ["swarmorleans.v1.Histories/"] = Callers.Manager,
         ["swarmorleans.v1.Access/"] = Callers.Manager,
         ["swarmorleans.v1.ManagerGroup/"] = Callers.Manager,

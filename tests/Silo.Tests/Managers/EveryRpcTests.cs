@@ -101,7 +101,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // Stated independently of the table under test.
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
-        (_, "BackupLocalVolume" or "RestoreLocalVolume" or "ReportLocalVolumes") => CallerRole.Administrator,
+        (_, "BackupLocalVolume" or "RestoreLocalVolume" or "ReportLocalVolumes" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
         ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
