@@ -4,6 +4,7 @@ using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.DockerApi;
@@ -128,6 +129,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         }
 
         using var localVolumes = docker?.CreateLocalVolumes(security.Current.Self.NodeId, TimeProvider.System, _logger);
+        var usage = new UsageSampler(new HostUsageSource(executor, TimeProvider.System), TimeProvider.System);
         SwarmAgent? agent = null;
         agent = new SwarmAgent(new AgentOptions
         {
@@ -143,6 +145,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             OnAssignments = overlay is null ? null : overlay.Apply,
             Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
             LocalVolumes = localVolumes,
+            Usage = usage,
             StreamHandlers =
             {
                 [DirectoryProbe.Protocol] = (stream, stop) => ProjectDirectoryHandler.ServeAsync(stream, docker, stop),

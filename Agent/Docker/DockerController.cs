@@ -11,6 +11,8 @@ namespace SwarmOrleans.Agent.Docker;
 /// <summary>Runs one task as a container. It finds the container by name, so it adopts a running one after the agent restarts.</summary>
 internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine engine, TaskOverlay? overlay = null) : ITaskController
 {
+    public const string OutOfMemory = "out of memory";
+
     private const string Unhealthy = "unhealthy container";
 
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
@@ -105,7 +107,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
             if (code != 0)
             {
                 var state = (await InspectAsync(cancellationToken))?.State;
-                throw Failed(code, state?.Error is { Length: > 0 } error ? error : state?.OOMKilled == true ? "out of memory" : "");
+                throw Failed(code, state?.Error is { Length: > 0 } error ? error : state?.OOMKilled == true ? OutOfMemory : "");
             }
         }
         finally

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
 
@@ -48,6 +49,9 @@ public sealed class AgentOptions
 
     /// <summary>Examines the node when a manager asks for it; null for a node that never does.</summary>
     public NodeDiagnostics? Diagnostics { get; init; }
+
+    /// <summary>Measures the node's tasks; null for no statistics.</summary>
+    public UsageSampler? Usage { get; init; }
 
     /// <summary>Reports the node's volumes; null for a node that has none.</summary>
     public LocalVolumeAgent? LocalVolumes { get; init; }

@@ -47,8 +47,9 @@ public sealed partial class SwarmAgent(AgentOptions options)
         var inputs = new TaskInputs(new DependencySet(), options.FilesDirectory, DescribeAsync);
         var worker = new Worker(_executor, options.Database, inputs, options.TimeProvider, _reporter) { Logger = options.Logger };
         worker.Adopt();
-        using var stopMounting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var mounting = options.ClusterVolumes?.RunAsync(stopMounting.Token) ?? Task.CompletedTask;
+        using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
+        var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
         var wasRemoved = false;
         try
         {
@@ -79,8 +80,9 @@ public sealed partial class SwarmAgent(AgentOptions options)
                 LogTasksLeft(failure.Message);
             }
 
-            stopMounting.Cancel();
+            stopLoops.Cancel();
             await EndedAsync(mounting);
+            await EndedAsync(sampling);
         }
     }
 
@@ -159,6 +161,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             new LogPublisher(worker, options.TimeProvider).RunAsync(link.Logs, ending.Token),
             RunDiagnosticsAsync(link.Invoker, ending.Token),
             ReportLocalVolumesAsync(link.Invoker, ending.Token),
+            ReportUsageAsync(link.Invoker, ending.Token),
             WatchDescriptionAsync(description, ending.Token),
             WatchIdentityAsync(identity, ending.Token));
     }
@@ -289,6 +292,10 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     private async Task ReportLocalVolumesAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.LocalVolumes is { } volumes && manager is not null
         ? volumes.ReportAsync(manager, cancellationToken)
+        : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
+
+    private async Task ReportUsageAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Usage is { } usage && manager is not null
+        ? usage.ReportAsync(manager, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
 
     // The machine may change while the agent runs: a new description needs a new session.

@@ -82,6 +82,15 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         inputs.Dependencies.Remove(message);
     }
 
+    /// <summary>The tasks of services, with their states.</summary>
+    public IReadOnlyList<(SwarmTask Task, SwarmTaskStatus Status)> ServiceTasks()
+    {
+        lock (_lock)
+        {
+            return [.. _runners.Values.Where(r => r.Assigned.ServiceId.Length > 0).Select(r => (r.Assigned, r.Status))];
+        }
+    }
+
     /// <summary>Reports every state again, to a manager that may not know them.</summary>
     public void ReportAll()
     {

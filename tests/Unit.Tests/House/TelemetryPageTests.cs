@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.AutomaticBackups;
 using SwarmOrleans.Silo.Tracing;
@@ -36,6 +37,7 @@ public sealed partial class TelemetryPageTests
         await test.CreateAsync(new Node { Id = "n" });
         using var gauges = new ManagerGauges(test.Store);
         using var backups = new BackupLoop(test.Store, new BackupDirectory("", ""), TimeProvider.System, NullLogger<BackupLoop>.Instance).CreateGauges();
+        using var usage = UsageMetrics.Create(new UsageSampler(null!, TimeProvider.System));
         ManagerInstruments.SessionJoins.Add(0);
 
         Assert.Equal(Rows().Matches(Page).Select(m => (m.Groups[1].Value, (string?)m.Groups[2].Value)).Order(), metrics.Order());

@@ -1,0 +1,32 @@
+using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Stats;
+
+/// <summary>One task in one round of sampling.</summary>
+/// <param name="Task">The task.</param>
+/// <param name="Counters">Null unless it runs and could be measured.</param>
+/// <param name="OomKills">Since it started.</param>
+internal sealed record TaskMeasurement(SwarmTask Task, TaskCounters? Counters, long OomKills)
+{
+    // A container's cgroup is gone when it exits, so the kill that ends it shows only in its status.
+    public static TaskMeasurement Of(SwarmTask task, SwarmTaskStatus status, TaskCounters? counters, TaskMeasurement? previous) => new(
+        task, counters, Math.Max(previous?.OomKills ?? 0, counters?.OomKills ?? (status.Err.EndsWith(DockerController.OutOfMemory, StringComparison.Ordinal) ? 1 : 0)));
+
+    /// <summary>Rates need two readings, so a task has no usage in its first round.</summary>
+    public TaskUsage Since(TaskMeasurement? previous, TimeProvider time)
+    {
+        var result = new TaskUsage { TaskId = Task.Id, OomKills = (uint)(OomKills - (previous?.OomKills ?? 0)) };
+        if (Counters is { } now && previous?.Counters is { } before && time.GetElapsedTime(before.ReadAt, now.ReadAt).TotalSeconds is > 0 and var seconds)
+        {
+            long Rate(long from, long to) => (long)(Math.Max(0, to - from) / seconds);
+            result.Usage = new ResourceUsage { NanoCpus = Rate(before.CpuNanoseconds, now.CpuNanoseconds), MemoryBytes = now.MemoryBytes };
+            if (before.Network is { } first && now.Network is { } last)
+            {
+                (result.Usage.ReceivedBytesPerSecond, result.Usage.SentBytesPerSecond) = (Rate(first.Received, last.Received), Rate(first.Sent, last.Sent));
+            }
+        }
+
+        return result;
+    }
+}
