@@ -23,7 +23,7 @@ internal static class AccessCommands
         async (result, cancellationToken) =>
             (await Client(globals, result).ListAccessTokensAsync(new ListAccessTokensRequest(), cancellationToken: cancellationToken)).Tokens,
         t => t.Id,
-        t => [t.Id, t.Name, Spell(t.Role), Text.Time(t.CreatedAt), Text.Time(t.ExpiresAt), t.Once ? t.UsedAt is null ? "not yet" : Text.Time(t.UsedAt) : ""]);
+        t => [t.Id, t.Name, Spell(t.Role) + (t.AllowsExec ? "+exec" : ""), Text.Time(t.CreatedAt), Text.Time(t.ExpiresAt), t.Once ? t.UsedAt is null ? "not yet" : Text.Time(t.UsedAt) : ""]);
 
     private static Command Issue(GlobalOptions globals)
     {
@@ -31,7 +31,8 @@ internal static class AccessCommands
         var role = new Option<string>("--role") { Description = "role of the token: read-only or operator", DefaultValueFactory = _ => "read-only" };
         var expires = new Option<string?>("--expires") { Description = "token lifetime, such as 720h (default: no expiry)" };
         var once = new Option<bool>("--once") { Description = "make the token single-use; it expires after an hour unless --expires is set" };
-        var command = new Command("create", "Create an access token and print it (it cannot be shown again)") { name, role, expires, once };
+        var exec = new Option<bool>("--exec") { Description = "allow terminals in tasks; not for read-only tokens" };
+        var command = new Command("create", "Create an access token and print it (it cannot be shown again)") { name, role, expires, once, exec };
         command.SetAction(async (result, cancellationToken) =>
         {
             var request = new CreateAccessTokenRequest
@@ -40,6 +41,7 @@ internal static class AccessCommands
                 Role = Parse(result.GetValue(role)!),
                 ExpiresIn = result.GetValue(expires) is { } span ? Durations.Parse("--expires", span) : null,
                 Once = result.GetValue(once),
+                AllowsExec = result.GetValue(exec),
             };
             var created = await Client(globals, result).CreateAccessTokenAsync(request, cancellationToken: cancellationToken);
             globals.WriteResult(result, created, created.Text);

@@ -44,7 +44,8 @@ internal static class ManagerApi
         PeerConnections connections,
         PeerChannels peers,
         SiloLink? silos = null,
-        HistoryService? history = null)
+        HistoryService? history = null,
+        Func<Orleans.IGrainFactory?>? grains = null)
     {
         // The empty one: the others look for settings in files, and watch a directory for them.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -63,7 +64,8 @@ internal static class ManagerApi
             // Twice that much, since what was read of the connection's window is given back only when it comes to half of it.
             kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindow;
             kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindow * (LogListener.MaxLogs + 28);
-            kestrel.Listen(options.ListenRemoteApi, o => o.UseSwarm(options.Security, listener, connections, silos, new StreamEndpoint(streams, store, options.TimeProvider).ServeAsync));
+            kestrel.Listen(options.ListenRemoteApi, o => o.UseSwarm(
+                options.Security, listener, connections, silos, new StreamEndpoint(streams, store, options.TimeProvider).ServeAsync, new LoginListener(store, options.TimeProvider)));
             kestrel.ListenUnixSocket(options.ControlSocket, UseControlSocket);
         });
         var ids = RandomIdSource.Secure;
@@ -73,6 +75,7 @@ internal static class ManagerApi
         builder.Services.AddSingleton<Authorization>();
         builder.Services.AddSingleton<CallGuard>();
         builder.Services.AddSingleton<StaleReadInterceptor>();
+        builder.Services.AddSingleton<CredentialRedactor>();
         builder.Services.AddSingleton(new Services(store, ids, options.TimeProvider, SupportedFeatures.Require));
         builder.Services.AddSingleton(new StackDeployments(store, ids, options.TimeProvider, SupportedFeatures.Require, options.ResolveImage));
         builder.Services.AddSingleton(new StackRemovals(store));
@@ -113,6 +116,7 @@ internal static class ManagerApi
         builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
         builder.Services.AddLocalVolumes(options, store, streams, ids);
+        builder.Services.AddExec(store, streams, grains, options.TimeProvider);
         builder.Services.AddSingleton<LockingService>();
         builder.Services.AddSingleton(new LoginService(new UserLogins(store, options.TimeProvider)));
         builder.Services.AddSingleton(new BackupService(store, options));
@@ -120,6 +124,7 @@ internal static class ManagerApi
         {
             o.Interceptors.Add<CallGuard>();
             o.Interceptors.Add<StaleReadInterceptor>();
+            o.Interceptors.Add<CredentialRedactor>();
             o.MaxReceiveMessageSize = 64 << 20;
             o.MaxSendMessageSize = null;
         }).AddServiceOptions<DispatcherService>(o => o.MaxReceiveMessageSize = LargestReport)
@@ -150,6 +155,7 @@ internal static class ManagerApi
         app.MapGrpcService<HistoryService>();
         app.MapTaskLogs();
         app.MapGrpcService<LocalVolumeService>();
+        app.MapGrpcService<TaskExecService>();
         app.MapGrpcService<LockingService>();
         app.MapGrpcService<LoginService>();
         app.MapGrpcService<BackupService>();

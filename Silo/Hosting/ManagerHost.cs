@@ -141,7 +141,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var (cache, journal) = (new HistoryCache(), new DecisionJournal(time, _options.LoggerFactory.CreateLogger<DecisionJournal>()));
         var backups = new BackupLoop(serving, new BackupDirectory(_options.State.BackupDirectory, self.ClusterId), time, _options.LoggerFactory.CreateLogger<BackupLoop>());
         _api = ManagerApi.Build(
-            _options, serving, dispatcher, health, listener, () => GroupService(backups), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time));
+            _options, serving, dispatcher, health, listener, () => GroupService(backups), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time),
+            () => _silo?.Grains);
         Api = new LocalApi(
             _api.Services.GetRequiredService<ControlService>(), _api.Services.GetRequiredService<WatchService>(), _api.Services.GetRequiredService<CallGuard>(), _stop.Token);
         await _api.StartAsync(cancellationToken);
@@ -169,6 +170,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new ConstraintEnforcerLoop(_store, time),
                 new VolumeEnforcerLoop(_store, time),
                 new ReaperLoop(_store),
+                new OneOffReaperLoop(_store, health.IsReachable, time),
                 new NetworkReaperLoop(_store),
                 new StandaloneRangeLoop(_store, RandomIdSource.Secure, time),
                 new NodeMonitorLoop(_store, health.IsReachable, time, logger: _logger),

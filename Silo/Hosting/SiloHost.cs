@@ -81,6 +81,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         services.AddSingleton(silo => ActivatorUtilities.CreateInstance<HistoryReplicas>(silo, time));
         services.AddPlacementDirector<OnManager, OnManagerDirector>();
         services.AddSingleton(new NodeRunner(store, time));
+        services.AddSingleton(new TaskRouter(store));
     }
 
     private async Task RunOnceAsync(CancellationToken cancellationToken)

@@ -12,6 +12,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.Rpc;
 
 namespace SwarmOrleans.Silo.Hosting;
 
@@ -29,9 +30,10 @@ public static class SwarmListener
     /// <param name="peers">Knows who may speak Raft, and ends connections of removed nodes; null to let everybody with a certificate.</param>
     /// <param name="silos">Takes connections of silos; null to refuse them.</param>
     /// <param name="streams">Serves node streams; null to refuse them.</param>
+    /// <param name="logins">Serves users with a client certificate; null to refuse them.</param>
     public static void UseSwarm(
         this ListenOptions options, SecurityConfig security, RaftListener? raft, PeerConnections? peers = null, SiloLink? silos = null,
-        Func<Stream, PeerIdentity, CancellationToken, Task>? streams = null)
+        Func<Stream, PeerIdentity, CancellationToken, Task>? streams = null, LoginListener? logins = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Protocols = HttpProtocols.Http2;
@@ -46,10 +48,20 @@ public static class SwarmListener
             .. streams is null ? (SslApplicationProtocol[])[] : [new SslApplicationProtocol(StreamDialer.Protocol)],
             SslApplicationProtocol.Http2,
         ];
-        options.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(security.ServerOptions(protocols)) });
-        options.Use(next => ConnectionTrust.Guard(next, security));
+        options.UseHttps(new TlsHandshakeCallbackOptions
+        {
+            OnConnection = hello => logins is not null && hello.ClientHelloInfo.ServerName == LoginConnector.ServerName
+                ? logins.HandshakeAsync(hello.Connection, hello.CancellationToken)
+                : new(security.ServerOptions(protocols)),
+        });
+        options.Use(next =>
+        {
+            var nodes = ConnectionTrust.Guard(next, security);
+            return connection => IsLogin(connection) ? next(connection) : nodes(connection);
+        });
         options.Use(next => connection => Protocol(connection) switch
         {
+            _ when IsLogin(connection) => logins!.ServeAsync(connection, next),
             RaftListener.Protocol when raft is not null => ServeRaftAsync(connection, raft, peers),
             SiloLink.Protocol when silos is not null => ServeSiloAsync(connection, silos, peers),
             StreamDialer.Protocol when streams is not null => ServeAsync(connection, c => ServeStreamAsync(c, streams), peers),
@@ -57,6 +69,8 @@ public static class SwarmListener
             _ => ServeAsync(connection, next, peers),
         });
     }
+
+    private static bool IsLogin(ConnectionContext connection) => connection.Features.Get<LoginFeature>() is not null;
 
     private static string Protocol(ConnectionContext connection)
     {

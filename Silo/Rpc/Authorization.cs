@@ -26,9 +26,9 @@ public sealed class Authorization(SecurityConfig security, ISwarmStore store)
             refusal = RoleTable.Refuse(context.Method, caller, isDemoted);
         }
 
-        if (CallerContext.IsLocal(context))
+        if (CallerContext.UserOf(context) is { } user)
         {
-            refusal ??= AccessPolicy.Denial(CallerPropagation.Read(context.RequestHeaders), RpcOperations.Of(context.Method));
+            refusal ??= AccessPolicy.Denial(user, RpcOperations.Of(context.Method));
         }
 
         if (caller is not null && PeerRules.IsRemoved(store.Current, caller.NodeId))

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo.Rpc;
@@ -17,16 +18,25 @@ internal static class CallerContext
     // A connection has one certificate and very many calls.
     private static readonly ConditionalWeakTable<X509Certificate2, PeerIdentity> Identities = [];
 
-    /// <summary>The caller's node id, role and cluster; null without a certificate.</summary>
+    /// <summary>The caller's node id, role and cluster; null without a certificate. A user acts through this manager.</summary>
     public static PeerIdentity? Of(ServerCallContext context, SecurityConfig security)
     {
-        if (IsLocal(context))
+        if (IsLocal(context) || LoginOf(context) is not null)
         {
             return security.Current.Self;
         }
 
         return context.GetHttpContext().Connection.ClientCertificate is { } certificate ? IdentityOf(certificate) : null;
     }
+
+    /// <summary>The user of a call; null if a node calls.</summary>
+    /// <exception cref="RpcException">The user's certificate is no longer valid.</exception>
+    public static Caller? UserOf(ServerCallContext context) => IsLocal(context) ? CallerPropagation.Read(context.RequestHeaders)
+        : LoginOf(context) is not { } login ? null
+        : login.User() ?? throw new RpcException(new Status(StatusCode.Unauthenticated, "this login was revoked or has expired"));
+
+    /// <summary>Null unless the call came with a user's client certificate.</summary>
+    public static LoginFeature? LoginOf(ServerCallContext context) => context is LocalCallContext ? null : context.GetHttpContext().Features.Get<LoginFeature>();
 
     /// <summary>True on the control socket, and in this process.</summary>
     public static bool IsLocal(ServerCallContext context) => context is LocalCallContext

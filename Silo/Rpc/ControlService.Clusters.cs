@@ -11,14 +11,14 @@ public sealed partial class ControlService
     public override Task<GetClusterResponse> GetCluster(GetClusterRequest request, ServerCallContext context) =>
         AnswerAsync(async () => new GetClusterResponse
         {
-            Cluster = (await clusters.GetAsync(request.ClusterId, context.CancellationToken)).VisibleTo(CallerPropagation.Read(context.RequestHeaders)),
+            Cluster = (await clusters.GetAsync(request.ClusterId, context.CancellationToken)).VisibleTo(CallerContext.UserOf(context) ?? Caller.Local),
         });
 
     /// <inheritdoc />
     public override Task<ListClustersResponse> ListClusters(ListClustersRequest request, ServerCallContext context) => AnswerAsync(async () =>
     {
         var response = new ListClustersResponse();
-        response.Clusters.AddRange((await clusters.ListAsync(request.Filters, context.CancellationToken)).Select(c => c.VisibleTo(CallerPropagation.Read(context.RequestHeaders))));
+        response.Clusters.AddRange((await clusters.ListAsync(request.Filters, context.CancellationToken)).Select(c => c.VisibleTo(CallerContext.UserOf(context) ?? Caller.Local)));
         return response;
     });
 

@@ -25,7 +25,10 @@ internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatc
 
     private readonly ConcurrentDictionary<(string NodeId, string OfferId), TaskCompletionSource<NodeStream>> _offers = new();
 
-    public async Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken)
+    public Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken) =>
+        OpenThroughAsync(store.Current.Find<NodeSession>(nodeId)?.ManagerId, nodeId, protocol, cancellationToken);
+
+    public async Task<NodeStream> OpenThroughAsync(string? managerId, string nodeId, string protocol, CancellationToken cancellationToken)
     {
         var view = store.Current;
         if (!NodeCapabilities.Streams.IsSupportedBy(view.Find<Node>(nodeId)))
@@ -33,7 +36,7 @@ internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatc
             throw new NodeStreamException($"{PeerName(nodeId)} does not support {NodeCapabilities.Streams.Feature}: it is a stock engine, an older swarmd, or not in the swarm");
         }
 
-        var manager = view.Find<Manager>(view.Find<NodeSession>(nodeId)?.ManagerId ?? "") ?? throw NotConnected(nodeId);
+        var manager = view.Find<Manager>(managerId ?? "") ?? throw NotConnected(nodeId);
         return await (manager.Id == store.ManagerId
             ? OfferAsync(nodeId, protocol, cancellationToken)
             : security.DialAsync(manager.Addr, new StreamHello { Relay = new StreamTarget { NodeId = nodeId, Protocol = protocol } }, PeerName(nodeId), cancellationToken));

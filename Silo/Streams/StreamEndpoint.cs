@@ -34,17 +34,9 @@ internal sealed class StreamEndpoint(NodeStreamBroker broker, ISwarmStore store,
         }
     }
 
-    private static async Task ForwardAsync(NodeStream from, NodeStream to, CancellationToken cancellationToken)
-    {
-        while (await from.ReadFrameAsync(cancellationToken) is { } frame)
-        {
-            await to.WriteFrameAsync(frame, cancellationToken);
-        }
-    }
-
     private async Task RelayAsync(NodeStream caller, StreamTarget target, CancellationToken cancellationToken)
     {
         using var agent = await broker.OfferAsync(target.NodeId, target.Protocol, cancellationToken);
-        await LoopGroup.RunAsync(cancellationToken, stop => ForwardAsync(caller, agent, stop), stop => ForwardAsync(agent, caller, stop));
+        await LoopGroup.RunAsync(cancellationToken, stop => caller.ForwardToAsync(agent, stop), stop => agent.ForwardToAsync(caller, stop));
     }
 }

@@ -27,6 +27,12 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Task?.Container?.Mounts.Any(m => m.Type == Mount.Types.Type.Cluster) == true,
     };
 
+    /// <summary>Managers and agents know sessions in tasks.</summary>
+    public static NodeCapability Exec { get; } = new("exec", "exec, run, cp and port-forward");
+
+    /// <summary>The agent serves them: a node with <c>--disable-exec</c> does not advertise this.</summary>
+    public static NodeCapability ExecEnabled { get; } = new("exec-enabled", "one-off tasks") { IsUsedByTask = task => task.OneOff is not null };
+
     /// <summary>A mounted <c>docker.sock</c> serves the swarm's API. It does not constrain placement: a worker has no manager API with or without it.</summary>
     public static NodeCapability SwarmSocket { get; } = new("swarm-socket", "the swarm's API on a mounted docker.sock")
     {
@@ -49,6 +55,8 @@ public static class NodeCapabilities
         SettingLabels,
         LocalVolumes,
         Streams,
+        Exec,
+        ExecEnabled,
         Projects,
         AutomaticBackups,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },

@@ -8,7 +8,7 @@ public static class DirectoryProbe
 
     /// <summary>Empty if the directory does not exist.</summary>
     public static string IdentityOf(string path) =>
-        FileStatus.Of(path) is { } status ? $"{File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}/{status.Device}/{status.Inode}" : "";
+        OperatingSystem.IsLinux() && FileStatus.Of(path) is { } status ? $"{File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}/{status.Device}/{status.Inode}" : "";
 
     /// <param name="request">The client's directory.</param>
     /// <param name="root">The prefix under which this process sees the host's files; empty outside a container.</param>

@@ -108,6 +108,16 @@ public sealed class NodeStream(string peer, IAsyncStreamReader<StreamFrame> read
     public ValueTask FailAsync(string text, bool isTransient, CancellationToken cancellationToken) =>
         WriteFrameAsync(new StreamFrame { Error = new StreamError { Text = text, Transient = isTransient } }, cancellationToken);
 
+    /// <summary>Copies frames to another stream until this one closes.</summary>
+    public async Task ForwardToAsync(NodeStream target, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        while (await ReadFrameAsync(cancellationToken) is { } frame)
+        {
+            await target.WriteFrameAsync(frame, cancellationToken);
+        }
+    }
+
     /// <summary>Discards input until the other end closes. Closing first could lose the last frames sent.</summary>
     public async Task DrainAsync(CancellationToken cancellationToken)
     {
@@ -122,8 +132,9 @@ public sealed class NodeStream(string peer, IAsyncStreamReader<StreamFrame> read
 
     private static bool IsTransportError(Exception e) => e is RpcException or IOException or InvalidOperationException or OperationCanceledException;
 
-    private NodeStreamException Lost(Exception e) =>
-        new($"lost the connection to {peer}: {(e is RpcException rpc ? rpc.Status.DebugException?.GetBaseException().Message ?? rpc.Status.Detail : e.Message)}", isTransient: true, e);
+    private NodeStreamException Lost(Exception e) => e is RpcException { StatusCode: StatusCode.PermissionDenied or StatusCode.Unauthenticated } refusal
+        ? new(refusal.Status.Detail, inner: e)
+        : new($"lost the connection to {peer}: {(e is RpcException rpc ? rpc.Status.DebugException?.GetBaseException().Message ?? rpc.Status.Detail : e.Message)}", isTransient: true, e);
 
     private NodeStreamException Unexpected(StreamFrame? frame) => frame switch
     {

@@ -20,7 +20,7 @@ public static class TaskContext
         var slot = task.Slot == 0 ? task.NodeId : task.Slot.ToString(CultureInfo.InvariantCulture);
         return Record(
             "Context",
-            ("Service", Record("Service", ("ID", task.ServiceId), ("Name", task.ServiceAnnotations?.Name ?? ""), ("Labels", labels))),
+            ("Service", Record("Service", ("ID", task.Spec?.OneOff?.ServiceId ?? task.ServiceId), ("Name", task.ServiceAnnotations?.Name ?? ""), ("Labels", labels))),
             ("Node", Record(
                 "Node",
                 ("ID", task.NodeId),

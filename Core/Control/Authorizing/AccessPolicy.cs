@@ -20,6 +20,9 @@ public enum Operation
     /// <summary>Reads join tokens or the unlock key.</summary>
     ReadKeys,
 
+    /// <summary>Reaches into tasks and their data: exec, run, cp, port-forward, and volume backup and restore.</summary>
+    Exec,
+
     /// <summary>Uses the containers, images or volumes of the node's Docker engine.</summary>
     UseEngine,
 
@@ -36,6 +39,7 @@ public static class AccessPolicy
         Operation.Public => true,
         Operation.Read => caller?.Role is CallerRole.ReadOnly or CallerRole.Operator or CallerRole.Administrator,
         Operation.Write or Operation.ReadKeys => caller?.Role is CallerRole.Operator or CallerRole.Administrator,
+        Operation.Exec => caller is { Role: CallerRole.Administrator } or { Role: CallerRole.Operator, AllowsExec: true },
         Operation.UseEngine or Operation.Administer => caller?.Role is CallerRole.Administrator,
         _ => false,
     };
@@ -46,6 +50,7 @@ public static class AccessPolicy
         Operation.None => "this operation has no authorization rule",
         Operation.UseEngine => "the engine's containers, images and volumes are available on unix sockets only",
         Operation.Administer => "this operation is available on the control socket only",
+        Operation.Exec when caller is { Role: CallerRole.Operator } => $"token {caller.Name} was created without --exec",
         _ => caller is { Role: CallerRole.ReadOnly } ? $"login {caller.Name} is read-only" : "the caller has no known role",
     };
 

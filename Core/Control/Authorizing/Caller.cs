@@ -24,15 +24,18 @@ public sealed record Caller(string Name, CallerRole Role)
     /// <summary>A process that can open one of the node's unix sockets.</summary>
     public static Caller Local { get; } = new("local", CallerRole.Administrator);
 
+    /// <summary>The credential allows <see cref="Operation.Exec"/>, if the role does. Console tokens have to opt in.</summary>
+    public bool AllowsExec { get; init; }
+
     /// <summary>The holder of a client certificate; null if it is unknown, revoked or expired.</summary>
     public static Caller? Of(Login? login, DateTimeOffset now) => login is { RevokedAt: null } && login.ExpiresAt.ToDateTimeOffset() > now
-        ? new(login.Name, login.IsReadOnly ? CallerRole.ReadOnly : CallerRole.Operator)
+        ? new(login.Name, login.IsReadOnly ? CallerRole.ReadOnly : CallerRole.Operator) { AllowsExec = true }
         : null;
 
     /// <summary>The holder of a valid console token.</summary>
     public static Caller Of(AccessToken token)
     {
         ArgumentNullException.ThrowIfNull(token);
-        return new(token.Name, token.Role switch { AccessRole.ReadOnly => CallerRole.ReadOnly, AccessRole.Operator => CallerRole.Operator, _ => CallerRole.None });
+        return new(token.Name, token.Role switch { AccessRole.ReadOnly => CallerRole.ReadOnly, AccessRole.Operator => CallerRole.Operator, _ => CallerRole.None }) { AllowsExec = token.AllowsExec };
     }
 }

@@ -11,6 +11,7 @@ public static class CallerPropagation
 {
     private const string NameHeader = "swarm-caller-name";
     private const string RoleHeader = "swarm-caller-role";
+    private const string ExecHeader = "swarm-caller-exec";
 
     private static readonly AsyncLocal<Caller?> Current = new();
 
@@ -24,10 +25,10 @@ public static class CallerPropagation
 
     /// <summary>An invoker that forwards the current user.</summary>
     public static CallInvoker ForwardingCaller(this CallInvoker invoker) => invoker.Intercept(headers =>
-        Current.Value is { } caller ? [.. headers, new(NameHeader, caller.Name), new(RoleHeader, caller.Role.ToString())] : headers);
+        Current.Value is { } caller ? [.. headers, new(NameHeader, caller.Name), new(RoleHeader, caller.Role.ToString()), new(ExecHeader, caller.AllowsExec.ToString())] : headers);
 
     /// <summary>The user of a call on the control socket.</summary>
     public static Caller Read(Metadata? headers) => headers?.GetValue(RoleHeader) is { } role
-        ? new Caller(headers.GetValue(NameHeader) ?? "", Enum.TryParse<CallerRole>(role, out var known) ? known : CallerRole.None)
+        ? new Caller(headers.GetValue(NameHeader) ?? "", Enum.TryParse<CallerRole>(role, out var known) ? known : CallerRole.None) { AllowsExec = headers.GetValue(ExecHeader) == bool.TrueString }
         : Caller.Local;
 }

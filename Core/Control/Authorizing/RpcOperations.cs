@@ -33,13 +33,15 @@ public static class RpcOperations
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
 
+        (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),
+        (Operation.Exec, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
+
         // A watch can select the cluster object, which holds the join tokens.
         (Operation.ReadKeys, SwarmKit + "Watch", "Watch"),
         (Operation.ReadKeys, SwarmKit + "CA", "GetUnlockKey"),
 
         (Operation.Administer, Ours + "Access", "CreateAccessToken ListAccessTokens RevokeAccessToken LogIn"),
         (Operation.Administer, Ours + "Backups", "Backup Restore"),
-        (Operation.Administer, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
         (Operation.Administer, Ours + "Logins", "CreateLogin ListLogins RevokeLogin IssueServerCertificate"),
 
         // Protocols between nodes. A manager's own agent uses them on the control socket.

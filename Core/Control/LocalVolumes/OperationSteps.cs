@@ -48,7 +48,7 @@ public static class OperationSteps
         var names = string.Join(", ", users.Select(LocalVolumeQueries.NameOf).Distinct().Order(StringComparer.Ordinal).Take(5));
         return waited > StopTimeout + users.Max(t => t.Spec.Container.StopGracePeriod.Or(TaskFacts.DefaultStopGrace))
             ? RolledBack(operation, $"{names} did not stop")
-            : new(operation) { Note = $"waiting for {names} to stop", ServiceIds = { users.Select(t => t.ServiceId).Except(operation.ServiceIds) } };
+            : new(operation) { Note = $"waiting for {names} to stop", ServiceIds = { users.Select(t => t.ServiceId).Where(id => id.Length > 0).Except(operation.ServiceIds) } };
     }
 
     private static VolumeOperation AwaitStart(VolumeOperation operation, StoreView view, TimeSpan waited)

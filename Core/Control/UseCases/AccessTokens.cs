@@ -40,6 +40,11 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
             throw UseCaseException.Invalid("role: must be read-only or operator");
         }
 
+        if (request is { AllowsExec: true, Role: AccessRole.ReadOnly })
+        {
+            throw UseCaseException.Invalid("allows_exec: a read-only token cannot open terminals; choose another role");
+        }
+
         var now = time.GetUtcNow();
         var text = AccessText.Create();
         var token = new AccessToken
@@ -50,6 +55,7 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
             CreatedAt = Timestamp.FromDateTimeOffset(now),
             ExpiresAt = ValidFor(request) is { } valid ? Timestamp.FromDateTimeOffset(now + valid) : null,
             Once = request.Once,
+            AllowsExec = request.AllowsExec,
             Hash = ByteString.CopyFrom(AccessText.Hash(text)),
         };
         await ChangeAsync(access => Add(access, token), cancellationToken);

@@ -13,6 +13,11 @@ internal static class TaskSpecValidator
 
     public static void Validate(TaskSpec? task, Annotations? service)
     {
+        if (task?.OneOff is not null)
+        {
+            throw UseCaseException.Invalid("TaskSpec: one_off cannot be set in a service");
+        }
+
         ValidateResources(task?.Resources);
         ServiceSpecValidator.NotNegative(task?.Restart?.Delay, "TaskSpec: restart-delay");
         ServiceSpecValidator.NotNegative(task?.Restart?.Window, "TaskSpec: restart-window");

@@ -40,7 +40,7 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
 
         string Expand(string id) => LocalMounts.SourceOf(
             mount,
-            new SwarmTask { Id = id, NodeId = id, Slot = task.Slot, ServiceId = task.ServiceId, ServiceAnnotations = task.ServiceAnnotations },
+            new SwarmTask { Id = id, NodeId = id, Slot = task.Slot, ServiceId = task.ServiceId, Spec = task.Spec, ServiceAnnotations = task.ServiceAnnotations },
             new NodeDescription { Hostname = id, Platform = new Platform { Architecture = id, Os = id } });
     }
 }

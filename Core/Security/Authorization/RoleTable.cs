@@ -25,6 +25,7 @@ public static class RoleTable
         ["swarmorleans.v1.Explainer/"] = Callers.Manager,
         ["swarmorleans.v1.Stacks/"] = Callers.Manager,
         ["swarmorleans.v1.ProjectDirectories/"] = Callers.Manager,
+        ["swarmorleans.v1.TaskExec/"] = Callers.Manager,
         ["swarmorleans.v1.Backups/"] = Callers.Manager,
         ["swarmorleans.v1.Locking/"] = Callers.Manager,
         ["swarmorleans.v1.Logins/"] = Callers.Manager,

@@ -1,11 +1,10 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
-using SwarmOrleans.Contracts;
 
-namespace SwarmOrleans.Cli;
+namespace SwarmOrleans.Contracts;
 
 /// <summary>Redacts registry credentials from output.</summary>
-internal static class RegistrySecrets
+public static class RegistrySecrets
 {
     /// <summary>The message, from which all of them have been taken.</summary>
     public static IMessage Without(IMessage message)

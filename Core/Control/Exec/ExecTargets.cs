@@ -1,0 +1,70 @@
+using System.Globalization;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Resolves the target of a session: a service, SERVICE.SLOT, SERVICE.NODE or a task. Pure.</summary>
+public static class ExecTargets
+{
+    /// <summary>The running task that <paramref name="target"/> names; of a service, the one in the lowest slot.</summary>
+    /// <exception cref="UseCaseException">There is none.</exception>
+    public static SwarmTask TaskOf(StoreView view, string target)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(target);
+        if (FindService(view, target) is var (service, slot))
+        {
+            return RunningTask(view, service, slot) ?? throw UseCaseException.Precondition($"service {target} has no running task; see swarmctl service explain {service.Spec.Annotations.Name}");
+        }
+
+        // A task's full name ends with its id.
+        var task = view.Find<SwarmTask>(target[(target.LastIndexOf('.') + 1)..]) ?? ByPrefix(view, target);
+        return IsRunning(task) ? task : throw UseCaseException.Precondition($"task {target} is not running: it is {task.Observed().ToString().ToUpperInvariant()}");
+    }
+
+    /// <summary>The service, and the text after the dot if there is one.</summary>
+    public static (Service Service, string? Slot)? FindService(StoreView view, string target)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(target);
+        if ((view.Find<Service>(target) ?? view.FindByName<Service>(target)) is { } service)
+        {
+            return (service, null);
+        }
+
+        return target.Split('.', 2) is [var name, var slot] && view.FindByName<Service>(name) is { } named && view.Find<SwarmTask>(slot.Split('.')[^1]) is null ? (named, slot) : null;
+    }
+
+    /// <exception cref="UseCaseException">The node cannot serve a session.</exception>
+    public static void RequireSupport(StoreView view, string nodeId)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var node = view.Find<Node>(nodeId);
+        var problem = TaskFacts.IsDown(node) ? "is down"
+            : !NodeCapabilities.Exec.IsSupportedBy(node) ? $"does not support {NodeCapabilities.Exec.Feature}: it is a stock Docker engine or an older swarmd"
+            : !NodeCapabilities.ExecEnabled.IsSupportedBy(node) ? $"refuses {NodeCapabilities.Exec.Feature}: its swarmd runs with --disable-exec"
+            : null;
+        if (problem is not null)
+        {
+            throw UseCaseException.Precondition($"node {node?.DisplayName() ?? nodeId} {problem}");
+        }
+    }
+
+    internal static SwarmTask? RunningTask(StoreView view, Service service, string? slot) => view.Tasks.OfService(service.Id)
+        .Where(t => IsRunning(t) && (slot is null || slot == t.Slot.ToString(CultureInfo.InvariantCulture) || slot == t.NodeId || slot == view.Find<Node>(t.NodeId)?.DisplayName()))
+        .OrderBy(t => (TaskFacts.IsDown(view.Find<Node>(t.NodeId)), !t.IsWanted(), t.Observed() != TaskState.Running, t.Slot)).ThenBy(t => t.NodeId, StringComparer.Ordinal).FirstOrDefault();
+
+    // A container that has not passed its health check yet is STARTING.
+    private static bool IsRunning(SwarmTask task) => task.Spec?.Container is not null && task.Observed() is TaskState.Starting or TaskState.Running;
+
+    private static SwarmTask ByPrefix(StoreView view, string prefix) =>
+        Candidates.WithAll<SwarmTask>(view, null, [prefix]).Where(t => t.Id.StartsWith(prefix, StringComparison.Ordinal)).Take(2).ToList() switch
+        {
+            // A mistyped service name such as "db" must not select an unrelated task.
+            [var task] when prefix.Length >= 6 => task,
+            [_, _] when prefix.Length >= 6 => throw UseCaseException.Invalid($"task {prefix} is ambiguous"),
+            _ => throw UseCaseException.NotFound("service or task", prefix),
+        };
+}

@@ -1,0 +1,90 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Stores one-off tasks and follows them. The manager that creates one removes it; if that manager is lost, the leader does.</summary>
+public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Stores a planned task.</summary>
+    /// <exception cref="UseCaseException">A manager or the task's node lacks support, or the commit failed.</exception>
+    public async Task CreateAsync(SwarmTask task)
+    {
+        ArgumentNullException.ThrowIfNull(task);
+        var view = store.Current;
+        if (NodeCapabilities.Exec.UnsupportedError(view.All<Manager>().Select(m => view.Find<Node>(m.Id)).OfType<Node>()) is { } error)
+        {
+            throw UseCaseException.Precondition(error);
+        }
+
+        if (task.NodeId.Length > 0)
+        {
+            ExecTargets.RequireSupport(view, task.NodeId);
+        }
+
+        (task.Spec.OneOff.ManagerId, task.Spec.OneOff.ManagerBootId) = (store.ManagerId, store.BootId);
+        task.Status = new SwarmTaskStatus { State = TaskState.New, Message = "created", Timestamp = Timestamp.FromDateTimeOffset(time.GetUtcNow()) };
+
+        // A cancelled commit could be applied after the cleanup.
+        await store.OrThrowAsync(new StoreTransaction().RequireExists<Service>(task.Spec.OneOff.ServiceId).Create(task), CancellationToken.None);
+    }
+
+    /// <summary>Waits until the task is READY, and reports each reason for a delay. An image pull has no timeout.</summary>
+    /// <exception cref="UseCaseException">It cannot be placed or prepared.</exception>
+    public async Task<SwarmTask> WaitUntilReadyAsync(string id, Func<string, Task> warn, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(warn);
+        var (began, reported) = (time.GetTimestamp(), "");
+        while (store.Current is var view && view.Find<SwarmTask>(id) is { DesiredState: TaskState.Ready } task)
+        {
+            if (task.HasEnded() || (task.Observed() < TaskState.Assigned && time.GetElapsedTime(began) > PlacementTimeout))
+            {
+                throw UseCaseException.Precondition($"cannot start the task: {(task.Status.Err.Length > 0 ? task.Status.Err : task.Status.Message)}");
+            }
+
+            if (task.Observed() == TaskState.Ready)
+            {
+                return task;
+            }
+
+            if (task.NodeId.Length > 0)
+            {
+                ExecTargets.RequireSupport(view, task.NodeId);
+            }
+
+            if (task.Status.Err.Length > 0 && task.Status.Err != reported)
+            {
+                await warn($"the task is waiting: {reported = task.Status.Err}");
+            }
+
+            await time.DelayAsync(PollInterval, cancellationToken);
+        }
+
+        throw UseCaseException.Precondition("the task was removed before it started");
+    }
+
+    /// <summary>Raises the desired state, if the task exists. Retries through elections and a lost quorum.</summary>
+    public async Task AdvanceAsync(string id, TaskState desired, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                if ((await store.ViewAsync(cancellationToken)).Find<SwarmTask>(id) is not { } task || task.DesiredState >= desired
+                    || await store.TryAsync(new StoreTransaction().Update(new SwarmTask(task) { DesiredState = desired }), cancellationToken) is null)
+                {
+                    return;
+                }
+            }
+            catch (UseCaseException)
+            {
+                await time.DelayAsync(TimeSpan.FromSeconds(1), cancellationToken);
+            }
+        }
+    }
+}

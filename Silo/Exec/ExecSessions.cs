@@ -1,0 +1,71 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Exec;
+
+/// <summary>A session on the client's manager: resolves the target, then relays frames between the client and the agent, one at a time.</summary>
+internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, CancellationToken, Task<NodeStream>> dial, IIdSource ids, TimeProvider time) : IDisposable
+{
+    private readonly OneOffTasks _oneOffs = new(store, time);
+    private readonly CancellationTokenSource _stopped = new();
+
+    public async Task ServeAsync(ExecRequest.ActionOneofCase rpc, NodeStream client, CancellationToken cancellationToken)
+    {
+        var request = await client.ReceiveAsync<ExecRequest>(cancellationToken);
+        ExecRequestValidator.Validate(request, rpc);
+        var view = await store.ViewAsync(cancellationToken);
+        if (request.Run is { } run)
+        {
+            var (service, slot) = ExecTargets.FindService(view, request.Target) ?? throw UseCaseException.NotFound("service", request.Target);
+            await RunAsync(OneOffPlanner.Plan(view, service, slot, run, ids.NewId()), request, client, cancellationToken);
+        }
+        else
+        {
+            var task = ExecTargets.TaskOf(view, request.Target);
+            ExecTargets.RequireSupport(view, task.NodeId);
+            await RelayAsync(task, request, client, cancellationToken);
+        }
+    }
+
+    public void Dispose() => _stopped.Cancel();
+
+    private async Task RunAsync(SwarmTask planned, ExecRequest request, NodeStream client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _oneOffs.CreateAsync(planned);
+            var task = await _oneOffs.WaitUntilReadyAsync(planned.Id, WarnAsync, cancellationToken);
+            foreach (var warning in OneOffPlanner.SharingWarnings(store.Current, task))
+            {
+                await WarnAsync(warning);
+            }
+
+            await RelayAsync(task, request, client, cancellationToken);
+        }
+        finally
+        {
+            // This may have to wait for a quorum, and the client's error must not.
+            await Task.WhenAny(_oneOffs.AdvanceAsync(planned.Id, TaskState.Remove, _stopped.Token)).WithinAsync(TimeSpan.FromSeconds(1), time, CancellationToken.None);
+        }
+
+        Task WarnAsync(string text) => client.SendAsync(new ExecOutput { Warning = text }, cancellationToken).AsTask();
+    }
+
+    private async Task RelayAsync(SwarmTask task, ExecRequest request, NodeStream client, CancellationToken cancellationToken)
+    {
+        using var agent = await dial(task, cancellationToken);
+        await agent.SendAsync(new ExecRequest(request) { Target = task.Id }, cancellationToken);
+        await client.SendAsync(await agent.ReceiveAsync<ExecOutput>(cancellationToken), cancellationToken);
+        if (request.Run is not null)
+        {
+            await _oneOffs.AdvanceAsync(task.Id, TaskState.Running, cancellationToken);
+        }
+
+        await LoopGroup.RunAsync(cancellationToken, stop => client.ForwardToAsync(agent, stop), async stop =>
+        {
+            await agent.ForwardToAsync(client, stop);
+            throw new NodeStreamException("lost the connection to the task's node");
+        });
+    }
+}

@@ -1,0 +1,11 @@
+using Orleans;
+
+namespace SwarmOrleans.Silo.Grains;
+
+/// <summary>The live state of one task. The key is the task's id. Only a user's request activates it, never a deployment.</summary>
+public interface ITaskGrain : IGrainWithStringKey
+{
+    /// <summary>The id of the manager that holds the session of the task's node; null if none does.</summary>
+    [Orleans.Concurrency.AlwaysInterleave]
+    Task<string?> RouteAsync();
+}
