@@ -91,6 +91,10 @@ internal sealed partial class SmallDisk : IAsyncDisposable
     public async Task PowerOnAsync()
     {
         await Tool.RunAsync("umount", Path);
+
+        // A mount namespace created meanwhile has a copy of the mount, which keeps the failed file system alive. Removing the mount point detaches it.
+        Directory.Delete(Path);
+        Directory.CreateDirectory(Path);
         await MountAsync();
     }
 
