@@ -100,9 +100,9 @@ internal static class ClaimCommands
 
     public static async Task<LocalVolumeRequest> RequestAsync(
         GlobalOptions globals, ParseResult result, Option<string?> node, Option<string?>? from, CancellationToken cancellationToken) => new()
-    {
-        Volume = result.GetValue<string>("VOLUME"),
-        NodeId = await globals.NodeIdAsync(result, node, cancellationToken),
-        FromNodeId = from is null ? "" : await globals.NodeIdAsync(result, from, cancellationToken),
-    };
+        {
+            Volume = result.GetValue<string>("VOLUME"),
+            NodeId = await globals.NodeIdAsync(result, node, cancellationToken),
+            FromNodeId = from is null ? "" : await globals.NodeIdAsync(result, from, cancellationToken),
+        };
 }

@@ -21,7 +21,13 @@ public sealed class FailureDetectorTests : IConnectionFactory
     {
         var options = new RaftLogOptions
         {
-            Directory = "", Address = Leader, Consumer = null!, Listener = null!, Peers = null!, Connector = this, IsConnectedFrom = _ => _isLeaderConnected,
+            Directory = "",
+            Address = Leader,
+            Consumer = null!,
+            Listener = null!,
+            Peers = null!,
+            Connector = this,
+            IsConnectedFrom = _ => _isLeaderConnected,
         };
         _detector = new FailureDetector(options, _time) { Leader = Leader.ToString };
         _detector.NoteLeader();
