@@ -6,6 +6,9 @@ namespace SwarmOrleans.Silo.Dispatching;
 /// <summary>Transactions that change a node's observed status.</summary>
 internal static class NodeStates
 {
+    /// <summary>While at least this many agents reconnect each second, the grace period of the others stands still: they may be waiting for admission.</summary>
+    public const int StormRate = 10;
+
     /// <summary>How long agents have to reconnect after their manager was unavailable: six heartbeat periods, as in SwarmKit.</summary>
     public static TimeSpan ReconnectGrace(StoreView view) => 6 * (view.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() ?? TimeSpan.FromSeconds(5));
 

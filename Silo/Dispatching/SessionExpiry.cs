@@ -48,6 +48,11 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
         {
             await _time.DelayAsync(Interval, cancellationToken);
             var (view, now) = (store.Current, _time.GetTimestamp());
+            if (IsRecovering(view) && sessions.All().Count(s => _time.GetElapsedTime(s.OpenedAt, now) <= Interval) >= NodeStates.StormRate)
+            {
+                Interlocked.Add(ref _unavailableAt, (long)(Interval.TotalSeconds * _time.TimestampFrequency));
+            }
+
             var writes =
                 from session in view.Count<NodeSession>() >= ReschedulingHold.MinNodes ? sessions.All() : []
                 let row = view.Find<NodeSession>(session.NodeId)

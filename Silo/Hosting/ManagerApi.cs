@@ -11,6 +11,7 @@ using SwarmOrleans.Control.Watching;
 using SwarmOrleans.Raft.Group;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Admission;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Planning;
@@ -28,6 +29,9 @@ internal static class ManagerApi
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
     private const int StreamWindow = 128 << 10;
+
+    // A full backlog drops connections of other managers too.
+    private const int Backlog = 4096;
 
     // Four thousand task states, each with a long error.
     private const int LargestReport = 16 << 20;
@@ -51,7 +55,8 @@ internal static class ManagerApi
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(options.LoggerFactory);
         var streams = new NodeStreamBroker(store, dispatcher, options.Security, RandomIdSource.Secure, options.TimeProvider);
-        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
+        var admission = new ConnectionAdmission(store, options.TimeProvider);
+        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().UseSockets(o => o.Backlog = Backlog);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             // Reports of many tasks are large, and an agent's streams stay silent for long.
@@ -65,7 +70,7 @@ internal static class ManagerApi
             kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindow;
             kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindow * (LogListener.MaxLogs + 28);
             kestrel.Listen(options.ListenRemoteApi, o => o.UseSwarm(
-                options.Security, listener, connections, silos, new StreamEndpoint(streams, store, options.TimeProvider).ServeAsync, new LoginListener(store, options.TimeProvider)));
+                options.Security, listener, connections, silos, new StreamEndpoint(streams, store, options.TimeProvider).ServeAsync, new LoginListener(store, options.TimeProvider), admission));
             kestrel.ListenUnixSocket(options.ControlSocket, UseControlSocket);
         });
         var ids = RandomIdSource.Secure;

@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Admission;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Rpc;
 
@@ -31,9 +32,10 @@ public static class SwarmListener
     /// <param name="silos">Takes connections of silos; null to refuse them.</param>
     /// <param name="streams">Serves node streams; null to refuse them.</param>
     /// <param name="logins">Serves users with a client certificate; null to refuse them.</param>
+    /// <param name="admission">Limits concurrent handshakes; null for no limit.</param>
     public static void UseSwarm(
         this ListenOptions options, SecurityConfig security, RaftListener? raft, PeerConnections? peers = null, SiloLink? silos = null,
-        Func<Stream, PeerIdentity, CancellationToken, Task>? streams = null, LoginListener? logins = null)
+        Func<Stream, PeerIdentity, CancellationToken, Task>? streams = null, LoginListener? logins = null, ConnectionAdmission? admission = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Protocols = HttpProtocols.Http2;
@@ -48,12 +50,14 @@ public static class SwarmListener
             .. streams is null ? (SslApplicationProtocol[])[] : [new SslApplicationProtocol(StreamDialer.Protocol)],
             SslApplicationProtocol.Http2,
         ];
+        options.Use(next => admission?.BeforeTls(next) ?? next);
         options.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = hello => logins is not null && hello.ClientHelloInfo.ServerName == LoginConnector.ServerName
                 ? logins.HandshakeAsync(hello.Connection, hello.CancellationToken)
                 : new(security.ServerOptions(protocols)),
         });
+        options.Use(next => admission?.AfterTls(next) ?? next);
         options.Use(next =>
         {
             var nodes = ConnectionTrust.Guard(next, security);

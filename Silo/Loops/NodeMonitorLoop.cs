@@ -19,11 +19,13 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
         while (true)
         {
             var view = store.Current;
-            suspects = Orphans(view).ToDictionary(s => s.Session.Id, s => s.After(suspects.GetValueOrDefault(s.Session.Id)));
+            var returned = suspects.Values.Count(s => view.Find<NodeSession>(s.Session.Id)?.SessionId != s.Session.SessionId);
+            var elapsed = returned < NodeStates.StormRate ? Period : TimeSpan.Zero;
+            suspects = Orphans(view).ToDictionary(s => s.Session.Id, s => s.After(suspects.GetValueOrDefault(s.Session.Id), elapsed));
             var writes =
                 from suspect in suspects.Values
                 let overdue = suspect.Waited - GraceOf(view, suspect)
-                where overdue > TimeSpan.Zero
+                where overdue > TimeSpan.Zero && elapsed > TimeSpan.Zero
                 select hold.Expire(view, suspect.Session, overdue, "heartbeat failure: the node did not reconnect after its manager failed", suspects.ContainsKey)?.UnderTerm(term);
             await store.CommitAllAsync([.. writes.OfType<StoreTransaction>()], cancellationToken);
             await Task.Delay(Period, time, cancellationToken);
@@ -44,6 +46,6 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
 
     private sealed record Suspect(NodeSession Session, string? LiveBootId, TimeSpan Waited)
     {
-        public Suspect After(Suspect? previous) => previous?.Session.SessionId == Session.SessionId ? this with { Waited = previous.Waited + Period } : this;
+        public Suspect After(Suspect? previous, TimeSpan elapsed) => previous?.Session.SessionId == Session.SessionId ? this with { Waited = previous.Waited + elapsed } : this;
     }
 }

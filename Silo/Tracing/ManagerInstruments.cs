@@ -41,6 +41,10 @@ internal static class ManagerInstruments
     public static readonly Counter<long> SessionJoins = Meter.CreateCounter<long>(
         "swarm.session.joins", "{session}", "Agent sessions opened on this manager");
 
+    /// <summary>Connections that waited too long for a TLS handshake.</summary>
+    public static readonly Counter<long> ConnectionsRefused = Meter.CreateCounter<long>(
+        "swarm.connections.refused", "{connection}", "Connections refused by admission control");
+
     /// <summary>Tasks have reached states; those that are stored are not changed yet.</summary>
     public static void Reported(StoreView before, TimeProvider time, IReadOnlyList<TaskStatusReport> reports)
     {

@@ -75,6 +75,28 @@ public sealed class SessionExpiryTests : IDisposable
         Assert.Equal("e", In(State.Down));
     }
 
+    [Fact]
+    public void GraceAfterLostQuorum_StandsStillDuringAReconnectStorm()
+    {
+        var crowd = Enumerable.Range(0, 100).Select(i => new Node { Id = $"crowd{i}" }).ToArray();
+        _world.Create(crowd);
+        _world.LoseLeader();
+        Pass(60, alive: "");
+        _world.ChangeLeader();
+        Register("abcd");
+        Pass(24, alive: "abcd");
+        foreach (var wave in crowd.Chunk(10))
+        {
+            Array.ForEach(wave, node => _world.Register(nodeId: node.Id));
+            _world.Pass(1);
+        }
+
+        Assert.Equal("abcde", In(State.Ready));
+        Register("abcd");
+        Pass(8, alive: "abcd");
+        Assert.Equal("abcd", In(State.Ready));
+    }
+
     private void Register(string nodes) => nodes.ToList().ForEach(n => _sessions[n] = _world.Register(nodeId: $"{n}").Messages[0].SessionId);
 
     private string In(State state) => string.Concat("abcde".Where(n => _world.View.Find<Node>($"{n}")!.Status.State == state));

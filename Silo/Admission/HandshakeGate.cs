@@ -1,0 +1,59 @@
+using System.Threading.RateLimiting;
+using SwarmOrleans.Silo.Tracing;
+
+namespace SwarmOrleans.Silo.Admission;
+
+/// <summary>
+/// Admission control for TLS handshakes, each of which costs as much as dozens of heartbeats. The newest waiter goes first: in a reconnect storm the oldest is about
+/// to time out, and its handshake would be wasted.
+/// </summary>
+/// <param name="slots">Concurrent handshakes.</param>
+/// <param name="maxWaiting">Beyond this many waiters, the oldest is refused.</param>
+/// <param name="time">Clock.</param>
+internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time)
+{
+    /// <summary>Agents give up after five seconds, and need the rest to register.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
+
+    /// <summary>A handshake that takes longer is waiting for its client, and continues without a slot.</summary>
+    public static readonly TimeSpan MaxHold = TimeSpan.FromMilliseconds(250);
+
+    private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = slots, QueueLimit = maxWaiting, QueueProcessingOrder = QueueProcessingOrder.NewestFirst });
+
+    /// <summary>Waits for a slot, which disposing releases. Null if the connection is refused.</summary>
+    public async Task<IDisposable?> EnterAsync()
+    {
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        var acquiring = _limiter.AcquireAsync(cancellationToken: timeout.Token).AsTask();
+
+        // Thousands time out each second of a storm, too many for exceptions.
+        await ((Task)acquiring).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (acquiring.IsCompletedSuccessfully && await acquiring is { IsAcquired: true } lease)
+        {
+            return new Slot(lease, time);
+        }
+
+        ManagerInstruments.ConnectionsRefused.Add(1);
+        return null;
+    }
+
+    private sealed class Slot : IDisposable
+    {
+        private readonly ITimer _expiry;
+        private RateLimitLease? _lease;
+
+        public Slot(RateLimitLease lease, TimeProvider time)
+        {
+            _lease = lease;
+            _expiry = time.CreateTimer(_ => Release(), null, MaxHold, Timeout.InfiniteTimeSpan);
+        }
+
+        public void Dispose()
+        {
+            _expiry.Dispose();
+            Release();
+        }
+
+        private void Release() => Interlocked.Exchange(ref _lease, null)?.Dispose();
+    }
+}
