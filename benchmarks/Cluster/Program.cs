@@ -42,7 +42,7 @@ return await new RootCommand("Load programs: each starts what it measures, print
             given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!, report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
         RotationLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(disk)!, report)),
-    Load("sessions", "what idle agents cost the managers", [managers, agents, seconds, disk], (given, report) =>
+    Load("sessions", "what idle agents cost the managers, and a reconnect storm", [managers, agents, seconds, disk], (given, report) =>
         SessionsLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(seconds), given.GetValue(disk)!, report)),
     Load("doctor", "all nodes examine themselves", [managers, agents, rounds, disk], (given, report) =>
         DoctorLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(rounds), given.GetValue(disk)!, report)),

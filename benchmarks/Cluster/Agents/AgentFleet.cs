@@ -24,11 +24,12 @@ internal sealed class AgentFleet : IAsyncDisposable
     /// <param name="directory">Where they keep their files.</param>
     /// <param name="renews">They follow the cluster's wishes for their certificates.</param>
     /// <param name="runsDiagnostics">The agents run diagnostic checks on request.</param>
-    public static async Task<AgentFleet> StartAsync(ManagerProcesses managers, int count, string directory, bool renews = false, bool runsDiagnostics = false)
+    /// <param name="hasFiles">False keeps task databases in memory, which saves three file descriptors per agent.</param>
+    public static async Task<AgentFleet> StartAsync(ManagerProcesses managers, int count, string directory, bool renews = false, bool runsDiagnostics = false, bool hasFiles = true)
     {
         var fleet = new AgentFleet();
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = JoiningAtOnce }, async (i, cancellationToken) =>
-            await fleet.AddAsync(managers, i, directory, renews, runsDiagnostics, cancellationToken));
+            await fleet.AddAsync(managers, i, directory, renews, runsDiagnostics, hasFiles, cancellationToken));
         return fleet;
     }
 
@@ -61,6 +62,9 @@ internal sealed class AgentFleet : IAsyncDisposable
     /// <summary>How many of them have a session at this moment.</summary>
     public int Sessions => _managers.Count(m => m.Connected is not null);
 
+    /// <summary>How many established sessions have failed so far.</summary>
+    public int LostSessions => _managers.Sum(m => m.LostSessions);
+
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
@@ -69,19 +73,20 @@ internal sealed class AgentFleet : IAsyncDisposable
         _ending.Dispose();
     }
 
-    private async Task AddAsync(ManagerProcesses managers, int index, string directory, bool renews, bool runsDiagnostics, CancellationToken cancellationToken)
+    private async Task AddAsync(ManagerProcesses managers, int index, string directory, bool renews, bool runsDiagnostics, bool hasFiles, CancellationToken cancellationToken)
     {
         var addresses = managers.Addresses;
         var joined = await new JoinClient(TimeProvider.System).JoinAsync(
             [addresses[index % addresses.Count]], managers.WorkerToken, NodeSpec.Types.Availability.Active, cancellationToken);
         var security = new SecurityConfig(NodeIdentity.Create(joined.CertificatePem, joined.KeyPem, joined.RootPem));
         var random = new Random(index);
-        var database = new TaskDatabase(Path.Combine(directory, $"agent-{index}", "tasks.db"));
+        var home = Directory.CreateDirectory(Path.Combine(directory, $"agent-{index}")).FullName;
+        var database = new TaskDatabase(hasFiles ? Path.Combine(home, "tasks.db") : ":memory:");
         var known = new KnownManagers(security, random, [addresses[index % addresses.Count], .. addresses]);
-        var renewer = renews ? Renew(Path.Combine(directory, $"agent-{index}", "state"), joined, security, known, index) : null;
+        var renewer = renews ? Renew(Path.Combine(home, "state"), joined, security, known, index) : null;
         var executor = new InstantExecutor($"agent-{index}");
         var diagnostics = runsDiagnostics
-            ? new NodeDiagnostics(executor, security, Path.Combine(directory, $"agent-{index}"), null, new Random(random.Next()), TimeProvider.System, NullLogger<NodeDiagnostics>.Instance)
+            ? new NodeDiagnostics(executor, security, home, null, new Random(random.Next()), TimeProvider.System, NullLogger<NodeDiagnostics>.Instance)
             : null;
         var agent = new SwarmAgent(new AgentOptions
         {

@@ -19,6 +19,8 @@ internal sealed class KnownManagers(SecurityConfig security, Random random, IEnu
     /// <summary>The manager that the agent has a session with; null while it has none.</summary>
     public string? Connected => _connected;
 
+    public int LostSessions { get; private set; }
+
     public IManagerLink? Pick()
     {
         var candidates = _addresses.Where(a => a != _failed).DefaultIfEmpty(_addresses[0]).ToArray();
@@ -46,6 +48,7 @@ internal sealed class KnownManagers(SecurityConfig security, Random random, IEnu
 
     public void ReportFailure(IManagerLink link)
     {
+        LostSessions += _connected is null ? 0 : 1;
         _connected = null;
         _failed = link.Address;
     }
@@ -61,6 +64,8 @@ internal sealed class KnownManagers(SecurityConfig security, Random random, IEnu
         public CallInvoker Invoker => _channel.CreateCallInvoker();
 
         public IDispatcherClient Dispatcher => new GrpcDispatcherClient(_channel.CreateCallInvoker());
+
+        public ILogClient Logs => new GrpcLogClient(Invoker);
 
         public ValueTask DisposeAsync()
         {

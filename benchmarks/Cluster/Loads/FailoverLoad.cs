@@ -41,7 +41,7 @@ internal static class FailoverLoad
 
     private static async Task RunRoundsAsync(ManagerProcesses managers, AgentFleet fleet, bool isSilent, int rounds, string disk, Report report)
     {
-        var (before, name) = (await RunningAsync(managers, -1), isSilent ? "silentFailover" : "failover");
+        var (before, name) = (await LoadServices.RunningIdsAsync(managers, 0), isSilent ? "silentFailover" : "failover");
         report.Row("round", "write s", "etcd s", "sessions s", "tasks moved", "nodes down");
         var (writes, etcd, sessions) = (new List<double>(), new List<double>(), new List<double>());
         var (moved, down) = (0, 0);
@@ -54,7 +54,7 @@ internal static class FailoverLoad
             sessions.Add(await connected);
             await managers[failed].KillAsync();
             etcd.Add(await EtcdAsync(disk, isSilent));
-            var (lost, nodes) = (before.Except(await RunningAsync(managers, failed)).Count(), await DownAsync(managers, failed));
+            var (lost, nodes) = (before.Except(await LoadServices.RunningIdsAsync(managers, failed + 1)).Count(), await DownAsync(managers, failed));
             (moved, down) = (moved + lost, down + nodes);
             report.Row(round, writes[^1], etcd[^1], sessions[^1], lost, nodes);
             managers.Restart(failed);
@@ -143,13 +143,6 @@ internal static class FailoverLoad
         }
 
         throw new TimeoutException($"no write was accepted within {WaitTimeout}");
-    }
-
-    private static async Task<HashSet<string>> RunningAsync(ManagerProcesses managers, int dead)
-    {
-        using var channel = managers.Open(managers.Addresses[(dead + 1) % managers.Addresses.Count]);
-        var tasks = await new ControlClient(channel).ListTasksAsync(new ListTasksRequest());
-        return [.. tasks.Tasks.Where(t => t.Status.State == TaskState.Running && t.DesiredState == TaskState.Running).Select(t => t.Id)];
     }
 
     private static async Task<int> DownAsync(ManagerProcesses managers, int dead)

@@ -69,6 +69,13 @@ internal static class LoadServices
         }
     }
 
+    public static async Task<HashSet<string>> RunningIdsAsync(ManagerProcesses managers, int asked)
+    {
+        using var channel = managers.Open(managers.Addresses[asked % managers.Addresses.Count]);
+        var tasks = await new ControlClient(channel).ListTasksAsync(new ListTasksRequest());
+        return [.. tasks.Tasks.Where(t => t.Status.State == TaskState.Running && t.DesiredState == TaskState.Running).Select(t => t.Id)];
+    }
+
     /// <summary>Waits until the node has no task left that runs or has yet to.</summary>
     public static async Task LeftAsync(ControlClient control, string nodeId, int tasks, Stopwatch watch)
     {
