@@ -33,10 +33,17 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     {
         using var state = StateDirectory.Open(options.StateDirectory);
         state.RollBackBootstrap();
-        options = options with { ForceNewCluster = RestoredCluster.Adopt(state.Path) || options.ForceNewCluster };
+
+        // Calls into Silo are conditional, so that a worker does not load it.
+        var isRestored = Directory.Exists(Path.Combine(state.Path, RestoredCluster.Folder)) && RestoredCluster.Adopt(state.Path);
+        options = options with { ForceNewCluster = isRestored || options.ForceNewCluster };
         await OverlayNetworking.ResumeAsync(state.Path, TimeProvider.System, _logger).WaitAsync(cancellationToken);
         local.Become(state.IsLocked ? LocalNodeState.Locked : LocalNodeState.Pending);
-        await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
+        if (state.IsLocked)
+        {
+            await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
+        }
+
         var newCluster = await ObtainIdentityAsync(state, cancellationToken);
         var security = new SecurityConfig(state.LoadIdentity(allowExpired: options.ForceNewCluster));
         var self = security.Current.Self;
@@ -53,7 +60,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var managers = new RemoteManagers(state.ManagersFile, security, random, options.JoinAddresses);
         using var plugins = new CsiPlugins(options.CsiPlugins, TimeProvider.System);
         var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, loggers);
-        await using var metrics = await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
+        await using var metrics = options.ListenMetrics is null ? null : await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
         var manager = duty.RunAsync(newCluster, stopping.Token);
 

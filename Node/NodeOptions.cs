@@ -40,8 +40,8 @@ internal sealed record NodeOptions
     /// <summary>True to belong to no cluster until a client of Docker says so.</summary>
     public bool Standby { get; init; }
 
-    /// <summary>Where the networks of a new cluster get their addresses.</summary>
-    public NetworkRanges Ranges { get; init; } = new();
+    /// <summary>Where the networks of a new cluster get their addresses; null for the defaults.</summary>
+    public NetworkRanges? Ranges { get; init; }
 
     /// <summary>True for a new cluster whose managers lock themselves.</summary>
     public bool Autolock { get; init; }

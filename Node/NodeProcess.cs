@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Daemon.Footprint;
 using SwarmOrleans.Daemon.Standby;
 
 namespace SwarmOrleans.Daemon;
@@ -10,6 +11,7 @@ internal static class NodeProcess
     /// <summary>Runs until cancelled.</summary>
     public static async Task RunAsync(NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
+        using var trimmer = new MemoryTrimmer(TimeProvider.System);
         var local = new LocalNode(options);
         if (!options.Standby)
         {

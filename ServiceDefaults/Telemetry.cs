@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -65,22 +66,25 @@ public sealed class Telemetry : IAsyncDisposable
                 console.ColorBehavior = LoggerColorBehavior.Disabled;
             });
         });
-        if (!string.IsNullOrEmpty(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT")))
-        {
-            services.AddOpenTelemetry()
-                .ConfigureResource(r => r.Clear().AddService(serviceName).AddTelemetrySdk().AddEnvironmentVariableDetector())
-                .WithMetrics(m => m.AddRuntimeInstrumentation().AddMeter([.. Meters]))
-                .WithTracing(t => t.AddSource(Product))
-                .WithLogging(l => l.AddProcessor(new NodeField()), o => (o.IncludeFormattedMessage, o.IncludeScopes) = (true, true))
-                .UseOtlpExporter();
-        }
-
-        var provider = services.BuildServiceProvider();
-        _ = provider.GetService<MeterProvider>();
-        _ = provider.GetService<TracerProvider>();
-        return new Telemetry(provider);
+        return new Telemetry(string.IsNullOrEmpty(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT")) ? services.BuildServiceProvider() : Export(services, serviceName));
     }
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => _services.DisposeAsync();
+
+    // Apart, so that a process that exports nothing does not load OpenTelemetry.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static ServiceProvider Export(ServiceCollection services, string serviceName)
+    {
+        services.AddOpenTelemetry()
+            .ConfigureResource(r => r.Clear().AddService(serviceName).AddTelemetrySdk().AddEnvironmentVariableDetector())
+            .WithMetrics(m => m.AddRuntimeInstrumentation().AddMeter([.. Meters]))
+            .WithTracing(t => t.AddSource(Product))
+            .WithLogging(l => l.AddProcessor(new NodeField()), o => (o.IncludeFormattedMessage, o.IncludeScopes) = (true, true))
+            .UseOtlpExporter();
+        var provider = services.BuildServiceProvider();
+        _ = provider.GetService<MeterProvider>();
+        _ = provider.GetService<TracerProvider>();
+        return provider;
+    }
 }

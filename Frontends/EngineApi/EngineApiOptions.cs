@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace SwarmOrleans.EngineApi;
 
@@ -7,6 +8,9 @@ public sealed record EngineApiOptions
 {
     /// <summary>Paths of the unix sockets to listen on.</summary>
     public IReadOnlyList<string> Sockets { get; init; } = [];
+
+    /// <summary>The only socket of <see cref="Sockets"/>, if the caller has bound it.</summary>
+    public Socket? BoundSocket { get; init; }
 
     /// <summary>Where to listen for clients that come over the network with a login.</summary>
     public IReadOnlyList<IPEndPoint> Addresses { get; init; } = [];

@@ -51,6 +51,7 @@ public static class EngineApiServer
         {
             // Clients of a unix socket are refused when more than these wait.
             o.Backlog = Waiting;
+            o.CreateBoundListenSocket = options.BoundSocket is { } bound ? _ => bound : o.CreateBoundListenSocket;
 
             // Most requests take less time than two changes of the thread, and none of them blocks one.
             o.UnsafePreferInlineScheduling = true;

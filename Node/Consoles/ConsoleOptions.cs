@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using SwarmOrleans.Web;
@@ -10,13 +11,15 @@ internal static class ConsoleOptions
 {
     /// <summary>Reads them; null when there is to be no console.</summary>
     /// <exception cref="FormatException">A value breaks a rule, which the message names.</exception>
-    public static WebConsoleOptions? Parse(string listen, string certificate, string key)
-    {
-        if (listen.Length == 0)
-        {
-            return certificate.Length + key.Length == 0 ? null : throw new FormatException("--web-cert and --web-key need --listen-web");
-        }
+    public static WebConsoleOptions? Parse(string listen, string certificate, string key) =>
+        listen.Length > 0 ? Create(listen, certificate, key)
+        : certificate.Length + key.Length == 0 ? null
+        : throw new FormatException("--web-cert and --web-key need --listen-web");
 
+    // Apart, so that a node without a console does not load its assembly.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WebConsoleOptions Create(string listen, string certificate, string key)
+    {
         var address = Addresses.Parse("--listen-web", listen);
         if (certificate.Length == 0)
         {

@@ -19,13 +19,13 @@ internal sealed class DockerApiHost : IAsyncDisposable
 
     private DockerApiHost(GrpcChannel manager, WebApplication app) => (_manager, _app) = (manager, app);
 
-    /// <summary>Starts the server.</summary>
+    /// <summary>Starts the server. <paramref name="bound"/> is its only socket, if that is bound already.</summary>
     /// <exception cref="IOException">A socket is in use, or cannot be made.</exception>
     public static async Task<DockerApiHost> StartAsync(
-        NodeOptions options, Action<ApiSocket> setPermissions, LocalNode self, IMembership membership, ILoggerFactory loggers, CancellationToken cancellationToken)
+        NodeOptions options, Socket? bound, Action<ApiSocket> setPermissions, LocalNode self, IMembership membership, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         var sockets = options.DockerApi.Sockets;
-        foreach (var socket in sockets)
+        foreach (var socket in bound is null ? sockets : [])
         {
             socket.Prepare();
         }
@@ -34,6 +34,7 @@ internal sealed class DockerApiHost : IAsyncDisposable
         var settings = new EngineApiOptions
         {
             Sockets = [.. sockets.Select(s => s.Path)],
+            BoundSocket = bound,
             Addresses = options.DockerApi.Addresses,
             Names = [.. NamesOf(options)],
             EngineSocket = options.DockerApi.EngineSocket,

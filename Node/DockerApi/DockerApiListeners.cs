@@ -14,7 +14,7 @@ namespace SwarmOrleans.Daemon.DockerApi;
 internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode self, IMembership membership, ILoggerFactory loggers) : IApiSockets, IAsyncDisposable
 {
     private readonly ILogger _logger = loggers.CreateLogger<DockerApiListeners>();
-    private readonly ConcurrentQueue<(DockerApiHost Host, IReadOnlyList<ApiSocket> Sockets)> _running = [];
+    private readonly ConcurrentQueue<(IAsyncDisposable Host, IReadOnlyList<ApiSocket> Sockets)> _running = [];
     private readonly Lock _gate = new();
     private Task<string>? _taskSocket;
 
@@ -30,7 +30,7 @@ internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode 
 
         if (api.LocalSocket is { } local && !IsListening(local.Path))
         {
-            await ListenAsync(api with { Sockets = [local], Addresses = [], EngineSocket = api.EngineSocket ?? ExecutorSocket() }, socket => socket.RestrictToOwner(), cancellationToken);
+            ListenOnDemand(local);
         }
 
         foreach (var address in _running.SelectMany(r => r.Sockets).Select(s => $"unix://{s.Path}").Concat(api.Addresses.Select(a => $"tcp://{a}")))
@@ -85,8 +85,20 @@ internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode 
         return socket.Path;
     }
 
+    // A manager starts the server at once, because it records the history that "docker events --since" reads.
+    private void ListenOnDemand(ApiSocket local)
+    {
+        var api = options.DockerApi with { Sockets = [local], Addresses = [], EngineSocket = options.DockerApi.EngineSocket ?? ExecutorSocket() };
+        var bound = local.Bind();
+        local.RestrictToOwner();
+        _running.Enqueue((new OnDemandListener(bound, self.WaitForManagerAsync, StartServerAsync, _logger), api.Sockets));
+
+        async Task<IAsyncDisposable> StartServerAsync() =>
+            await DockerApiHost.StartAsync(options with { DockerApi = api }, bound, _ => { }, self, membership, loggers, CancellationToken.None);
+    }
+
     private async Task ListenAsync(DockerApiOptions api, Action<ApiSocket> setPermissions, CancellationToken cancellationToken) =>
-        _running.Enqueue((await DockerApiHost.StartAsync(options with { DockerApi = api }, setPermissions, self, membership, loggers, cancellationToken), api.Sockets));
+        _running.Enqueue((await DockerApiHost.StartAsync(options with { DockerApi = api }, null, setPermissions, self, membership, loggers, cancellationToken), api.Sockets));
 
     [LoggerMessage(7020, LogLevel.Information, "the Docker API is listening: export DOCKER_HOST={Address}")]
     private partial void LogListening(string address);

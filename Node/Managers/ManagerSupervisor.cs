@@ -131,7 +131,7 @@ internal sealed partial class ManagerSupervisor(
             Hostname = options.Hostname,
             NewCluster = newCluster,
             ForceNewCluster = force,
-            Ranges = options.Ranges,
+            Ranges = options.Ranges ?? new(),
             ElectionTimeoutMs = options.ElectionTimeoutMs,
             Managers = [.. managers.Addresses.Where(a => a != own)],
             CsiPlugins = plugins,

@@ -22,24 +22,15 @@ internal sealed partial class MetricsHost : IAsyncDisposable
         ("swarm.task.start.duration", "swarm_dispatcher_scheduling_delay_seconds"),
     ];
 
-    private readonly MeterProvider? _meters;
-    private readonly WebApplication? _app;
-
-    private MetricsHost()
-    {
-    }
+    private readonly MeterProvider _meters;
+    private readonly WebApplication _app;
 
     private MetricsHost(MeterProvider meters, WebApplication app) => (_meters, _app) = (meters, app);
 
-    /// <summary>Starts it, if it is wanted.</summary>
+    /// <summary>Starts the server.</summary>
     /// <exception cref="IOException">The address is in use, or not this machine's.</exception>
-    public static async Task<MetricsHost> StartAsync(IPEndPoint? address, ILoggerFactory loggers, CancellationToken cancellationToken)
+    public static async Task<MetricsHost> StartAsync(IPEndPoint address, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
-        if (address is null)
-        {
-            return new MetricsHost();
-        }
-
         var meters = CreateMeters();
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
@@ -72,12 +63,8 @@ internal sealed partial class MetricsHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_app is not null)
-        {
-            await _app.DisposeAsync();
-        }
-
-        _meters?.Dispose();
+        await _app.DisposeAsync();
+        _meters.Dispose();
     }
 
     private static MeterProvider CreateMeters()

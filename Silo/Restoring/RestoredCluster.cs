@@ -12,6 +12,9 @@ namespace SwarmOrleans.Silo.Restoring;
 /// </summary>
 public static class RestoredCluster
 {
+    /// <summary>Where the new state is staged, within the state directory.</summary>
+    public const string Folder = "restored";
+
     private static readonly string[] Pieces = ["certificates", "raft"];
 
     /// <summary>Takes over what was staged, as the first thing at a start.</summary>
@@ -85,5 +88,5 @@ public static class RestoredCluster
         Directory.Move(part, StagedIn(options.State.Path));
     }
 
-    private static string StagedIn(string stateDirectory) => Path.Combine(stateDirectory, "restored");
+    private static string StagedIn(string stateDirectory) => Path.Combine(stateDirectory, Folder);
 }

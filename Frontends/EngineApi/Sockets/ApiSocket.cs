@@ -55,6 +55,24 @@ public sealed class ApiSocket
         throw new IOException($"cannot listen on {Path}: another process is listening there");
     }
 
+    /// <summary>Creates the socket, without listening yet.</summary>
+    /// <exception cref="IOException">It is in use or cannot be created.</exception>
+    public Socket Bind()
+    {
+        Prepare();
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.Bind(new UnixDomainSocketEndPoint(Path));
+            return socket;
+        }
+        catch (SocketException e)
+        {
+            socket.Dispose();
+            throw new IOException($"cannot listen on {Path}: {e.Message}", e);
+        }
+    }
+
     /// <summary>Lets the owner and a group use the socket.</summary>
     /// <param name="group">Null for <c>docker</c>, if there is such a group.</param>
     /// <exception cref="IOException">There is no such group.</exception>

@@ -1,0 +1,53 @@
+using System.Runtime.InteropServices;
+
+namespace SwarmOrleans.Daemon.Footprint;
+
+/// <summary>Returns memory after start-up and after bursts. An idle process allocates too little for the garbage collector to do so by itself.</summary>
+internal sealed partial class MemoryTrimmer : IDisposable
+{
+    private readonly PeriodicTimer _timer;
+
+    public MemoryTrimmer(TimeProvider time)
+    {
+        _timer = new PeriodicTimer(TrimPolicy.Interval, time);
+        _ = RunAsync();
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    private async Task RunAsync()
+    {
+        var (previous, trimmed, last) = (Sample(), 0L, Trim.None);
+        while (await _timer.WaitForNextTickAsync())
+        {
+            var now = Sample();
+            if (TrimPolicy.Decide(previous, now, trimmed, last) is not Trim.None and var trim)
+            {
+                var compacts = trim == Trim.Compact;
+                GC.Collect(GC.MaxGeneration, compacts ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, blocking: compacts, compacting: compacts);
+                TrimNativeHeap();
+                (trimmed, last) = (Environment.WorkingSet, trim);
+            }
+
+            previous = now;
+        }
+    }
+
+    private static MemorySample Sample() => new(GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false), Environment.WorkingSet);
+
+    // glibc keeps what the JIT compiler and OpenSSL have freed.
+    private static void TrimNativeHeap()
+    {
+        try
+        {
+            _ = MallocTrim(0);
+        }
+        catch (Exception e) when (e is EntryPointNotFoundException or DllNotFoundException)
+        {
+            // Another C library.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "malloc_trim")]
+    private static partial int MallocTrim(nuint padding);
+}

@@ -1,0 +1,43 @@
+namespace SwarmOrleans.Daemon.Footprint;
+
+/// <summary>How to return unused memory to the operating system.</summary>
+internal enum Trim
+{
+    None,
+
+    /// <summary>A background collection, which does not pause the process.</summary>
+    Background,
+
+    /// <summary>A blocking collection that releases all free space.</summary>
+    Compact,
+}
+
+/// <summary>The process's memory, in bytes.</summary>
+/// <param name="Allocated">All managed allocations since the start.</param>
+/// <param name="Heap">Managed objects, garbage included.</param>
+/// <param name="Resident">The working set.</param>
+internal readonly record struct MemorySample(long Allocated, long Heap, long Resident);
+
+/// <summary>Decides when an idle process returns memory.</summary>
+internal static class TrimPolicy
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    // The pause grows with the heap, and must stay well below the shortest failure detection timeout.
+    private const long MaxCompactedHeap = 96 << 20;
+    private const long MaxIdleAllocation = 32 << 20;
+    private const long MinGrowth = 4 << 20;
+
+    /// <param name="previous">The sample one <see cref="Interval"/> ago.</param>
+    /// <param name="now">The current sample.</param>
+    /// <param name="trimmed">The working set after the last trim; 0 before the first.</param>
+    /// <param name="last">The last trim.</param>
+    public static Trim Decide(MemorySample previous, MemorySample now, long trimmed, Trim last)
+    {
+        var hasGrown = now.Resident - trimmed > Math.Max(MinGrowth, trimmed / 10);
+        return now.Allocated - previous.Allocated > MaxIdleAllocation ? Trim.None
+            : now.Heap <= MaxCompactedHeap && (hasGrown || last == Trim.Background) ? Trim.Compact
+            : hasGrown ? Trim.Background
+            : Trim.None;
+    }
+}
