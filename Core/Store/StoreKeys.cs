@@ -13,6 +13,12 @@ public static class StoreKeys
     /// <summary>Held by every service that publishes a port through the ingress network.</summary>
     public const string UseOfIngress = "uses-ingress";
 
+    /// <summary>Held by every service that has a route.</summary>
+    public const string UseOfRoutes = "uses-routes";
+
+    /// <summary>Held by the service that has the route with this host and path.</summary>
+    public static string Route(string name) => $"route/{name}";
+
     /// <summary>Held by every service whose spec or endpoint publishes the port that way.</summary>
     /// <param name="mode">Through the ingress network, or on the task's node.</param>
     /// <param name="protocol">Protocols have their own ports.</param>

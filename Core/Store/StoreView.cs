@@ -40,6 +40,9 @@ public sealed class StoreView
     /// <summary>The network that published ports go through; null when there is none.</summary>
     public Network? IngressNetwork => ByIndex<Network>(IndexName.HolderOfKey, StoreKeys.IngressNetwork).FirstOrDefault();
 
+    /// <summary>The ingress proxy's settings and keys; null until it is first enabled.</summary>
+    public IngressConfig? IngressConfig => Find<IngressConfig>(IngressConfig.RowId);
+
     /// <summary>The cluster's settings; null before the first start has written them.</summary>
     public Cluster? Cluster => FindByName<Cluster>("default");
 

@@ -21,6 +21,13 @@ public static class NodeCapabilities
     /// <summary>Agents report the resource usage of tasks, and the managers' grains hold it.</summary>
     public static NodeCapability Usage { get; } = new("task-usage", "usage statistics");
 
+    /// <summary>Managers store routes and certificates, and the agent runs the ingress proxy.</summary>
+    public static NodeCapability Routes { get; } = new("routes", "HTTP routes")
+    {
+        IsUsedByService = spec => spec.Routes.Count > 0,
+        IsUsedByEndpoint = endpoint => endpoint?.RouteTransport == RouteTransport.Overlay,
+    };
+
     /// <summary>Managers call CSI plugins. Placement goes by the plugins that a node reports, so Docker's own agents qualify too.</summary>
     public static NodeCapability ClusterVolumes { get; } = new("cluster-volumes", "cluster volumes")
     {
@@ -53,6 +60,7 @@ public static class NodeCapabilities
     [
         ClusterVolumes,
         SettingLabels,
+        Routes,
         LocalVolumes,
         Streams,
         Exec,

@@ -14,6 +14,9 @@ public sealed record NodeCapability(string Name, string Feature)
     /// <summary>Matches the published ports that every manager, and also the task's agent, needs the capability for.</summary>
     public Func<PortConfig, bool> IsUsedByPort { get; init; } = _ => false;
 
+    /// <summary>The same for the endpoint as a whole.</summary>
+    public Func<EndpointSpec?, bool> IsUsedByEndpoint { get; init; } = _ => false;
+
     /// <summary>Whether the service or its tasks use the feature.</summary>
     public bool IsUsedBy(ServiceSpec? spec) =>
         spec is not null && (IsUsedByService(spec) || (spec.Task is { } task && IsUsedByTask(task)) || spec.Endpoint?.Ports.Any(IsUsedByPort) == true);

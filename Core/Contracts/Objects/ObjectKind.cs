@@ -62,4 +62,10 @@ public enum ObjectKind
 
     /// <summary>A move, backup or restore of local volumes.</summary>
     VolumeOperation = 39,
+
+    /// <summary>The ingress proxy's settings and keys.</summary>
+    IngressConfig = 40,
+
+    /// <summary>The TLS certificate of a route's host.</summary>
+    HostCertificate = 41,
 }

@@ -50,7 +50,7 @@ public static class NetworkFacts
 
     /// <summary>True if a port is published through the routing mesh.</summary>
     public static bool NeedsIngress(this EndpointSpec? spec) =>
-        spec is not null && spec.Ports.Any(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress);
+        spec is not null && (spec.RouteTransport == RouteTransport.Overlay || spec.Ports.Any(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress));
 
     /// <summary>True if the node provides overlay networking, including the routing mesh.</summary>
     public static bool ProvidesOverlay(this Node node) =>

@@ -38,6 +38,8 @@ internal static class ObjectCodec
         ObjectKind.VolumeClaim => VolumeClaim.Parser.ParseFrom(content),
         ObjectKind.VolumeCopy => VolumeCopy.Parser.ParseFrom(content),
         ObjectKind.VolumeOperation => VolumeOperation.Parser.ParseFrom(content),
+        ObjectKind.IngressConfig => IngressConfig.Parser.ParseFrom(content),
+        ObjectKind.HostCertificate => HostCertificate.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
 

@@ -20,6 +20,7 @@ internal static class IndexKeys
                 CollectReferences(service.Spec?.Task, keys, IndexName.ServiceBySecret, IndexName.ServiceByConfig);
                 CollectNetworks(service, keys);
                 CollectPorts(service, keys);
+                CollectRoutes(service, keys);
                 CollectDependencyWait(service, keys);
                 CollectAddresses(service, keys);
                 if (service.Spec?.ModeCase is ServiceSpec.ModeOneofCase.Global or ServiceSpec.ModeOneofCase.GlobalJob)
@@ -146,6 +147,21 @@ internal static class IndexKeys
             {
                 AddOnce(keys, IndexName.HolderOfKey, StoreKeys.UseOfIngress);
             }
+        }
+    }
+
+    // A service that is being removed gives up its routes at once.
+    private static void CollectRoutes(Service service, List<(IndexName Index, string Key)> keys)
+    {
+        foreach (var route in service is { Spec: { } spec, PendingDelete: false } ? spec.Routes.Concat(service.ActiveSpec().Routes) : [])
+        {
+            AddOnce(keys, IndexName.HolderOfKey, StoreKeys.UseOfRoutes);
+            AddOnce(keys, IndexName.HolderOfKey, StoreKeys.Route(route.Name));
+        }
+
+        if (service.Spec?.Endpoint?.RouteTransport == RouteTransport.Overlay)
+        {
+            AddOnce(keys, IndexName.HolderOfKey, StoreKeys.UseOfIngress);
         }
     }
 

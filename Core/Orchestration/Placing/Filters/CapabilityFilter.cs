@@ -14,7 +14,7 @@ internal sealed class CapabilityFilter(IReadOnlyList<NodeCapability> required)
     public string Key => string.Join('\n', required.Select(c => c.Name));
 
     public static CapabilityFilter? For(TaskSpec? spec, IEnumerable<NodeCapability> known, EndpointSpec? endpoint = null) =>
-        spec is not null && known.Where(c => c.IsUsedByTask(spec) || endpoint?.Ports.Any(c.IsUsedByPort) == true).ToList() is { Count: > 0 } used
+        spec is not null && known.Where(c => c.IsUsedByTask(spec) || c.IsUsedByEndpoint(endpoint) || endpoint?.Ports.Any(c.IsUsedByPort) == true).ToList() is { Count: > 0 } used
             ? new CapabilityFilter(used)
             : null;
 

@@ -1,0 +1,53 @@
+using System.Buffers.Binary;
+using Google.Protobuf;
+
+namespace SwarmOrleans.Contracts;
+
+/// <summary>How an agent starts its ingress proxy and talks to it: length-prefixed messages on a unix socket in the state directory.</summary>
+public static class ProxyProtocol
+{
+    /// <summary>The command of <c>swarmd</c>. Its arguments are the state directory and, optionally, the user and group ids to switch to.</summary>
+    public const string Command = "ingress-proxy";
+
+    /// <summary>The stream on which an agent sends a manager its <see cref="ProxyStatus"/>.</summary>
+    public const string StatusStream = "proxy-status";
+
+    /// <summary>Every proxy answers this path on its HTTP port with the ACME thumbprint, which identifies the swarm.</summary>
+    public const string ProbePath = "/.well-known/swarmorleans-ingress";
+
+    private const int MaxMessageBytes = 256 << 20;
+
+    /// <summary>Differs for each version and commit. An agent replaces a proxy of another build.</summary>
+    public static string Build { get; } = typeof(ProxyProtocol).Module.ModuleVersionId.ToString();
+
+    /// <summary>The proxy's control socket.</summary>
+    public static string SocketIn(string stateDirectory) => Path.Combine(stateDirectory, "proxy.sock");
+
+    /// <summary>The proxy exits when this file is deleted, as it is when the node leaves its swarm.</summary>
+    public static string PidFileIn(string stateDirectory) => Path.Combine(stateDirectory, "worker", "proxy.pid");
+
+    /// <summary>Writes one message.</summary>
+    public static ValueTask WriteAsync(Stream stream, IMessage message, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(stream);
+        ArgumentNullException.ThrowIfNull(message);
+        var bytes = new byte[sizeof(int) + message.CalculateSize()];
+        BinaryPrimitives.WriteInt32BigEndian(bytes, bytes.Length - sizeof(int));
+        message.WriteTo(bytes.AsSpan(sizeof(int)));
+        return stream.WriteAsync(bytes, cancellationToken);
+    }
+
+    /// <summary>Reads one message.</summary>
+    /// <exception cref="IOException">The stream has ended, or the message is invalid.</exception>
+    public static async Task<T> ReadAsync<T>(Stream stream, CancellationToken cancellationToken)
+        where T : IMessage<T>, new()
+    {
+        ArgumentNullException.ThrowIfNull(stream);
+        var (prefix, message) = (new byte[sizeof(int)], new T());
+        await stream.ReadExactlyAsync(prefix, cancellationToken);
+        var bytes = BinaryPrimitives.ReadUInt32BigEndian(prefix) is <= MaxMessageBytes and var length ? new byte[length] : throw new IOException("the message is too large");
+        await stream.ReadExactlyAsync(bytes, cancellationToken);
+        message.MergeFrom(bytes);
+        return message;
+    }
+}

@@ -1,0 +1,50 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace SwarmOrleans.Contracts;
+
+/// <summary>The rules for the hosts, paths and address ranges of routes.</summary>
+public static class RouteSyntax
+{
+    /// <summary>The rule that the route breaks; null if it is valid.</summary>
+    public static string? ErrorOf(ServiceRoute route)
+    {
+        ArgumentNullException.ThrowIfNull(route);
+        return !IsHost(route.Host) ? "host must be a DNS name in lower-case ASCII such as shop.example.com, not a wildcard or an IP address"
+            : !IsPath(route.Path) ? "path must be a prefix such as /api/v1: at most 256 lower-case letters, digits and -._~, with no empty or dot segment"
+            : route.TargetPort is 0 or > ushort.MaxValue ? "target port must be from 1 to 65535"
+            : route.StripPrefix && route.Path.Length == 0 ? "strip-prefix needs a path"
+            : route.Allow.Any(a => ParseRange(a) is null) ? "allow must be an IP address or a CIDR range such as 10.0.0.0/8"
+            : null;
+    }
+
+    /// <summary>True for a DNS name with at least two labels, and for localhost.</summary>
+    public static bool IsHost(string host) => host is "localhost"
+        || (host is { Length: <= 253 } && host.Split('.') is [_, .., var last] labels && !last.All(char.IsAsciiDigit)
+            && Array.TrueForAll(labels, l => l is { Length: > 0 and <= 63 } && l[0] != '-' && l[^1] != '-' && l.All(c => IsAlphanumeric(c) || c == '-')));
+
+    /// <summary>True for a name that gets its certificate from the local CA.</summary>
+    public static bool IsLocal(string host) => host?.Split('.')[^1] is "localhost" or "internal";
+
+    /// <summary>The wildcard name that covers the host.</summary>
+    public static string WildcardOf(string host) => host?.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? $"*{host.AsSpan(dot)}" : "";
+
+    /// <summary>Parses an address or a CIDR range; null if it is neither. Short and octal forms of IPv4, such as 10.1, are refused.</summary>
+    public static IPNetwork? ParseRange(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        var first = text.Split('/')[0];
+        if (!first.All(c => char.IsAsciiHexDigit(c) || c is '.' or ':') || !IPAddress.TryParse(first, out var address)
+            || (address.AddressFamily == AddressFamily.InterNetwork && address.ToString() != first))
+        {
+            return null;
+        }
+
+        return IPNetwork.TryParse(first == text ? $"{text}/{address.GetAddressBytes().Length * 8}" : text, out var range) ? range : null;
+    }
+
+    private static bool IsPath(string path) => path.Length <= 256 && path.Split('/') is ["", .. var segments]
+        && Array.TrueForAll(segments, s => s is not ("" or "." or "..") && s.All(c => IsAlphanumeric(c) || c is '-' or '.' or '_' or '~'));
+
+    private static bool IsAlphanumeric(char c) => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c);
+}

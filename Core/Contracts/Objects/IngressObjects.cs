@@ -1,0 +1,26 @@
+namespace SwarmOrleans.Contracts;
+
+public sealed partial class IngressConfig : IStoreObject
+{
+    /// <summary>The id of the only row. No host name is equal to it.</summary>
+    public const string RowId = "_ingress";
+
+    ObjectKind IStoreObject.Kind => ObjectKind.IngressConfig;
+}
+
+public sealed partial class HostCertificate : IStoreObject
+{
+    ObjectKind IStoreObject.Kind => ObjectKind.HostCertificate;
+}
+
+public sealed partial class ServiceRoute
+{
+    /// <summary>Host and path, which identify the route in the swarm.</summary>
+    public string Name => Host + Path;
+}
+
+public sealed partial class ProxyBackend
+{
+    /// <summary>The port at which the task serves the route.</summary>
+    public int PortFor(uint targetPort) => (int)Ports.GetValueOrDefault(targetPort, targetPort);
+}
