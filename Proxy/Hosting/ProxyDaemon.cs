@@ -1,0 +1,147 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Win32.SafeHandles;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary><c>swarmd ingress-proxy</c>: serves what its agent last sent, whether or not the agent is running.</summary>
+public sealed class ProxyDaemon
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1), HandoverTimeout = TimeSpan.FromSeconds(1), BindInterval = TimeSpan.FromMilliseconds(2);
+
+    private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ProxyState _state;
+    private readonly uint[] _ids;
+    private readonly TimeProvider _time;
+    private WebApplication? _server;
+    private string _problem = "";
+
+    private ProxyDaemon(uint[] ids, TimeProvider time) => (_ids, _time, _state) = (ids, time, new ProxyState(time));
+
+    /// <summary>Runs until the agent stops it, its PID file is deleted, or it gets SIGTERM.</summary>
+    /// <param name="stateDirectory">The node's.</param>
+    /// <param name="ids">The user and group to switch to once the ports are open; empty to stay the same user.</param>
+    /// <param name="time">Clock.</param>
+    public static async Task<int> RunAsync(string stateDirectory, string[] ids, TimeProvider time)
+    {
+        try
+        {
+            var daemon = new ProxyDaemon(ids is [] or [_, _] ? Array.ConvertAll(ids, id => uint.Parse(id, CultureInfo.InvariantCulture)) : throw new FormatException("expected UID and GID"), time);
+            await daemon.RunAsync(stateDirectory);
+            return 0;
+        }
+        catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException or FormatException or OverflowException)
+        {
+            await Console.Error.WriteLineAsync($"swarmd {ProxyProtocol.Command}: {e.Message}");
+            return 1;
+        }
+    }
+
+    // Replacing the file also ends a predecessor that no agent has stopped.
+    private static SafeFileHandle CreatePidFile(string path)
+    {
+        File.Delete(path);
+        var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
+        RandomAccess.Write(file, Encoding.ASCII.GetBytes($"{Environment.ProcessId}\n"), 0);
+        return file;
+    }
+
+    // Without root, the state directory cannot be searched.
+    private static bool IsDeleted(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+
+    // Never disposed: that would delete the file, which may be a successor's by then.
+    private static Socket Listen(string path)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        File.Delete(path);
+        socket.Bind(new UnixDomainSocketEndPoint(path));
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        socket.Listen();
+        return socket;
+    }
+
+    private async Task RunAsync(string stateDirectory)
+    {
+        Privileges.Preload();
+        using var pidFile = CreatePidFile(ProxyProtocol.PidFileIn(stateDirectory));
+        var serving = ServeAgentsAsync(Listen(ProxyProtocol.SocketIn(stateDirectory)));
+        await WaitForStopAsync(pidFile).UnlessAsync(serving);
+        await (_server?.StopAsync() ?? Task.CompletedTask);
+    }
+
+    // One more interval after the deletion leaves a successor time to get ready.
+    private async Task WaitForStopAsync(SafeFileHandle pidFile)
+    {
+        for (var isDeleted = false; !await _stop.Task.WithinAsync(CheckInterval, _time, CancellationToken.None) && !isDeleted;)
+        {
+            isDeleted = IsDeleted(pidFile);
+        }
+    }
+
+    private async Task ServeAgentsAsync(Socket control)
+    {
+        while (true)
+        {
+            try
+            {
+                await using var agent = new NetworkStream(await control.AcceptAsync(), ownsSocket: true);
+                while (true)
+                {
+                    // Leaves the thread that polls the clients' sockets.
+                    var request = await ProxyProtocol.ReadAsync<ProxyRequest>(agent, CancellationToken.None);
+                    await ProxyProtocol.WriteAsync(agent, await Task.Run(() => HandleAsync(request)), CancellationToken.None);
+                }
+            }
+            catch (IOException)
+            {
+                // The agent has exited.
+            }
+        }
+    }
+
+    private async Task<ProxyStatus> HandleAsync(ProxyRequest request)
+    {
+        _state.Apply(request);
+        if (request.Stop)
+        {
+            _stop.TrySetResult();
+        }
+        else if (_server is null && _state.Settings is { } settings && await TryListenAsync(settings) is { } listeners)
+        {
+            if (_ids is [var user, var group])
+            {
+                Privileges.Drop(user, group);
+            }
+
+            var server = ProxyServer.Create(_state, listeners, _time);
+            server.Lifetime.ApplicationStopping.Register(() => _stop.TrySetResult());
+            await server.StartAsync();
+            (_server, _problem) = (server, "");
+        }
+
+        return new ProxyStatus { Build = ProxyProtocol.Build, Problem = _problem, Settings = _server is null ? null : _state.Settings, Requests = { _state.Routes.TakeCounts() } };
+    }
+
+    // The first attempt waits for a predecessor to close the ports.
+    private async Task<Listeners?> TryListenAsync(ProxySettings settings)
+    {
+        for (var start = _time.GetTimestamp(); ; await Task.Delay(BindInterval, _time))
+        {
+            try
+            {
+                return Listeners.Open(settings);
+            }
+            catch (IOException e)
+            {
+                if (_problem.Length > 0 || _time.GetElapsedTime(start) > HandoverTimeout)
+                {
+                    _problem = e.Message;
+                    return null;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>What the agent has sent. It is kept in memory only, because it includes private keys.</summary>
+internal sealed class ProxyState(TimeProvider time)
+{
+    private readonly Dictionary<string, ProxyItem> _items = [];
+
+    public RouteTable Routes { get; } = new(time);
+
+    public CertificateTable Certificates { get; } = new();
+
+    public ProxySettings? Settings { get; private set; }
+
+    public AddressList TrustedProxies { get; private set; } = new([]);
+
+    /// <summary>Unchanged items keep their connections and TLS sessions.</summary>
+    public void Apply(ProxyRequest request)
+    {
+        var removed = request.IsComplete ? _items.Keys.Except(request.Items.Select(i => i.Id)).Select(id => new ProxyItem { Id = id }) : [];
+        var changes = request.Items.Where(i => !i.Equals(_items.GetValueOrDefault(i.Id))).Concat(removed).ToList();
+        foreach (var item in changes)
+        {
+            _items.Remove(item.Id);
+            if (item.ContentCase != ProxyItem.ContentOneofCase.None)
+            {
+                _items.Add(item.Id, item);
+            }
+
+            if (item.Settings is { } settings)
+            {
+                (Settings, TrustedProxies) = (settings, new AddressList(settings.TrustedProxies));
+            }
+        }
+
+        Certificates.Apply(changes);
+        Routes.Apply(changes);
+    }
+}

@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>The routes by host. One caller at a time changes it, at a cost that depends only on the services that change; reads take no lock.</summary>
+internal sealed class RouteTable(TimeProvider time)
+{
+    private readonly ConcurrentDictionary<string, Route[]> _hosts = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentQueue<RequestCounter> _unreported = new();
+    private readonly Dictionary<string, Entry> _services = [];
+    private readonly Dictionary<string, Backend> _backends = [];
+
+    /// <summary>The host's routes, longest path first.</summary>
+    public Route[] Of(string host) => _hosts.TryGetValue(host, out var routes) ? routes : [];
+
+    /// <summary>The route with the longest prefix of the target.</summary>
+    public static Route? Match(Route[] routes, string target)
+    {
+        foreach (var route in routes)
+        {
+            if (RequestTarget.HasPrefix(target, route.Spec.Path))
+            {
+                return route;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Each service's backends and each host's routes change in one step.</summary>
+    public void Apply(IEnumerable<ProxyItem> items)
+    {
+        var (changed, closed, hosts) = (new HashSet<string>(), new List<Backend>(), new Dictionary<string, List<Route>>());
+        foreach (var item in items)
+        {
+            if (_backends.Remove(item.Id, out var old))
+            {
+                Change(old.Spec.ServiceId).Backends.Remove(old);
+                closed.Add(old);
+            }
+
+            if (item.Backend is { IsOpen: true } backend)
+            {
+                Change(backend.ServiceId).Backends.Add(_backends[item.Id] = new Backend(item.Id, backend, time));
+            }
+            else if (item.Service is not null || _services.ContainsKey(item.Id))
+            {
+                SetRoutes(item, Change(item.Id), hosts);
+            }
+        }
+
+        Publish(changed, hosts);
+        closed.ForEach(b => b.Release());
+
+        Entry Change(string serviceId)
+        {
+            changed.Add(serviceId);
+            return _services.GetValueOrDefault(serviceId) ?? (_services[serviceId] = new Entry());
+        }
+    }
+
+    /// <summary>The requests since the last call.</summary>
+    public IEnumerable<RequestCounts> TakeCounts()
+    {
+        for (var left = _unreported.Count; left > 0 && _unreported.TryDequeue(out var counter); left--)
+        {
+            yield return counter.Take();
+        }
+    }
+
+    private void SetRoutes(ProxyItem item, Entry entry, Dictionary<string, List<Route>> hosts)
+    {
+        foreach (var route in entry.Spec?.Routes ?? [])
+        {
+            Draft(route.Host).RemoveAll(r => r.ServiceId == item.Id);
+        }
+
+        entry.Spec = item.Service;
+        foreach (var route in entry.Spec?.Routes ?? [])
+        {
+            Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported));
+        }
+
+        List<Route> Draft(string host) => hosts.GetValueOrDefault(host) ?? (hosts[host] = [.. Of(host)]);
+    }
+
+    private void Publish(HashSet<string> services, Dictionary<string, List<Route>> hosts)
+    {
+        foreach (var id in services)
+        {
+            var entry = _services[id];
+            entry.Balancer.Set(entry.Backends, entry.Spec?.CanaryPercent ?? 0);
+            if (entry is { Spec: null, Backends.Count: 0 })
+            {
+                _services.Remove(id);
+            }
+        }
+
+        foreach (var (host, routes) in hosts)
+        {
+            if (routes.Count == 0)
+            {
+                _hosts.TryRemove(host, out _);
+            }
+            else
+            {
+                _hosts[host] = [.. routes.OrderByDescending(r => r.Spec.Path.Length)];
+            }
+        }
+    }
+
+    private sealed class Entry
+    {
+        public ProxyService? Spec { get; set; }
+
+        public HashSet<Backend> Backends { get; } = [];
+
+        public LoadBalancer Balancer { get; } = new();
+    }
+}
