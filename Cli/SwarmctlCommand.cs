@@ -29,6 +29,8 @@ public sealed class SwarmctlCommand
         _root.Add(ComposeCommands.Create(globals));
         _root.Add(TaskCommands.Create(globals));
         _root.Add(NetworkCommands.Create(globals));
+        _root.Add(IngressCommands.Create(globals));
+        _root.Add(RouteCommands.Create(globals));
         _root.Add(SecretCommands.Create(globals));
         _root.Add(ConfigCommands.Create(globals));
         _root.Add(VolumeCommands.Create(globals));

@@ -3,11 +3,12 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Dependencies, the schedule and host access as <c>service inspect</c> shows them.</summary>
+/// <summary>Routes, dependencies, the schedule and host access as <c>service inspect</c> shows them.</summary>
 internal static class SettingsSummary
 {
     public static void AddStart(Summary summary, Service service)
     {
+        summary.Add("Routes", string.Join(' ', service.Spec.Routes.Select(Routes.Format)));
         summary.Add("Depends on", string.Join(", ", service.Spec.DependsOn.Select(Dependencies.Format))).Add("Rollout", service.DependencyWait?.Message);
         if (service is not { Spec.Schedule: { } schedule, ScheduleStatus: { } status })
         {

@@ -29,6 +29,10 @@ internal static class Redaction
                 var copy = task.Clone();
                 Clear(copy.Spec);
                 return copy;
+            case IngressConfig ingress:
+                return new IngressConfig(ingress) { AcmeKey = "", LocalCaKey = "" };
+            case HostCertificate certificate:
+                return new HostCertificate(certificate) { Key = "", OrderKey = "" };
             case ServiceProgress progress:
                 var known = progress.Clone();
                 known.Revisions.ToList().ForEach(r => Clear(r.Spec?.Task));

@@ -6,7 +6,7 @@ using Action = SwarmOrleans.Contracts.AssignmentChange.Types.AssignmentAction;
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>The tasks that one agent was told to run, and the messages with their changes (DSP-6).</summary>
-internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = null)
+internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = null, AssignedRoutes? routes = null)
 {
     private readonly Dictionary<string, SwarmTask> _sent = [];
     private readonly AssignedDependencies _dependencies = new();
@@ -25,6 +25,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
 
         Volumes.AddChanges(view, null, message.Changes);
         networks?.AddChanges(view, null, message.Changes);
+        routes?.AddChanges(view, null, message.Changes);
         return message;
     }
 
@@ -65,6 +66,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
 
         ended.AddRange(Volumes.AddChanges(view, volumeIds, changes));
         networks?.AddChanges(view, networkKeys, changes);
+        routes?.AddChanges(view, networkKeys, changes);
         ended.ForEach(id => _dependencies.Release(id, changes));
         if (changes.Count == 0)
         {

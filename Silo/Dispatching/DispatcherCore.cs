@@ -82,7 +82,8 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         var session = _sessions.Find(nodeId, sessionId);
         var reader = session.ReadTasks();
         using var networks = new AssignedNetworks(store.Current.Find<Node>(nodeId), _networks, reader);
-        var assignments = new AssignmentSet(nodeId, networks);
+        using var routes = new AssignedRoutes(nodeId, _networks, reader);
+        var assignments = new AssignmentSet(nodeId, networks, routes);
         var all = assignments.Complete(store.Current);
         using (TaskSpans.Assign(store, nodeId, all, options.TimeProvider.GetUtcNow()))
         {

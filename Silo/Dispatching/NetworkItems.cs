@@ -58,7 +58,13 @@ internal static class NetworkItems
                 .Select(v => new NetworkAddress { NetworkId = v.NetworkId, Address = WithoutPrefix(v.Addr) }));
         }
 
-        return item.Ports.Count + item.BoundPorts.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
+        if (service.ActiveSpec().Routes.Count > 0)
+        {
+            // Tasks of the previous spec keep their ports during an update.
+            item.RoutedPorts.AddRange(service.Spec.Routes.Concat(service.PreviousSpec?.Routes ?? []).Select(r => r.TargetPort).Distinct());
+        }
+
+        return item.Ports.Count + item.BoundPorts.Count + item.RoutedPorts.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
     }
 
     /// <summary>Null for a task that is unassigned, terminated or irrelevant to the agent.</summary>
@@ -119,6 +125,7 @@ internal static class NetworkItems
             ServiceId = task.ServiceId,
             NodeId = task.NodeId,
             IsOpen = task.Status.State == TaskState.Running && task.DesiredState <= TaskState.Complete,
+            IsRouted = task.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay,
             Addresses =
             {
                 task.Networks.Where(n => n.Addresses.Count > 0 && (n.Network.IsIngress() || networks.Contains(n.Network.Id)))

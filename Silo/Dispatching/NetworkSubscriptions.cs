@@ -52,7 +52,7 @@ internal sealed class NetworkSubscriptions
     /// <summary>Notifies the subscribers of a change.</summary>
     public void Route(StoreChange change)
     {
-        if (change.Kind is not (ObjectKind.Task or ObjectKind.Service or ObjectKind.Node))
+        if (change.Kind is not (ObjectKind.Task or ObjectKind.Service or ObjectKind.Node or ObjectKind.HostCertificate))
         {
             return;
         }
@@ -65,6 +65,11 @@ internal sealed class NetworkSubscriptions
             }
 
             var key = new NetworkKey(change.Kind, change.Id);
+            if (_readers.TryGetValue(AssignedRoutes.Topic, out var proxies) && AssignedRoutes.IsAffectedBy(change))
+            {
+                proxies.ToList().ForEach(reader => reader.MarkNetwork(key));
+            }
+
             foreach (var reader in TopicsOf(change.Old).Concat(TopicsOf(change.New)).Distinct()
                 .SelectMany(id => _readers.GetValueOrDefault(id) ?? (IEnumerable<SessionReader>)[]).Distinct())
             {

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
@@ -59,6 +60,12 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
             case ObjectKind.Node when store.Current.Find<Node>(change.Id) is { Status.Message: ReschedulingHold.Message } or { Status.State: NodeStatus.Types.State.Down }:
                 // Somebody could not see this session. The agent lives: registering again makes its node READY.
                 sessions.Of(change.Id)?.End(new DispatcherException(DispatcherError.Aborted, "the node was declared down"));
+                break;
+            case ObjectKind.IngressConfig when ((IngressConfig?)change.Old)?.SpecVersion != ((IngressConfig?)change.New)?.SpecVersion:
+                sessions.All().ForEach(s => s.MarkAll());
+                break;
+            case ObjectKind.Node when store.Current.IngressConfig is { } ingress && ProxyItems.IsProxyNode(ingress, (Node?)change.Old) != ProxyItems.IsProxyNode(ingress, (Node?)change.New):
+                sessions.Of(change.Id)?.MarkAll();
                 break;
             case ObjectKind.Node:
                 sessions.Of(change.Id)?.MarkMessage();

@@ -14,6 +14,7 @@ using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Admission;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Silo.Streams;
@@ -104,7 +105,10 @@ internal static class ManagerApi
         builder.Services.AddTransient(_ => group());
         builder.Services.AddTransient(_ => members());
         builder.Services.AddSingleton(new ClusterStatusService(store, peers, options.TimeProvider, group));
-        builder.Services.AddSingleton(new DoctorService(store, peers, dispatcher, options));
+        var proxies = new ProxyStatuses(store, streams, options.TimeProvider);
+        builder.Services.AddSingleton<IProxyStatuses>(proxies);
+        builder.Services.AddSingleton(new IngressService(store, new IngressSettings(store, options.TimeProvider), proxies));
+        builder.Services.AddSingleton(new DoctorService(store, peers, dispatcher, new IngressDiagnostics(store, proxies, options.TimeProvider), options));
         builder.Services.AddSingleton<ControlService>();
         builder.Services.AddSingleton<ExplainerService>();
         builder.Services.AddSingleton<StackService>();
@@ -164,6 +168,7 @@ internal static class ManagerApi
         app.MapGrpcService<LockingService>();
         app.MapGrpcService<LoginService>();
         app.MapGrpcService<BackupService>();
+        app.MapGrpcService<IngressService>();
         app.MapGrpcService<ManagerGroupService>();
         app.MapGrpcService<RaftMembershipService>();
         app.MapGrpcService<ClusterStatusService>();

@@ -13,6 +13,7 @@ using SwarmOrleans.Silo.AutomaticBackups;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.History;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Keys;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Restoring;
@@ -178,6 +179,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new NetworkKeyLoop(_store, time),
                 new DataKeyLoop(_store, keys, health.IsReachable, time),
                 new RootRotationLoop(_store, time),
+                new RouteCertificateLoop(_store, _api.Services.GetRequiredService<IProxyStatuses>(), AcmeClient.HandlerFor, time, _options.LoggerFactory.CreateLogger<RouteCertificateLoop>()),
                 new CertificateSigningLoop(
                     _store, new CfsslClient(_options.Security, time), time, _options.LoggerFactory.CreateLogger<CertificateSigningLoop>()),
                 new RoleManagerLoop(_store, _members!, _log!.HandOverAsync, time, _options.LoggerFactory.CreateLogger<RoleManagerLoop>()),

@@ -62,6 +62,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         TasksOnNode = view.Tasks.OfNode,
         FindNetwork = view.Find<Network>,
         FindPortHolder = PublishedPorts.HolderIn(view, serviceId),
+        FindRouteConflict = spec => RouteOwnership.ConflictOf(view, serviceId, spec),
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
         UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),
@@ -88,6 +89,11 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
             if (decision.Service is { } next && !Equals(next.Endpoint, service.Endpoint))
             {
                 PublishedPorts.Require(transaction, next);
+            }
+
+            if (decision.Service is { } rolledBack && !rolledBack.Spec.Routes.Equals(service.Spec.Routes))
+            {
+                RouteOwnership.Require(transaction, view, rolledBack);
             }
 
             _ = decision switch

@@ -14,7 +14,7 @@ public sealed partial class ControlService
         {
             var before = services.Current;
             var service = await services.CreateAsync(request.Spec, context.CancellationToken);
-            return new CreateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), VolumeWarnings.OfService(before, service) } };
+            return new CreateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), VolumeWarnings.OfService(before, service) } };
         });
 
     /// <inheritdoc />
@@ -50,7 +50,7 @@ public sealed partial class ControlService
 
         var service = await services.UpdateAsync(request, context.CancellationToken);
         string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
-        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), access, VolumeWarnings.OfService(before, service) } };
+        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), access, VolumeWarnings.OfService(before, service) } };
     });
 
     /// <inheritdoc />

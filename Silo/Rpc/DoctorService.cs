@@ -4,12 +4,13 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Rpc;
 
 /// <summary>Runs diagnostic checks on managers and nodes, and reports findings with remedies.</summary>
-internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, DispatcherCore agents, ManagerOptions options) : Doctor.DoctorBase
+internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, DispatcherCore agents, IngressDiagnostics ingress, ManagerOptions options) : Doctor.DoctorBase
 {
     // A manager that reaches no other waits for each of them, all at once, and for its nodes.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -23,11 +24,13 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
     {
         var view = store.Current;
         var order = new ExamineRequest { Seed = (ulong)_time.GetUtcNow().Ticks };
+        var routes = ingress.FindAsync(context.CancellationToken);
         var reports = await Task.WhenAll(
             view.All<Manager>().OrderBy(m => m.Id, StringComparer.Ordinal).Select(m => DiagnoseManagerAsync(m, order, context.CancellationToken)));
         var diagnosis = new Diagnosis { Managers = { reports.OfType<Examination>() } };
         diagnosis.Nodes.AddRange(NodeReports.Of(view, diagnosis.Managers));
         diagnosis.Findings.AddRange(Findings.Of(diagnosis.Managers, diagnosis.Nodes, view.All<Node>(), _time.GetUtcNow()));
+        diagnosis.Findings.AddRange(await routes);
         return diagnosis;
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Tracing;
@@ -20,6 +21,8 @@ public sealed partial class ManagerGauges : IDisposable
         _meter.CreateObservableGauge("swarm.scheduler.queue", () => Queue(store), "{task}", "Tasks waiting to be scheduled; leader only");
         _meter.CreateObservableGauge("swarm.tasks.waiting", () => Waiting(store), "{task}", "Unschedulable tasks, by reason; leader only");
         _meter.CreateObservableGauge(
+            "swarm.route.certificate.expiry", () => Expiries(store), "s", "Unix time at which a host's certificate expires, 0 if it has none; leader only");
+        _meter.CreateObservableGauge(
             "swarm.sessions", () => store.Current.Sessions.OfManager(store.ManagerId).Count, "{session}", "Agent sessions on this manager");
     }
 
@@ -38,6 +41,9 @@ public sealed partial class ManagerGauges : IDisposable
     ];
 
     private static Measurement<long>[] Limit(StoreView view) => view.Cluster?.Spec?.DataLimitBytes is > 0 and var limit ? [new Measurement<long>(limit)] : [];
+
+    private static IEnumerable<Measurement<long>> Expiries(ISwarmStore store) => (store.Leadership.IsLeader ? RouteQueries.TlsHosts(store.Current) : [])
+        .Select(host => new Measurement<long>(RouteQueries.CertificateOf(store.Current, host).NotAfter?.Seconds ?? 0, new KeyValuePair<string, object?>("Host", host)));
 
     private static Measurement<int>[] Queue(ISwarmStore store) =>
         store.Leadership.IsLeader ? [new Measurement<int>(store.Current.Tasks.Unsettled.Count)] : [];

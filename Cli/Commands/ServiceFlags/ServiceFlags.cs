@@ -18,6 +18,7 @@ internal sealed class ServiceFlags
         HealthFlags.AddTo(_flags);
         MountFlags.AddTo(_flags);
         PortFlags.AddTo(_flags);
+        _flags.List("--route", $"HTTP route, {Routes.Form}", s => s.Routes, Routes.Parse, r => r.Name, (r, text) => r.Name == Routes.NameOf(text));
         PlacementFlags.AddTo(_flags);
         ResourceFlags.AddTo(_flags);
         PolicyFlags.AddTo(_flags);

@@ -18,6 +18,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "ClusterStatus", "GetClusterStatus"),
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
+        (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
 
@@ -28,6 +29,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "Doctor", "Diagnose"),
         (Operation.Write, Ours + "Explainer", "PlanService PlanRemoval PlanDrain"),
         (Operation.Write, Ours + "Histories", "NoteServiceEvent"),
+        (Operation.Write, Ours + "IngressControl", "RetryCertificate"),
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
@@ -42,6 +44,7 @@ public static class RpcOperations
 
         (Operation.Administer, Ours + "Access", "CreateAccessToken ListAccessTokens RevokeAccessToken LogIn"),
         (Operation.Administer, Ours + "Backups", "Backup Restore"),
+        (Operation.Administer, Ours + "IngressControl", "UpdateIngress"),
         (Operation.Administer, Ours + "Logins", "CreateLogin ListLogins RevokeLogin IssueServerCertificate"),
 
         // Protocols between nodes. A manager's own agent uses them on the control socket.

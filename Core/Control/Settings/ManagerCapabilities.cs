@@ -48,6 +48,7 @@ public static class ManagerCapabilities
     private static string? UserOf(StoreView view, NodeCapability capability) =>
         view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service ? $"service {service.Spec.Annotations.Name}"
         : capability == NodeCapabilities.LocalVolumes && (view.LocalVolumes.HasRows || view.Cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default }) ? "the swarm"
+        : capability == NodeCapabilities.Routes && view.IngressConfig is not null ? "the swarm"
         : capability == NodeCapabilities.ClusterVolumes && view.All<Volume>().FirstOrDefault() is { } volume ? $"volume {volume.Spec.Annotations.Name}"
         : capability == NodeCapabilities.AutomaticBackups && view.Cluster?.Spec?.BackupPolicy is { IsEnabled: true } ? "the swarm"
         : null;

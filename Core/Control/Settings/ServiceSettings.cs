@@ -37,6 +37,7 @@ internal static class ServiceSettings
             container.SwarmSocket = DockerSocketAccess.Decide(spec, stored, () => ManagerCapabilities.AllSupport(view, NodeCapabilities.SwarmSocket));
         }
 
+        RouteSettings.Resolve(view, spec, stored);
         ManagerCapabilities.Require(view, stored, spec);
         return spec;
     }

@@ -17,6 +17,8 @@ internal static class SettingRows
         Row("schedule-deadline", s => s.Schedule?.Deadline, (s, v) => ScheduleOf(s).Deadline = ((Duration?)v)?.Clone(), Durations.Parse),
     ];
 
+    public static ServiceSetting Route { get; } = List("route", s => s.Routes, s => s.Routes, Routes.Parse);
+
     public static IEnumerable<ServiceSetting> WithComposeKey { get; } =
     [
         List("depends-on", s => s.DependsOn, s => s.DependsOn, (k, v) => CsvFields.Parse(k, v).Select(d => Dependencies.Parse(k, d.Trim()))),

@@ -37,6 +37,7 @@ internal static class SettingTable
             s => s.Task?.Placement is { Strategy: not Strategy.Default } placement ? placement.Strategy : null,
             (s, v) => Placement(s).Strategy = (Strategy?)v ?? Strategy.Default,
             new SettingLabel("placement-strategy", (s, k, v) => Placement(s).Strategy = PlacementStrategies.Parse(k, v))),
+        SettingRows.Route,
         .. SettingRows.Schedule,
         .. SettingRows.WithComposeKey,
     ];

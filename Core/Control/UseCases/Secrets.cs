@@ -72,7 +72,13 @@ public sealed class Secrets(ISwarmStore store, IIdSource ids)
             throw UseCaseException.Invalid($"secret '{secret.Spec.Annotations.Name}' is in use by cluster volume {volume.Spec.Annotations.Name}");
         }
 
-        return new StoreTransaction().RequireUnreferenced(ObjectKind.Secret, id).Remove<Secret>(id);
+        if (view.IngressConfig?.SecretCertificates.Any(c => c.SecretId == id) == true)
+        {
+            throw UseCaseException.Invalid($"secret '{secret.Spec.Annotations.Name}' is in use by the ingress proxy");
+        }
+
+        var transaction = new StoreTransaction().RequireUnreferenced(ObjectKind.Secret, id).Remove<Secret>(id);
+        return view.IngressConfig is { } ingress ? transaction.RequireUnchanged(ingress) : transaction;
     }
 
     /// <summary>The secret without what it holds; the same object when there is nothing to hide.</summary>

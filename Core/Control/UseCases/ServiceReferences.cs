@@ -15,6 +15,7 @@ internal static class ServiceReferences
         spec.Endpoint is { Ports.Count: > 0 }
         || Networks(spec).Any()
         || spec.DependsOn.Count > 0
+        || spec.Routes.Count > 0
         || spec.Task.Container is { Secrets.Count: > 0 } or { Configs.Count: > 0 };
 
     /// <summary>Adds the conditions to the transaction.</summary>
@@ -63,8 +64,9 @@ internal static class ServiceReferences
 
     private static void RequireIngress(StoreTransaction transaction, StoreView view, ServiceSpec spec)
     {
-        if (spec.Endpoint?.Ports.Any(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress) == true)
+        if (spec.Endpoint.NeedsIngress())
         {
+            IngressSettings.RequireFreePorts(view, spec);
             var ingress = view.IngressNetwork
                 ?? throw UseCaseException.Precondition("service needs ingress network, but no ingress network is present");
             transaction.RequireExists<Network>(ingress.Id);

@@ -52,6 +52,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
                 var transaction = new StoreTransaction();
                 ServiceDependencies.Link(transaction, view, next);
                 FixedAddresses.Require(view, next);
+                RouteOwnership.Require(transaction, view, next);
                 PublishedPorts.Take(transaction, view, next, cursor);
                 cursor = PublishedPorts.OtherCursor(view, next);
                 return ServiceReferences.Require(transaction.Create(next), view, spec);
@@ -112,6 +113,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
                 var transaction = new StoreTransaction();
                 ServiceDependencies.Link(transaction, view, next);
                 FixedAddresses.Require(view, next);
+                RouteOwnership.Require(transaction, view, next);
                 PublishedPorts.Take(transaction, view, next, cursor);
                 cursor = PublishedPorts.OtherCursor(view, next);
                 return ServiceReferences.Require(transaction.Update(next), view, next.Spec);

@@ -27,7 +27,7 @@ public static class SupportedFeatures
         }
 
         var index = next.Endpoint.Ports.ToList().FindIndex(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress);
-        throw UseCaseException.Precondition(
+        throw UseCaseException.Precondition(index < 0 ? "routes: no node of this swarm provides overlay networking" :
             $"endpoint.ports[{index}].publish_mode: no node of this swarm provides the routing mesh for ingress ports; publish port {next.Endpoint.Ports[index].TargetPort} "
             + "with mode=host, run swarmd as root on a Docker host, or join a Docker engine as a worker (docker swarm join)");
     }

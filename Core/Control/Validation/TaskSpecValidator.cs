@@ -94,7 +94,7 @@ internal static class TaskSpecValidator
         }
     }
 
-    private static void ValidatePlacement(Placement? placement)
+    internal static void ValidatePlacement(Placement? placement)
     {
         foreach (var expression in placement?.Constraints ?? [])
         {

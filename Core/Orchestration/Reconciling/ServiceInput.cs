@@ -32,6 +32,9 @@ public sealed class ServiceInput
     /// <summary>Finds the other service that holds a published port. Called only when a rollback changes ports.</summary>
     public PortHolder FindPortHolder { get; init; } = (_, _, _) => null;
 
+    /// <summary>Why the service cannot have a spec's routes, or null. Called only for a rollback.</summary>
+    public Func<ServiceSpec, string?> FindRouteConflict { get; init; } = _ => null;
+
     /// <summary>The network with that ID, or null. Called only for services with one task per node.</summary>
     public Func<string, Network?> FindNetwork { get; init; } = _ => null;
 

@@ -40,11 +40,11 @@ internal static class UpdateFailure
             return "; there is no previous spec to roll back to";
         }
 
-        // Another service may have taken a port since the update gave it up.
+        // Another service may have taken a port or route since the update gave it up.
         var ports = work.AllocatePorts(target.Spec);
-        if (ports.Refusal is not null)
+        if ((ports.Refusal ?? work.FindRouteConflict(target.Spec)) is { } refusal)
         {
-            return $"; cannot roll back to the previous spec: {ports.Refusal}";
+            return $"; cannot roll back to the previous spec: {refusal}";
         }
 
         RollBack(work, target, ports.Ports, cause);

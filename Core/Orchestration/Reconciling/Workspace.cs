@@ -91,6 +91,8 @@ internal sealed class Workspace
 
     public Func<string, Network?> FindNetwork => _input.FindNetwork;
 
+    public Func<ServiceSpec, string?> FindRouteConflict => _input.FindRouteConflict;
+
     /// <summary>Ports for another spec of the service.</summary>
     public PortAllocation AllocatePorts(ServiceSpec spec)
     {

@@ -27,6 +27,7 @@ public static class RoleTable
         ["swarmorleans.v1.ProjectDirectories/"] = Callers.Manager,
         ["swarmorleans.v1.TaskExec/"] = Callers.Manager,
         ["swarmorleans.v1.Backups/"] = Callers.Manager,
+        ["swarmorleans.v1.IngressControl/"] = Callers.Manager,
         ["swarmorleans.v1.Locking/"] = Callers.Manager,
         ["swarmorleans.v1.Logins/"] = Callers.Manager,
         ["swarmorleans.v1.ClusterStatus/"] = Callers.Manager,

@@ -1,0 +1,55 @@
+using System.CommandLine;
+using System.Text;
+using Google.Protobuf.Collections;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands;
+
+/// <summary>The flags of <c>ingress enable</c>. A setting without a flag keeps its value.</summary>
+internal sealed class IngressFlags
+{
+    private const string None = "none", LetsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
+
+    private readonly List<(Option Option, Action<ParseResult, IngressSpec> Apply)> _flags = [];
+
+    public IngressFlags(Command command)
+    {
+        Add<string>("--acme-email", "order certificates from an ACME CA with this contact address, and accept its terms of service", (s, v) => AcmeOf(s).Email = v);
+        Add<string>("--acme-ca", "PEM file with the roots to trust for the directory; none for the system's", (s, v) =>
+            AcmeOf(s).CaCertificates = v == None ? "" : Encoding.UTF8.GetString(InputFiles.Read("--acme-ca", v)).TrimStart('\uFEFF'));
+        Add<string>("--acme-directory", "URL of the ACME directory, Let's Encrypt's by default; none stops ordering", (s, v) =>
+            s.Acme = v == None ? null : new AcmeSpec(AcmeOf(s)) { Directory = v.Length > 0 ? v : throw new InvalidValueException("--acme-directory", v, "must not be empty") });
+        List("--certificate", "secret with a PEM certificate chain and its key", s => s.CertificateSecrets);
+        List("--constraint", "run the proxy only on nodes that match, such as node.labels.edge==true", s => s.Constraints);
+        Add<string>("--http-port", "80 by default", (s, v) => s.HttpPort = Port("--http-port", v));
+        Add<string>("--https-port", "443 by default", (s, v) => s.HttpsPort = Port("--https-port", v));
+        Add<string>("--listen-address", "IP address to listen on; :: for all, the default", (s, v) => s.ListenAddress = v == "::" ? "" : v);
+        List("--trusted-proxy", "address or CIDR range of a load balancer whose X-Forwarded-For is believed", s => s.TrustedProxies);
+        _flags.ForEach(f => command.Add(f.Option));
+    }
+
+    public void Apply(ParseResult result, IngressSpec spec)
+    {
+        _flags.FindAll(f => SpecFlags.IsGiven(result, f.Option)).ForEach(f => f.Apply(result, spec));
+        if (spec.Acme is { Directory: "" } acme)
+        {
+            acme.Directory = acme is { Email.Length: > 0, CaCertificates: "" }
+                ? LetsEncrypt
+                : throw new CommandException("--acme-directory is required with --acme-ca, and without an --acme-email");
+        }
+    }
+
+    private static AcmeSpec AcmeOf(IngressSpec spec) => spec.Acme ??= new AcmeSpec();
+
+    private static uint Port(string flag, string text) =>
+        Quantities.Whole(flag, text) is > 0 and <= ushort.MaxValue and var port ? (uint)port : throw new InvalidValueException(flag, text, "must be from 1 to 65535");
+
+    private void List(string name, string description, Func<IngressSpec, RepeatedField<string>> list) =>
+        Add<string[]>(name, $"{description}; replaces all, none clears", (spec, values) => SpecFlags.Replace(list(spec), values is [None] ? [] : values));
+
+    private void Add<T>(string name, string description, Action<IngressSpec, T> apply)
+    {
+        var option = SpecFlags.Option<T>(name, description);
+        _flags.Add((option, (result, spec) => apply(spec, result.GetValue(option)!)));
+    }
+}

@@ -1,0 +1,53 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+using Client = SwarmOrleans.Contracts.IngressControl.IngressControlClient;
+using Source = SwarmOrleans.Contracts.RouteCertificate.Types.Source;
+
+namespace SwarmOrleans.Cli.Commands;
+
+/// <summary><c>swarmctl route</c>: the routes of all services.</summary>
+internal static class RouteCommands
+{
+    public static Command Create(GlobalOptions globals) => new("route", "Show HTTP routes and their certificates") { List(globals), Retry(globals) };
+
+    private static Command List(GlobalOptions globals) => ListCommand.Create<RouteStatus>(
+        globals,
+        "routes",
+        new TextTable("Route", "Service", "Backends", "Certificate", "Expires", "Error"),
+        async (result, cancellationToken) =>
+        {
+            var list = await new Client(globals.Connect(result)).ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
+            if (list is { IngressEnabled: false, Routes.Count: > 0 })
+            {
+                globals.Error.WriteLine("warning: routes are not served until you run swarmctl ingress enable");
+            }
+
+            return list.Routes;
+        },
+        r => r.Route.Name,
+        r => [Routes.Format(r.Route), r.ServiceName, BackendsOf(r), SourceOf(r.Certificate), Text.Time(r.Certificate?.NotAfter), ErrorOf(r.Certificate)]);
+
+    private static Command Retry(GlobalOptions globals) =>
+        BatchCommand.Command(globals, "retry", "Retry failed certificate orders as soon as rate limits allow", "HOST", async (result, host, cancellationToken) =>
+        {
+            var request = new RetryCertificateRequest { Host = host.ToLowerInvariant() };
+            var certificate = await new Client(globals.Connect(result)).RetryCertificateAsync(request, cancellationToken: cancellationToken);
+            var when = certificate.RetryAt?.ToDateTimeOffset() > TimeProvider.System.GetUtcNow() ? $"at {Text.Time(certificate.RetryAt)}" : "now";
+            globals.WriteResult(result, certificate, $"{host}: retrying {when}");
+        });
+
+    private static string BackendsOf(RouteStatus route) => $"{route.Backends.Count}{(route.Backends.Count(b => b.IsCanary) is > 0 and var count ? $" ({count} canary)" : "")}";
+
+    private static string SourceOf(RouteCertificate? certificate) => certificate switch
+    {
+        null => "",
+        { Source: Source.None } => "none",
+        { NotAfter: null } => "pending",
+        { Source: Source.Acme } => "ACME",
+        { Source: Source.LocalCa } => "local CA",
+        _ => "secret",
+    };
+
+    private static string ErrorOf(RouteCertificate? certificate) => certificate?.LastError + (certificate?.RetryAt is { } retry ? $" (retry at {Text.Time(retry)})" : "");
+}

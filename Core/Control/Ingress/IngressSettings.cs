@@ -1,0 +1,108 @@
+using System.Security.Cryptography;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Use cases of the ingress proxy's settings. Keys never leave.</summary>
+public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
+{
+    /// <summary>The settings, or their defaults.</summary>
+    public async Task<IngressInfo> GetAsync(CancellationToken cancellationToken) => InfoOf((await store.ViewAsync(cancellationToken)).IngressConfig);
+
+    /// <summary>Replaces the settings. The first call creates the local CA and the ACME account's key.</summary>
+    /// <exception cref="UseCaseException">A field is invalid, or the settings have changed since <paramref name="version"/>.</exception>
+    public async Task<IngressInfo> UpdateAsync(IngressSpec spec, ulong version, CancellationToken cancellationToken)
+    {
+        IngressSpecValidator.Validate(spec);
+        IngressConfig? next = null;
+        await store.DecideAsync(await store.ViewAsync(cancellationToken), Decide, cancellationToken);
+        return InfoOf(next);
+
+        StoreTransaction Decide(StoreView view)
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.Routes);
+            next = view.IngressConfig?.Clone() ?? Create();
+            if (next.SpecVersion++ != version)
+            {
+                throw UseCaseException.Precondition("the ingress settings were changed concurrently; try again").Because(ErrorReason.VersionConflict);
+            }
+
+            if (MeshConflictOf(view, spec) is { } conflict)
+            {
+                throw UseCaseException.Precondition(conflict).Because(ErrorReason.InUse);
+            }
+
+            next.Spec = spec;
+            next.SecretCertificates.Clear();
+            next.SecretCertificates.AddRange(spec.CertificateSecrets.Select(name => CertificateIn(view, name)).DistinctBy(c => c.SecretId));
+            var transaction = next.SecretCertificates.Aggregate(new StoreTransaction(), (t, c) => t.RequireExists<Secret>(c.SecretId));
+            return view.IngressConfig is null ? transaction.Create(next) : transaction.Update(next);
+        }
+    }
+
+    /// <summary>Moves the next attempt for a host's certificate to the earliest time that rate limits allow.</summary>
+    /// <exception cref="UseCaseException">The host has no failed order.</exception>
+    public async Task<RouteCertificate> RetryAsync(string host, CancellationToken cancellationToken)
+    {
+        await store.DecideAsync(
+            await store.ViewAsync(cancellationToken),
+            view => view.Find<HostCertificate>(host) is { RetryAt: not null } row
+                ? new StoreTransaction().Update(new HostCertificate(row) { RetryAt = row.EarliestRetryAt })
+                : throw UseCaseException.Precondition($"host {host} has no failed certificate order"),
+            cancellationToken);
+        return RouteQueries.CertificateOf(store.Current, host);
+    }
+
+    /// <summary>The routing mesh takes a port's traffic before the proxy sees it. Null if no service publishes one of the proxy's ports.</summary>
+    public static string? MeshConflictOf(StoreView view, IngressSpec? spec) => PortsOf(spec)
+        .Select(port => PublishedPorts.HolderIn(view, "")(PortConfig.Types.PublishMode.Ingress, PortConfig.Types.Protocol.Tcp, port) is { } service
+            ? $"the ingress proxy's port {port} is published by service {service.Spec.Annotations.Name}"
+            : null).FirstOrDefault(e => e is not null);
+
+    /// <summary>The same check for a service that is written.</summary>
+    internal static void RequireFreePorts(StoreView view, ServiceSpec spec)
+    {
+        var published = (spec.Endpoint?.Ports ?? []).Where(p => p is { PublishMode: PortConfig.Types.PublishMode.Ingress, Protocol: PortConfig.Types.Protocol.Tcp });
+        if (published.FirstOrDefault(p => PortsOf(view.IngressConfig?.Spec).Contains(p.PublishedPort)) is { } port)
+        {
+            throw UseCaseException.Invalid($"port '{port.PublishedPort}' is already in use by the ingress proxy; give the service a route instead").Because(ErrorReason.InUse);
+        }
+    }
+
+    private static uint[] PortsOf(IngressSpec? spec) => spec is { Enabled: true } ? [spec.HttpPort, spec.HttpsPort] : [];
+
+    private static IngressInfo InfoOf(IngressConfig? config) => config is null
+        ? new IngressInfo { Spec = new IngressSpec { HttpPort = 80, HttpsPort = 443 } }
+        : new IngressInfo { Spec = config.Spec, SpecVersion = config.SpecVersion, LocalCaCertificate = config.LocalCaCertificate };
+
+    private IngressConfig Create()
+    {
+        var (ca, account) = (LocalCa.Create(time.GetUtcNow()), new AcmeKey(ServerCertificate.NewKey()));
+        return new IngressConfig { Id = IngressConfig.RowId, LocalCaCertificate = ca.Certificate, LocalCaKey = ca.Key, AcmeKey = account.Pem, AcmeThumbprint = account.Thumbprint };
+    }
+
+    private SecretCertificate CertificateIn(StoreView view, string name)
+    {
+        var secret = view.FindByName<Secret>(name) ?? throw UseCaseException.NotFound("secret", name);
+        if (view.IngressConfig?.SecretCertificates.FirstOrDefault(c => c.SecretId == secret.Id) is { } known)
+        {
+            return known;
+        }
+
+        try
+        {
+            var pem = secret.Spec.Data.ToStringUtf8();
+            var certificate = ServerCertificate.Parse(pem, pem);
+            return certificate.NotAfter > time.GetUtcNow()
+                ? new SecretCertificate { SecretId = secret.Id, SecretName = name, Names = { certificate.Names }, NotAfter = certificate.NotAfter.ToTimestamp() }
+                : throw UseCaseException.Invalid($"certificate_secrets: the certificate in secret {name} has expired");
+        }
+        catch (CryptographicException)
+        {
+            throw UseCaseException.Invalid($"certificate_secrets: secret {name} must hold a PEM certificate with DNS names, then its chain and its unencrypted private key");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Net.Mail;
+using System.Security.Cryptography;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Validation;
+using SwarmOrleans.Security;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The checks of the ingress settings that need no cluster state.</summary>
+internal static class IngressSpecValidator
+{
+    private const int MaxBytes = 256 << 10;
+
+    /// <exception cref="UseCaseException">A field is invalid.</exception>
+    public static void Validate(IngressSpec? spec)
+    {
+        var error = spec switch
+        {
+            null => "spec: an ingress spec is required",
+            _ when spec.CalculateSize() > MaxBytes => $"spec: must be at most {MaxBytes} bytes",
+            { HttpPort: 0 or > ushort.MaxValue } => "http_port: must be from 1 to 65535",
+            { HttpsPort: 0 or > ushort.MaxValue } => "https_port: must be from 1 to 65535",
+            _ when spec.HttpPort == spec.HttpsPort => "https_port: must differ from the HTTP port",
+            { ListenAddress: not "" and var address } when address.Contains('/', StringComparison.Ordinal) || RouteSyntax.ParseRange(address) is null => "listen_address: must be an IP address",
+            _ when spec.TrustedProxies.FirstOrDefault(p => RouteSyntax.ParseRange(p) is null) is { } proxy => $"trusted_proxies: '{proxy}' is not an IP address or a CIDR range",
+            _ => spec.Acme is null ? null : ErrorOf(spec.Acme),
+        };
+        TaskSpecValidator.ValidatePlacement(error is null ? new Placement { Constraints = { spec!.Constraints } } : throw UseCaseException.Invalid(error));
+    }
+
+    private static string? ErrorOf(AcmeSpec acme) =>
+        !Uri.TryCreate(acme.Directory, UriKind.Absolute, out var url) || url is not { Scheme: "https", UserInfo: "" } ? "acme.directory: must be an https URL without credentials"
+        : acme.Email.Length > 0 && !(MailAddress.TryCreate(acme.Email, out var address) && address.Address == acme.Email) ? "acme.email: must be an email address"
+        : acme.CaCertificates.Length > 0 && !AreCertificates(acme.CaCertificates) ? "acme.ca_certificates: must be PEM certificates, without a key"
+        : null;
+
+    private static bool AreCertificates(string pem)
+    {
+        try
+        {
+            return !pem.Contains("PRIVATE KEY", StringComparison.Ordinal) && ServerCertificate.ReadAll(pem).Count > 0;
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
+}

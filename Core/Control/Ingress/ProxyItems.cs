@@ -1,0 +1,95 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Constraints;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>What proxy nodes receive for each stored object. Pure.</summary>
+public static class ProxyItems
+{
+    // Every proxy node gets the same item.
+    private static readonly ConditionalWeakTable<IStoreObject, ProxyItem> Shared = [];
+    private static readonly ConditionalWeakTable<IngressSpec, ConstraintSet> Constraints = [];
+
+    /// <summary>Whether the node runs the proxy.</summary>
+    public static bool IsProxyNode(IngressConfig? config, Node? node) => config?.Spec is { Enabled: true } spec && NodeCapabilities.Routes.IsSupportedBy(node)
+        && Constraints.GetValue(spec, s => ConstraintSet.Of(new TaskSpec { Placement = new Placement { Constraints = { s.Constraints } } })).Matches(node!);
+
+    /// <summary>The routes that are served for the service.</summary>
+    public static IReadOnlyList<ServiceRoute> RoutesOf(Service? service) => service is { Spec: not null, PendingDelete: false } ? service.ActiveSpec().Routes : [];
+
+    /// <summary>Null for an object that does not concern proxies.</summary>
+    public static ProxyItem? Of(StoreView view, IStoreObject? item)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return item switch
+        {
+            IngressConfig config => new ProxyItem { Id = config.Id, Settings = SettingsOf(config) },
+            Service service when RoutesOf(service) is { Count: > 0 } routes => Shared.GetValue(service, _ => new ProxyItem
+            {
+                Id = service.Id,
+                Service = new ProxyService { Name = service.Spec.Annotations.Name, Routes = { routes }, CanaryPercent = service.CanaryPercent() },
+            }),
+            SwarmTask task when BackendOf(view, task) is { } backend => new ProxyItem { Id = task.Id, Backend = backend },
+            HostCertificate { Chain.Length: > 0 } issued => Shared.GetValue(issued, _ => Certificate(issued.Id, [issued.Id], ByteString.CopyFromUtf8($"{issued.Chain}\n{issued.Key}"), 0)),
+            Secret secret when view.IngressConfig?.SecretCertificates.FirstOrDefault(c => c.SecretId == secret.Id) is { } own =>
+                Certificate(secret.Id, own.Names, secret.Spec.Data, own.NotAfter.Seconds),
+            _ => null,
+        };
+    }
+
+    /// <summary>Null unless the task runs for a service with routes, on a node that is not down.</summary>
+    internal static ProxyBackend? BackendOf(StoreView view, SwarmTask task)
+    {
+        if (task is not { Status.State: TaskState.Running, Endpoint.Spec.RouteTransport: not RouteTransport.None and var transport }
+            || view.Find<Service>(task.ServiceId) is not { } service || RoutesOf(service).Count == 0
+            || view.Find<Node>(task.NodeId) is not { Status.State: not NodeStatus.Types.State.Down } node)
+        {
+            return null;
+        }
+
+        var isOverlay = transport == RouteTransport.Overlay;
+        var address = isOverlay ? task.Networks.FirstOrDefault(n => n.Network.IsIngress())?.Addresses.FirstOrDefault()?.Split('/')[0] : view.Find<Manager>(node.Id)?.Addr ?? node.Status.Addr;
+        return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(service, task, isOverlay) is not { } ports ? null : new ProxyBackend
+        {
+            ServiceId = service.Id,
+            Address = endpoint.Address.ToString(),
+            IsOverlay = isOverlay,
+            IsOpen = task.DesiredState <= TaskState.Running,
+            CanaryId = task.CanaryId(),
+            Ports = { ports },
+        };
+    }
+
+    // Null while a host port is unknown.
+    private static Dictionary<uint, uint>? PortsOf(Service service, SwarmTask task, bool isOverlay)
+    {
+        // An update may change the image and its port together: each task keeps the port of its own version.
+        var own = service.PreviousSpec is { } previous && !previous.Routes.Equals(service.Spec.Routes) && !NormalSpec.Equal(task.Spec, service.Spec.Task) ? previous : service.Spec;
+        var ports = new Dictionary<uint, uint>();
+        foreach (var route in RoutesOf(service).DistinctBy(r => r.TargetPort))
+        {
+            var target = (own.Routes.FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
+            var published = isOverlay ? [] : (task.Status.PortStatus?.Ports ?? []).Concat(task.Endpoint.Spec.Ports);
+            ports[route.TargetPort] = published.FirstOrDefault(p => RouteSettings.IsOnHost(p) && p.TargetPort == target)?.PublishedPort ?? target;
+        }
+
+        return ports.Values.Any(p => p is 0 or > ushort.MaxValue) ? null : ports.Where(p => p.Key != p.Value).ToDictionary();
+    }
+
+    private static ProxySettings SettingsOf(IngressConfig config) => new()
+    {
+        HttpPort = config.Spec.HttpPort,
+        HttpsPort = config.Spec.HttpsPort,
+        ListenAddress = config.Spec.ListenAddress,
+        TrustedProxies = { config.Spec.TrustedProxies },
+        AcmeThumbprint = config.AcmeThumbprint,
+    };
+
+    private static ProxyItem Certificate(string id, IEnumerable<string> names, ByteString pem, long priority) =>
+        new() { Id = id, Certificate = new ProxyCertificate { Names = { names }, Pem = pem, Priority = priority } };
+}

@@ -1,0 +1,76 @@
+using System.Net;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+using Source = SwarmOrleans.Contracts.RouteCertificate.Types.Source;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Routes with their backends and certificates, without keys. Pure.</summary>
+public static class RouteQueries
+{
+    /// <summary>All routes, by host and path.</summary>
+    public static ListRoutesResponse List(StoreView view)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var routes = view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => StatusesOf(view, s));
+        return new ListRoutesResponse { IngressEnabled = view.IngressConfig?.Spec.Enabled == true, Routes = { routes.OrderBy(r => r.Route.Name, StringComparer.Ordinal) } };
+    }
+
+    /// <summary>The routes of all services.</summary>
+    public static IEnumerable<ServiceRoute> All(StoreView view)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(ProxyItems.RoutesOf);
+    }
+
+    /// <summary>The hosts that need a certificate; none while the proxy is disabled.</summary>
+    public static IEnumerable<string> TlsHosts(StoreView view) => view?.IngressConfig?.Spec.Enabled == true ? All(view).Where(r => !r.PlainHttp).Select(r => r.Host).Distinct() : [];
+
+    /// <summary>Where the host's certificate comes from, and its state.</summary>
+    public static RouteCertificate CertificateOf(StoreView view, string host)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var config = view.IngressConfig;
+        if (config?.SecretCertificates.Where(c => c.Names.Contains(host) || c.Names.Contains(RouteSyntax.WildcardOf(host))).Max(c => c.NotAfter) is { } notAfter)
+        {
+            return new RouteCertificate { Source = Source.Secret, NotAfter = notAfter };
+        }
+
+        var row = view.Find<HostCertificate>(host);
+        var source = RouteSyntax.IsLocal(host) ? Source.LocalCa : config?.Spec.Acme is null ? Source.None : Source.Acme;
+        return source == Source.None
+            ? new RouteCertificate { NotAfter = row?.NotAfter, LastError = "no certificate source: run swarmctl ingress enable with --acme-email or --certificate" }
+            : new RouteCertificate { Source = source, NotAfter = row?.NotAfter, LastError = row?.LastError ?? "", RetryAt = row?.RetryAt };
+    }
+
+    /// <summary>Why the routes of a service that was just written will not work.</summary>
+    public static IEnumerable<string> WarningsOf(StoreView view, ServiceSpec? spec)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return spec is not { Routes.Count: > 0 } ? []
+            : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
+            : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null).OfType<string>();
+    }
+
+    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service)
+    {
+        var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true }).ToList();
+        return ProxyItems.RoutesOf(service).Select(route => new RouteStatus
+        {
+            Route = route,
+            ServiceId = service.Id,
+            ServiceName = service.Spec.Annotations.Name,
+            Certificate = route.PlainHttp ? null : CertificateOf(view, route.Host),
+            Backends =
+            {
+                backends.Select(b => new RouteBackend
+                {
+                    TaskId = b.Task.Id,
+                    NodeId = b.Task.NodeId,
+                    Address = new IPEndPoint(IPAddress.Parse(b.Backend.Address), b.Backend.PortFor(route.TargetPort)).ToString(),
+                    IsCanary = b.Task.IsCanary(),
+                }),
+            },
+        });
+    }
+}

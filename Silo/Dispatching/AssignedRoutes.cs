@@ -1,0 +1,86 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Dispatching;
+
+/// <summary>The routes, backends and certificates sent to one agent. A node that runs no proxy gets none of them.</summary>
+internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscriptions, SessionReader reader) : IDisposable
+{
+    /// <summary>The topic that proxy nodes subscribe to.</summary>
+    public const string Topic = "_routes";
+
+    // Null while the node runs no proxy.
+    private Dictionary<NetworkKey, ProxyItem>? _sent;
+
+    /// <summary>Whether proxy nodes may need to hear of the change.</summary>
+    public static bool IsAffectedBy(StoreChange change) => change.Kind switch
+    {
+        ObjectKind.HostCertificate => true,
+        ObjectKind.Service => ProxyItems.RoutesOf((Service?)change.Old).Count + ProxyItems.RoutesOf((Service?)change.New).Count > 0,
+        ObjectKind.Task => (change.New ?? change.Old) is SwarmTask { Endpoint.Spec.RouteTransport: not RouteTransport.None },
+        ObjectKind.Node => !Equals(((Node?)change.Old)?.Status, ((Node?)change.New)?.Status),
+        _ => false,
+    };
+
+    /// <summary>Adds the assignment changes for the objects that may have changed; null keys stand for all.</summary>
+    public void AddChanges(StoreView view, IEnumerable<NetworkKey>? keys, ICollection<AssignmentChange> changes)
+    {
+        if (view.IngressConfig is not { } config || view.Find<Node>(nodeId) is not { } node || !ProxyItems.IsProxyNode(config, node))
+        {
+            _sent?.Keys.ToList().ForEach(key => Send(key, null, changes));
+            Dispose();
+            return;
+        }
+
+        if (_sent is null)
+        {
+            (_sent, keys) = ([], null);
+            subscriptions.Join(reader, Topic);
+        }
+
+        foreach (var key in (keys ?? [new NetworkKey(ObjectKind.Network, Topic)]).SelectMany(k => Expand(view, k)).Distinct().ToList())
+        {
+            var item = ProxyItems.Of(view, view.Find(key.Kind, key.Id));
+            Send(key, item is { Backend.IsOverlay: true } && !node.UsesSwarmdOverlay() ? null : item, changes);
+        }
+    }
+
+    public void Dispose()
+    {
+        if (_sent is not null)
+        {
+            _sent = null;
+            subscriptions.Leave(reader, Topic);
+        }
+    }
+
+    private static NetworkKey KeyOf(IStoreObject item) => new(item.Kind, item.Id);
+
+    private IEnumerable<NetworkKey> Expand(StoreView view, NetworkKey key) => key.Kind switch
+    {
+        ObjectKind.Network when key.Id == Topic =>
+        [
+            .. _sent!.Keys, KeyOf(view.IngressConfig!), .. view.IngressConfig!.SecretCertificates.Select(c => new NetworkKey(ObjectKind.Secret, c.SecretId)),
+            .. view.All<HostCertificate>().Select(KeyOf), .. view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => Expand(view, KeyOf(s))),
+        ],
+        ObjectKind.Service when _sent!.ContainsKey(key) || ProxyItems.RoutesOf(view.Find<Service>(key.Id)).Count > 0 => view.Tasks.OfService(key.Id).Select(KeyOf).Append(key),
+        ObjectKind.Node => view.Tasks.OfNode(key.Id).Select(KeyOf),
+        _ => [key],
+    };
+
+    private void Send(NetworkKey key, ProxyItem? item, ICollection<AssignmentChange> changes)
+    {
+        _sent!.Remove(key, out var old);
+        if (item is not null)
+        {
+            _sent.Add(key, item);
+        }
+
+        if (!Equals(item, old))
+        {
+            changes.Add(new AssignmentChange { Assignment = new Assignment { ProxyItem = item ?? new ProxyItem { Id = key.Id } } });
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
+
+namespace SwarmOrleans.Silo.Ingress;
+
+/// <summary>When a host's certificate is ordered, renewed and retried, within Let's Encrypt's rate limits. Pure.</summary>
+internal static class CertificateSchedule
+{
+    // 100 orders at once and 180 more in three hours; the limit is 300.
+    private const int OrderBurst = 100, MaxErrorLength = 500;
+
+    private static readonly TimeSpan OrderInterval = TimeSpan.FromMinutes(1), Day = TimeSpan.FromDays(1);
+
+    /// <summary>The row to work on. A certificate from another CA is served until its replacement arrives, and that CA's backoff does not apply.</summary>
+    public static HostCertificate For(string host, HostCertificate? stored, string directory) => stored?.Directory == directory
+        ? stored
+        : new HostCertificate { Id = host, Directory = directory, Meta = stored?.Meta, Chain = stored?.Chain ?? "", Key = stored?.Key ?? "", NotAfter = stored?.NotAfter };
+
+    public static DateTimeOffset OrderAt(HostCertificate row) => Of(row.RetryAt ?? row.RenewAt);
+
+    /// <summary>When the account may create its next order.</summary>
+    public static DateTimeOffset BudgetAt(IngressConfig config) => Of(config.OrderBudgetFullAt) - ((OrderBurst - 1) * OrderInterval);
+
+    public static IngressConfig Spend(IngressConfig config, DateTimeOffset now) => new(config) { OrderBudgetFullAt = (Max(Of(config.OrderBudgetFullAt), now) + OrderInterval).ToTimestamp() };
+
+    /// <summary>The next order or renewal check.</summary>
+    public static DateTimeOffset DueAt(HostCertificate row, IngressConfig config, DateTimeOffset now) =>
+        OrderAt(row) > now ? Min(OrderAt(row), row.RenewalCheckAt?.ToDateTimeOffset() ?? DateTimeOffset.MaxValue)
+        : row is { Directory.Length: > 0, OrderKey: "" } ? BudgetAt(config)
+        : now;
+
+    /// <summary>A row without a route stays until then, so that removing and adding the route costs no order and resets no backoff.</summary>
+    public static DateTimeOffset RemoveAt(HostCertificate row) => Max(Of(row.NotAfter), Of(row.RetryAt ?? row.Meta?.UpdatedAt) + Day);
+
+    public static HostCertificate Issued(HostCertificate row, string chain, string key, DateTimeOffset now)
+    {
+        var certificate = ServerCertificate.Parse(chain, key);
+
+        // Neither a wrong clock nor a window in the past may cause a loop of orders.
+        var earliest = now + Min((certificate.NotAfter - certificate.NotBefore) / 10, Day / 24);
+        return new HostCertificate
+        {
+            Id = row.Id,
+            Meta = row.Meta,
+            Directory = row.Directory,
+            Chain = chain,
+            Key = key,
+            NotAfter = certificate.NotAfter.ToTimestamp(),
+            RenewAt = Max(certificate.RenewAt, earliest).ToTimestamp(),
+            RenewalCheckAt = row.Directory.Length > 0 && certificate.RenewalId is not null ? earliest.ToTimestamp() : null,
+        };
+    }
+
+    /// <summary>Moves the renewal to <paramref name="fraction"/> of the window, unless it is in the window already. A null window is a failed check.</summary>
+    public static HostCertificate Checked(HostCertificate row, RenewalWindow? window, TimeSpan? retryAfter, double fraction, DateTimeOffset now)
+    {
+        var next = new HostCertificate(row) { RenewalCheckAt = (now + Min(Max(retryAfter ?? (Day / 4), TimeSpan.FromMinutes(1)), Day)).ToTimestamp() };
+        if (window is not null && window.End < Of(row.NotAfter) && (Of(row.RenewAt) < window.Start || Of(row.RenewAt) > window.End))
+        {
+            next.RenewAt = (window.Start + ((window.End - window.Start) * fraction)).ToTimestamp();
+        }
+
+        return next;
+    }
+
+    /// <summary>At most 5 validations of a name fail in an hour, even with manual retries, and after a week one a day.</summary>
+    public static HostCertificate Failed(HostCertificate row, AcmeException error, DateTimeOffset now)
+    {
+        var next = new HostCertificate(row) { LastError = string.Concat(error.Message.Take(MaxErrorLength).Select(c => char.IsControl(c) ? ' ' : c)), RenewalCheckAt = null };
+        TimeSpan backoff, minimum;
+        if (error.IsRefusal)
+        {
+            (next.Failures, next.TransientFailures, next.OrderUrl, next.OrderKey) = (row.Failures + 1, 0, "", "");
+            backoff = next.Failures > 45 ? Day : TimeSpan.FromMinutes(Math.Min(Math.Pow(5, row.Failures), 240));
+            minimum = next.Failures < 3 ? TimeSpan.Zero : TimeSpan.FromMinutes(25);
+        }
+        else
+        {
+            (backoff, minimum) = (TimeSpan.FromSeconds(Math.Min(Math.Pow(2, ++next.TransientFailures), 900)), TimeSpan.Zero);
+        }
+
+        minimum = Max(minimum, Min(error.RetryAfter ?? TimeSpan.Zero, 7 * Day));
+        (next.EarliestRetryAt, next.RetryAt) = ((now + minimum).ToTimestamp(), (now + Max(backoff, minimum)).ToTimestamp());
+        return next;
+    }
+
+    private static DateTimeOffset Of(Timestamp? time) => time?.ToDateTimeOffset() ?? DateTimeOffset.UnixEpoch;
+
+    private static T Min<T>(T a, T b)
+        where T : IComparable<T> => a.CompareTo(b) < 0 ? a : b;
+
+    private static T Max<T>(T a, T b)
+        where T : IComparable<T> => a.CompareTo(b) > 0 ? a : b;
+}
