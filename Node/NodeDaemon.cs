@@ -3,6 +3,7 @@ using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
@@ -122,7 +123,9 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             cancellationToken);
         (executor as DockerExecutor)?.Allow(options.HostAccess);
         var docker = options.Engine.Scheme == "unix" ? executor as DockerExecutor : null;
+        await using var ingress = new IngressAgent(state.Path, TimeProvider.System, loggers.CreateLogger<IngressAgent>());
         await using var overlay = docker is null ? null : OverlayOf(state, security);
+        overlay?.OnBackends = ingress.SetOpenTasksAsync;
         plugins.ListManaged = docker is null ? null : docker.ListCsiPluginsAsync;
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
@@ -137,6 +140,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
 
         using var localVolumes = docker?.CreateLocalVolumes(security.Current.Self.NodeId, TimeProvider.System, _logger);
         var usage = new UsageSampler(new HostUsageSource(executor, TimeProvider.System), TimeProvider.System);
+        ingress.OnRequests = usage.Add;
         SwarmAgent? agent = null;
         agent = new SwarmAgent(new AgentOptions
         {
@@ -149,12 +153,18 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TlsInfo = () => security.Current.TlsInfo,
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
             OnSessionMessage = renewer.Observe,
-            OnAssignments = overlay is null ? null : overlay.Apply,
+            OnAssignments = message =>
+            {
+                // The proxy must know a task before the router opens it.
+                ingress.Apply(message);
+                overlay?.Apply(message);
+            },
             Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
             LocalVolumes = localVolumes,
             Usage = usage,
             StreamHandlers =
             {
+                [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,
                 [DirectoryProbe.Protocol] = (stream, stop) => ProjectDirectoryHandler.ServeAsync(stream, docker, stop),
                 [VolumeStreams.Protocol] = (stream, stop) =>
                     localVolumes?.ServeAsync(stream, stop) ?? throw new NodeStreamException("access to volumes needs a Docker engine on a unix socket"),
@@ -179,6 +189,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         finally
         {
             MemoryDirectory.RemoveIfEmpty(files);
+            await (options.StopTasksOnExit || running.Exception?.InnerException is NodeRemovedException ? ingress.RemoveAsync() : Task.CompletedTask);
             if (options.StopTasksOnExit && overlay is not null)
             {
                 await docker!.RemoveOverlayAsync(overlay, disconnects: true);

@@ -1,9 +1,12 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon;
+using SwarmOrleans.Proxy;
 using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
 using SwarmOrleans.Store.Log;
@@ -11,7 +14,12 @@ using SwarmOrleans.Store.Log;
 // The network daemon runs on every node all the time: started the usual way, it does not load the command line parser.
 return await (args is [NetworkDaemon.Command, NetworkDaemon.StateOption, var directory, .. ([] or [NetworkDaemon.ExitOption]) and var rest]
     ? NetworkDaemon.RunAsync(directory, exitsWithState: rest.Length > 0, TimeProvider.System)
+    : args is [ProxyProtocol.Command, var state, .. var ids] ? RunProxyAsync(state, ids)
     : ParseAsync(args));
+
+// Apart, so that no other process loads the proxy's assemblies.
+[MethodImpl(MethodImplOptions.NoInlining)]
+static Task<int> RunProxyAsync(string stateDirectory, string[] ids) => ProxyDaemon.RunAsync(stateDirectory, ids, TimeProvider.System);
 
 // Signals are handled below. By itself the parser would end the process two seconds after one, whatever still has to be brought to an end.
 static Task<int> ParseAsync(string[] args) => NodeCommand.Create(RunAsync).InvokeAsync(args, new InvocationConfiguration { ProcessTerminationTimeout = null });

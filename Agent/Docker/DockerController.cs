@@ -1,6 +1,7 @@
 using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Contracts;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
 using ContainerStatus = SwarmOrleans.Contracts.ContainerStatus;
@@ -119,9 +120,10 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     public async Task ShutdownAsync(CancellationToken cancellationToken)
     {
-        if (overlay is not null && await InspectAsync(cancellationToken) is { State: { Running: true } state })
+        if ((overlay is not null || HostBackends.Includes(task)) && await InspectAsync(cancellationToken) is { State: { Running: true } state })
         {
-            await overlay.DrainAsync(state.Pid, cancellationToken);
+            await HostBackends.DrainAsync(task, TimeProvider.System, cancellationToken);
+            await (overlay?.DrainAsync(state.Pid, cancellationToken) ?? Task.CompletedTask);
         }
 
         await StopAsync(cancellationToken);

@@ -42,6 +42,9 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         }
     }
 
+    /// <summary>Gets the ids of the tasks that accept connections. Other nodes learn that this one has dropped a task only after it returns.</summary>
+    public Func<IReadOnlySet<string>, CancellationToken, Task>? OnBackends { get; set; }
+
     internal TimeProvider Time => _options.TimeProvider;
 
     internal CancellationToken Stopping => _life.Token;
@@ -205,6 +208,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         plan.Daemon.RouterEpoch = _router.Epoch;
         _storage.Save(plan);
         Macvlan?.Save(_router.Applied);
+        await (OnBackends?.Invoke(plan.Open, cancellationToken) ?? Task.CompletedTask);
         _router.Peers?.Removal.Open = plan.Open;
         Publish(new Attempt(plan.Version, ""));
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Processes;
@@ -100,6 +101,7 @@ internal sealed class ProcessController(
             return;
         }
 
+        await HostBackends.DrainAsync(task, time, cancellationToken);
         var grace = _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
         Signal(UnixSignals.Parse(_spec.StopSignal) ?? UnixSignals.Terminate);
         if (!await EndsWithinAsync(grace, cancellationToken))

@@ -24,11 +24,10 @@ internal sealed class DaemonLauncher(NetworkFiles files, IShell shell) : IDaemon
 
     public string Log => string.IsNullOrEmpty(_unit) ? files.DaemonLog : $"journalctl -u {_unit}";
 
-    public static string[] CommandLineOf(NetworkFiles files) =>
-    [
-        Environment.ProcessPath!, .. Environment.GetCommandLineArgs().Take(Path.GetFileName(Environment.ProcessPath) == "dotnet" ? 1 : 0),
-        NetworkDaemon.Command, NetworkDaemon.StateOption, files.StateDirectory, NetworkDaemon.ExitOption,
-    ];
+    /// <summary>The command that runs this program.</summary>
+    public static string[] ProgramLine() => [Environment.ProcessPath!, .. Environment.GetCommandLineArgs().Take(Path.GetFileName(Environment.ProcessPath) == "dotnet" ? 1 : 0)];
+
+    public static string[] CommandLineOf(NetworkFiles files) => [.. ProgramLine(), NetworkDaemon.Command, NetworkDaemon.StateOption, files.StateDirectory, NetworkDaemon.ExitOption];
 
     public Task StartAsync(CancellationToken cancellationToken)
     {

@@ -30,6 +30,7 @@ internal sealed class RouterPlan
         var config = new RouterConfig(self) { IsNeeded = tasks.Count > 0 };
         var plan = new RouterPlan(state, config, [.. encrypted.Select(n => n.Id)]);
         LoadBalancerPlan.Add(config, state, plan._encrypted);
+        ProxyAccess.Add(config, state);
         plan.AddNodes(nodeId);
         plan.AddRoutes(nodeId);
         foreach (var (network, address) in tasks.SelectMany(t => t.Attachments))

@@ -30,6 +30,7 @@ internal static class RouterTables
           map marks { type ether_addr : mark; }
           map virtual { type ipv4_addr : verdict; }
           map published { type inet_proto . inet_service : verdict; }
+          map routed { type ipv4_addr . inet_service : ipv4_addr; }
           map tcp_targets { type inet_service : inet_service; }
           map udp_targets { type inet_service : inet_service; }
           map sctp_targets { type inet_service : inet_service; }
@@ -53,6 +54,7 @@ internal static class RouterTables
           chain targets {
             type nat hook prerouting priority dstnat;
             iifname "ext0" fib daddr type local meta l4proto . th dport vmap @published
+            iifname "ext0" dnat ip to ip daddr . tcp dport map @routed
             iifname "n*" ip daddr vmap @virtual
           }
           chain sources {
@@ -135,6 +137,7 @@ internal static class RouterTables
           chain passed_on {
             type filter hook forward priority filter - 10;
             udp dport @port @th,96,24 77 ip daddr @nodes drop
+            oifname "so-up" ip daddr {{ProxyAccess.Aliases}} drop
             ip daddr {{router}} ct state new ct status & dnat == 0 meta l4proto . th dport @bound_ports drop
           }
           chain taken_in {

@@ -1,0 +1,165 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Ingress;
+
+/// <summary>Keeps this node's ingress proxy running and up to date. On a node without one it does nothing. Disposing it leaves the proxy running.</summary>
+public sealed partial class IngressAgent : IAsyncDisposable
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1), SyncTimeout = TimeSpan.FromSeconds(1), StatusTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(16);
+
+    private readonly ProxyConfig _config = new();
+    private readonly AsyncSignal _changed = new();
+    private readonly CancellationTokenSource _life = new();
+    private readonly string _directory;
+    private readonly ProxyLauncher _launcher;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Task _running;
+    private TaskCompletionSource _nextRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ProxyStatus _status = new() { Problem = "it is starting" };
+    private ProxyConnection? _proxy;
+    private RouteMetrics? _metrics;
+
+    /// <summary>Nothing changes before the first assignments arrive.</summary>
+    public IngressAgent(string stateDirectory, TimeProvider time, ILogger logger)
+    {
+        (_directory, _time, _logger, _launcher) = (stateDirectory, time, logger, new ProxyLauncher(stateDirectory, time));
+        _running = RunAsync(_life.Token);
+    }
+
+    /// <summary>Receives the requests that the proxy has served since the last call.</summary>
+    public Action<IEnumerable<RequestCounts>>? OnRequests { get; set; }
+
+    /// <summary>Applies one message of the assignment stream.</summary>
+    public void Apply(AssignmentsMessage message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        if (_config.Apply(message))
+        {
+            _changed.Set();
+        }
+    }
+
+    /// <summary>Waits until the proxy sends requests to no overlay task but these, or until a timeout.</summary>
+    public Task SetOpenTasksAsync(IReadOnlySet<string> open, CancellationToken cancellationToken) =>
+        _config.SetOpen(open) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
+
+    /// <summary>Serves <see cref="ProxyProtocol.StatusStream"/>.</summary>
+    public async Task ServeStatusAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(stream);
+        await NextRoundAsync(StatusTimeout, cancellationToken);
+        await stream.SendAsync(_status, cancellationToken);
+    }
+
+    /// <summary>Stops the proxy too.</summary>
+    public async Task RemoveAsync()
+    {
+        await _life.CancelAsync();
+        await Task.WhenAny(_running);
+        await StopProxyAsync();
+    }
+
+    /// <inheritdoc />
+    public async ValueTask DisposeAsync()
+    {
+        await _life.CancelAsync();
+        await Task.WhenAny(_running);
+        _proxy?.Dispose();
+        _metrics?.Dispose();
+    }
+
+    private static bool HasOtherPorts(ProxySettings? running, ProxySettings wanted) =>
+        running is not null && (running.HttpPort, running.HttpsPort, running.ListenAddress) != (wanted.HttpPort, wanted.HttpsPort, wanted.ListenAddress);
+
+    private Task<bool> NextRoundAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var round = Volatile.Read(ref _nextRound).Task;
+        _changed.Set();
+        return round.WithinAsync(timeout, _time, cancellationToken);
+    }
+
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        for (var backoff = TimeSpan.Zero; ;)
+        {
+            await _changed.WaitAsync(_proxy is null ? Timeout.InfiniteTimeSpan : PollInterval, _time, cancellationToken);
+            var round = Interlocked.Exchange(ref _nextRound, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            try
+            {
+                await (!_config.IsReceived ? Task.CompletedTask : _config.Settings is { } settings ? UpdateAsync(settings, cancellationToken) : StopProxyAsync());
+                backoff = TimeSpan.Zero;
+            }
+            catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+            {
+                SetStatus(new ProxyStatus { Problem = e.Message });
+                Interlocked.Exchange(ref _proxy, null)?.Dispose();
+                await Task.Delay(backoff, _time, cancellationToken);
+                backoff = backoff < MaxBackoff ? backoff + PollInterval : backoff;
+                _changed.Set();
+            }
+
+            round.SetResult();
+        }
+    }
+
+    private async Task UpdateAsync(ProxySettings settings, CancellationToken cancellationToken)
+    {
+        _metrics ??= new RouteMetrics(_config, () => _status.Problem.Length == 0);
+        var isNew = _proxy is null;
+        if (isNew && (_proxy = await ProxyConnection.OpenAsync(_directory, _time, cancellationToken)) is { } adopted)
+        {
+            // The requests from while the agent was down belong to no current rate.
+            _metrics.Add((await adopted.CallAsync(new ProxyRequest(), cancellationToken)).Requests);
+        }
+
+        // Without root, a proxy cannot open other ports.
+        if (_proxy is null || (isNew && _proxy.Status.Build != ProxyProtocol.Build) || HasOtherPorts(_proxy.Status.Settings, settings))
+        {
+            using var old = _proxy;
+            (_proxy, isNew) = (await _launcher.StartAsync(cancellationToken), true);
+            await _proxy.CallAsync(new ProxyRequest(), cancellationToken);
+            await (old?.StopAsync() ?? Task.CompletedTask);
+        }
+
+        var status = await _proxy.CallAsync(_config.TakeRequest(isNew), cancellationToken);
+        _metrics.Add(status.Requests);
+        OnRequests?.Invoke(status.Requests);
+        SetStatus(new ProxyStatus { Problem = status.Problem, Settings = status.Settings, Build = status.Build });
+    }
+
+    private async Task StopProxyAsync()
+    {
+        using var proxy = Interlocked.Exchange(ref _proxy, null);
+        await (proxy?.StopAsync() ?? Task.CompletedTask);
+        File.Delete(ProxyProtocol.PidFileIn(_directory));
+        File.Delete(ProxyProtocol.SocketIn(_directory));
+        Interlocked.Exchange(ref _metrics, null)?.Dispose();
+        _status = new ProxyStatus { Problem = "it is starting" };
+    }
+
+    private void SetStatus(ProxyStatus status)
+    {
+        if (Interlocked.Exchange(ref _status, status).Problem == status.Problem)
+        {
+            return;
+        }
+
+        if (status.Settings is { } settings)
+        {
+            LogServing(settings.HttpPort, settings.HttpsPort);
+        }
+        else
+        {
+            LogProblem(status.Problem);
+        }
+    }
+
+    [LoggerMessage(6951, LogLevel.Information, "the ingress proxy serves ports {HttpPort} and {HttpsPort}")]
+    private partial void LogServing(uint httpPort, uint httpsPort);
+
+    [LoggerMessage(6952, LogLevel.Error, "the ingress proxy does not serve: {Reason}")]
+    private partial void LogProblem(string reason);
+}

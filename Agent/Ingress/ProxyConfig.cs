@@ -1,0 +1,87 @@
+using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Ingress;
+
+/// <summary>The items that the proxy should have, and those that it has not been sent yet. Thread-safe.</summary>
+internal sealed class ProxyConfig
+{
+    private readonly Dictionary<string, ProxyItem> _items = [];
+    private readonly HashSet<string> _unsent = [];
+    private readonly Lock _lock = new();
+    private IReadOnlySet<string> _open = new HashSet<string>();
+    private bool _hasRouter;
+
+    /// <summary>False until a manager has sent the state. A running proxy keeps its own until then.</summary>
+    public bool IsReceived { get; private set; }
+
+    /// <summary>Null if the node should run no proxy.</summary>
+    public ProxySettings? Settings => Find(IngressConfig.RowId)?.Settings;
+
+    public ProxyItem? Find(string id)
+    {
+        lock (_lock)
+        {
+            return _items.GetValueOrDefault(id);
+        }
+    }
+
+    /// <summary>True if the proxy may need a change.</summary>
+    public bool Apply(AssignmentsMessage message)
+    {
+        lock (_lock)
+        {
+            var isComplete = message.Type == AssignmentsMessage.Types.Type.Complete;
+            if (isComplete)
+            {
+                _unsent.UnionWith(_items.Keys);
+                _items.Clear();
+            }
+
+            foreach (var item in message.Changes.Select(c => c.Assignment?.ProxyItem).OfType<ProxyItem>())
+            {
+                _unsent.Add(item.Id);
+                _items.Remove(item.Id);
+                if (item.ContentCase != ProxyItem.ContentOneofCase.None)
+                {
+                    _items.Add(item.Id, item);
+                }
+            }
+
+            IsReceived = true;
+            return isComplete || _unsent.Count > 0;
+        }
+    }
+
+    /// <summary>Overlay backends enter and leave with those of the node's router. True if that changes one.</summary>
+    public bool SetOpen(IReadOnlySet<string> open)
+    {
+        lock (_lock)
+        {
+            var changed = _items.Values.Where(i => i.Backend is { IsOverlay: true } && IsOpen(i) != open.Contains(i.Id)).Select(i => i.Id).ToList();
+            (_open, _hasRouter) = (open, true);
+            _unsent.UnionWith(changed);
+            return changed.Count > 0;
+        }
+    }
+
+    /// <summary>The changes since the last call, or everything.</summary>
+    public ProxyRequest TakeRequest(bool isComplete)
+    {
+        lock (_lock)
+        {
+            var request = new ProxyRequest { IsComplete = isComplete, Items = { (isComplete ? _items.Keys : _unsent.AsEnumerable()).Select(Resolve) } };
+            _unsent.Clear();
+            return request;
+        }
+    }
+
+    private bool IsOpen(ProxyItem item) => _hasRouter ? _open.Contains(item.Id) : item.Backend.IsOpen;
+
+    private ProxyItem Resolve(string id) => _items.GetValueOrDefault(id) switch
+    {
+        { Backend: { IsOverlay: true } backend } item =>
+            new ProxyItem { Id = id, Backend = new ProxyBackend(backend) { IsOpen = IsOpen(item), Address = ProxyAccess.AliasOf(backend.Address) } },
+        var item => item ?? new ProxyItem { Id = id },
+    };
+}
