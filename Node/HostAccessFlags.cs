@@ -10,6 +10,8 @@ internal sealed class HostAccessFlags
 
     public Option<string[]> Devices { get; } = new("--allow-device") { Description = "device, or directory of devices, that tasks may use, such as /dev/dri or '/dev/ttyUSB*'" };
 
+    public Option<bool> DisableExec { get; } = new("--disable-exec") { Description = "refuse exec, run, cp and port-forward for tasks on this node" };
+
     /// <summary>Null if nothing is allowed.</summary>
     /// <exception cref="FormatException">A value is invalid.</exception>
     public HostAccessOffer? Parse(ParseResult result)

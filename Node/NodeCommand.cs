@@ -57,7 +57,7 @@ internal static class NodeCommand
         var level = new Option<LogLevel>("--log-level", "-l") { Description = "minimum log level", DefaultValueFactory = _ => LogLevel.Information };
         var root = new RootCommand("Run a SwarmOrleans node: a worker or a manager.")
         {
-            stateDirectory, hostname, listenRemote, advertise, listenControl, joinAddress, joinToken, force, election, autolock, unlockKey, executor, engine, access.Allow, access.Devices,
+            stateDirectory, hostname, listenRemote, advertise, listenControl, joinAddress, joinToken, force, election, autolock, unlockKey, executor, engine, access.Allow, access.Devices, access.DisableExec,
             dataPath, dataPort, stopTasks, dockerApi, localApi, dockerName, dockerGroup, dockerSocket, plainRegistry, standby, metrics, web, webCertificate, webKey, level,
         };
         root.Validators.Add(given =>
@@ -98,6 +98,7 @@ internal static class NodeCommand
                 Executor = result.GetValue(executor),
                 Engine = result.GetValue(engine)!,
                 HostAccess = access.Parse(result),
+                DisablesExec = result.GetValue(access.DisableExec),
                 DataPathAddress = result.GetValue(dataPath)!,
                 DataPathPort = result.GetValue(dataPort),
                 StopTasksOnExit = result.GetValue(stopTasks),

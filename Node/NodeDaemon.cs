@@ -162,6 +162,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
             LocalVolumes = localVolumes,
             Usage = usage,
+            DisablesExec = options.DisablesExec,
             StreamHandlers =
             {
                 [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,

@@ -61,6 +61,9 @@ internal sealed record NodeOptions
     /// <summary>What tasks may use of the host; null for nothing.</summary>
     public Contracts.HostAccessOffer? HostAccess { get; init; }
 
+    /// <summary>Refuses exec, run, cp and port-forward.</summary>
+    public bool DisablesExec { get; init; }
+
     /// <summary>IPv4 address at which other nodes reach this one's containers; empty for the one that its managers see.</summary>
     public string DataPathAddress { get; init; } = "";
 

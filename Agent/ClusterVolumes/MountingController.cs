@@ -41,6 +41,8 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) => inner.ReadLogsAsync(options, cancellationToken);
 
+    public Task<Exec.IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => inner.OpenAsync(request, cancellationToken);
+
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
     private async Task MountAsync(CancellationToken cancellationToken)

@@ -44,6 +44,7 @@ internal static class ContainerMapper
             WorkingDir = spec.Dir.Length > 0 ? spec.Dir : null!,
             Tty = spec.Tty,
             OpenStdin = spec.OpenStdin,
+            StdinOnce = spec.OpenStdin && task.Spec.OneOff is not null,
             StopSignal = spec.StopSignal.Length > 0 ? spec.StopSignal : null!,
             Labels = Labels(task),
             Healthcheck = Health(spec.Healthcheck),
@@ -94,6 +95,11 @@ internal static class ContainerMapper
             Ulimits = [.. spec.Ulimits.Select(u => new Ulimit { Name = u.Name, Soft = u.Soft, Hard = u.Hard })],
             LogConfig = LogsOf(task.LogDriver ?? task.Spec.LogDriver)!,
         };
+        if (task.Spec.OneOff is { TerminalRows: > 0 } run)
+        {
+            config.ConsoleSize = new ConsoleSize { Height = run.TerminalRows, Width = run.TerminalColumns };
+        }
+
         ContainerHostAccess.Add(config, spec.HostAccess);
         Limit(config, task.Spec.Resources);
         ContainerMounts.Add(config, spec, files, engine);

@@ -1,6 +1,8 @@
 using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Docker.Exec;
+using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Contracts;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
@@ -157,6 +159,8 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) =>
         new DockerLogs(engine.Client, _name).ReadAsync(options, cancellationToken);
+
+    public Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => ContainerChannels.OpenAsync(engine.Client, task, request, cancellationToken);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

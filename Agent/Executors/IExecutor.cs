@@ -56,6 +56,10 @@ public interface ITaskController : IAsyncDisposable
     /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="TaskException">There is nothing to read.</exception>
     IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) => AsyncEnumerable.Empty<LogMessage>();
+
+    /// <summary>Opens a session in the task. Like reading logs, it may be called at any time. For a one-off task's command, the task is prepared but not started.</summary>
+    /// <exception cref="TaskException">The session cannot be opened.</exception>
+    Task<Exec.IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => throw new TaskException("this task does not support sessions");
 }
 
 /// <summary>A step of a task failed.</summary>

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Ingress;
+using SwarmOrleans.Agent.Processes.Exec;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Processes;
@@ -19,9 +21,10 @@ internal sealed class ProcessController(
     private readonly ContainerSpec _spec = task.Spec.Container;
     private readonly ProcessLimits _limits = new(task);
     private readonly OutputMarks _marks = new(directory, time);
+    private readonly ExecRecords _sessions = new(directory);
 
     // Null for the agent's own. Asked for when it is needed: a process goes on although its user has been deleted.
-    private UnixUser? User => _spec.User.Length > 0 ? UnixUsers.Parse(_spec.User) : UnixUsers.Nobody;
+    private UnixUser? User => UserOf(_spec);
 
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -38,6 +41,12 @@ internal sealed class ProcessController(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (task.Spec.OneOff is not null)
+        {
+            // Its command is the process of its session.
+            return;
+        }
+
         if (!_files.HasBegun)
         {
             await starting.WaitAsync(cancellationToken);
@@ -66,6 +75,7 @@ internal sealed class ProcessController(
 
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
+        await (task.Spec.OneOff is null ? Task.CompletedTask : Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken));
         var marked = time.GetTimestamp();
         var (stdout, stderr) = (0L, 0L);
         while (_files.ExitCode is null)
@@ -87,6 +97,7 @@ internal sealed class ProcessController(
         }
 
         _marks.Update();
+        _sessions.KillAll();
         if (_files.ExitCode is { } code and not 0)
         {
             var cause = _files.Error is { } error ? $": {error}" : "";
@@ -96,6 +107,7 @@ internal sealed class ProcessController(
 
     public async Task ShutdownAsync(CancellationToken cancellationToken)
     {
+        _sessions.KillAll();
         if (!_files.HasBegun || _files.ExitCode is not null || !_files.IsShimAlive)
         {
             return;
@@ -141,20 +153,24 @@ internal sealed class ProcessController(
         new ProcessLogs(directory, _marks, limit, () => _files.ExitCode is not null || (_files.HasBegun && !_files.IsShimAlive), time)
             .ReadAsync(options, cancellationToken);
 
+    public Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) =>
+        new ProcessChannels(_spec, CommandOf, _sessions, time).OpenAsync(request, cancellationToken);
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private void Launch()
+    private static UnixUser? UserOf(ContainerSpec spec) => spec.User.Length > 0 ? UnixUsers.Parse(spec.User) : UnixUsers.Nobody;
+
+    private ProcessStartInfo CommandOf(ContainerSpec spec, string[] script)
     {
-        Directory.CreateDirectory(directory);
-        var user = User;
+        var user = UserOf(spec);
         var start = new ProcessStartInfo("setsid") { UseShellExecute = false };
         string[] shim =
         [
-            "--fork", "/bin/sh", "-c", ShimScript.Text, "shim", directory, _spec.Dir.Length > 0 ? _spec.Dir : "/", _limits.Apply(),
+            .. script, spec.Dir.Length > 0 ? spec.Dir : "/", _limits.Apply(),
             user is null ? "" : $"{Spell(user.User)}:{Spell(user.Group)}",
-            _spec.Groups.Count == 0 ? "--clear-groups" : $"--groups={string.Join(',', _spec.Groups.Select(g => Spell(UnixUsers.ParseGroup(g))))}",
+            spec.Groups.Count == 0 ? "--clear-groups" : $"--groups={string.Join(',', spec.Groups.Select(g => Spell(UnixUsers.ParseGroup(g))))}",
         ];
-        foreach (var argument in shim.Concat(_spec.Command).Concat(_spec.Args))
+        foreach (var argument in shim.Concat(spec.Command).Concat(spec.Args))
         {
             start.ArgumentList.Add(argument);
         }
@@ -162,16 +178,27 @@ internal sealed class ProcessController(
         if (user is not null)
         {
             start.Environment["HOME"] = user.Home;
-            Give("stdout", user);
-            Give("stderr", user);
         }
 
         AddDirectory(start, "SWARM_SECRETS_DIR", files.SecretsDirectory, files.Secrets);
         AddDirectory(start, "SWARM_CONFIGS_DIR", files.ConfigsDirectory, files.Configs);
-        foreach (var variable in _spec.Env)
+        foreach (var variable in spec.Env)
         {
             var equals = variable.IndexOf('=', StringComparison.Ordinal);
             start.Environment[equals < 0 ? variable : variable[..equals]] = equals < 0 ? "" : variable[(equals + 1)..];
+        }
+
+        return start;
+    }
+
+    private void Launch()
+    {
+        Directory.CreateDirectory(directory);
+        var start = CommandOf(_spec, ["--fork", "/bin/sh", "-c", ShimScript.Text, "shim", directory]);
+        if (User is { } user)
+        {
+            Give("stdout", user);
+            Give("stderr", user);
         }
 
         try

@@ -6,6 +6,7 @@ namespace SwarmOrleans.Agent.Processes;
 /// <summary>Signals by name and number.</summary>
 internal static partial class UnixSignals
 {
+    public const int Hangup = 1;
     public const int Kill = 9;
     public const int Terminate = 15;
 
@@ -33,7 +34,7 @@ internal static partial class UnixSignals
         return Names.TryGetValue(name, out number) ? number : null;
     }
 
-    public static void SendToGroup(int processGroup, int signal) => _ = SysKill(-processGroup, signal);
+    public static bool SendToGroup(int processGroup, int signal) => SysKill(-processGroup, signal) == 0;
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int SysKill(int pid, int signal);

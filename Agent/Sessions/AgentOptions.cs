@@ -56,6 +56,9 @@ public sealed class AgentOptions
     /// <summary>Reports the node's volumes; null for a node that has none.</summary>
     public LocalVolumeAgent? LocalVolumes { get; init; }
 
+    /// <summary>Refuses exec, run, cp and port-forward.</summary>
+    public bool DisablesExec { get; init; }
+
     /// <summary>Handlers of the streams that managers open, by protocol. A handler's exception reaches the manager as an error.</summary>
     public Dictionary<string, Func<NodeStream, CancellationToken, Task>> StreamHandlers { get; } = [];
 

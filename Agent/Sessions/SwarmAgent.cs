@@ -50,6 +50,12 @@ public sealed partial class SwarmAgent(AgentOptions options)
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
         var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
+        if (!options.DisablesExec)
+        {
+            options.StreamHandlers[ExecSession.Protocol] = (stream, stop) =>
+                Exec.ExecServer.ServeAsync(stream, id => worker.Select(new LogSelector { TaskIds = { id } }) is [var task] ? task.LiveController : null, options.TimeProvider, stop);
+        }
+
         var wasRemoved = false;
         try
         {
@@ -176,7 +182,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
         description.TlsInfo = options.TlsInfo?.Invoke() ?? description.TlsInfo;
         description.Capabilities.Clear();
-        description.Capabilities.AddRange(NodeCapabilities.All.Select(c => c.Name));
+        description.Capabilities.AddRange(NodeCapabilities.All.Where(c => !options.DisablesExec || c != NodeCapabilities.ExecEnabled).Select(c => c.Name));
         return description;
     }
 

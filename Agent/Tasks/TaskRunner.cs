@@ -37,6 +37,9 @@ internal sealed class TaskRunner
     /// <summary>The task as it was assigned last.</summary>
     public SwarmTask Assigned => Volatile.Read(ref _task);
 
+    /// <summary>The controller of a task that is prepared and has not ended; otherwise null.</summary>
+    public ITaskController? LiveController => Status.State is >= TaskState.Ready and <= TaskState.Running ? _controller : null;
+
     /// <summary>Begins, when what was there of an earlier assignment of the task has been removed.</summary>
     public void Start(Task? removal = null) => _running = removal is null ? RunAsync() : RunAfterAsync(removal);
 
