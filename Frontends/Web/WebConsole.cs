@@ -63,6 +63,7 @@ public static class WebConsole
         new LoginEndpoints(clients, sessions, pages, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
         new ActionEndpoints(clients, store, pages, loggers.CreateLogger<ActionEndpoints>()).Map(app);
         new LiveEndpoint(live, sessions, store, time).Map(app);
+        new Terminals.TerminalEndpoints(manager.ForwardingCaller(), sessions, store, pages, time).Map(app);
         new LogEndpoint(clients, sessions, store, changes, time).Map(app);
         app.For(Operation.Read).MapGet("/{**path}", context => pages.AnswerAsync(context));
         return app;

@@ -16,10 +16,8 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <summary>Serves gRPC to users with a client certificate, on the remote API port. They are verified against the login CA and never count as nodes.</summary>
 public sealed class LoginListener(ISwarmStore store, TimeProvider time)
 {
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
-    // A manager without quorum cannot see revocations. This much lets a shell survive an election.
-    private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(15);
+    // The calls of a certificate that is already invalid are refused with a reason, which needs time to arrive.
+    private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(10);
 
     private Server? _server;
 
@@ -27,7 +25,8 @@ public sealed class LoginListener(ISwarmStore store, TimeProvider time)
     /// <exception cref="AuthenticationException">There is no quorum, or no login. The client tries its next manager.</exception>
     internal async ValueTask<SslServerAuthenticationOptions> HandshakeAsync(ConnectionContext connection, CancellationToken cancellationToken)
     {
-        var logins = (await HasQuorumAsync(cancellationToken) ? store.Current.Cluster?.Logins : null) ?? throw new AuthenticationException("cannot verify client certificates");
+        var logins = (await CredentialMonitor.HasQuorumAsync(store, cancellationToken) ? store.Current.Cluster?.Logins : null)
+            ?? throw new AuthenticationException("cannot verify client certificates");
         var server = _server = _server is { } known && known.CaCert == logins.CaCert ? known : Issue(logins);
         connection.Features.Set(new LoginFeature(() => UserOf(connection)));
         return new SslServerAuthenticationOptions
@@ -66,12 +65,7 @@ public sealed class LoginListener(ISwarmStore store, TimeProvider time)
     {
         try
         {
-            // The calls of an invalid certificate are refused with a reason, which needs time to arrive.
-            await time.DelayAsync(UserOf(connection) is null ? QuorumTimeout : CheckInterval, closed);
-            for (var confirmed = time.GetTimestamp(); UserOf(connection) is not null && time.GetElapsedTime(confirmed) < QuorumTimeout; await time.DelayAsync(CheckInterval, closed))
-            {
-                confirmed = await HasQuorumAsync(closed) ? time.GetTimestamp() : confirmed;
-            }
+            await (UserOf(connection) is null ? time.DelayAsync(RefusalTimeout, closed) : CredentialMonitor.WaitUntilInvalidAsync(store, () => UserOf(connection) is not null, time, closed));
         }
         finally
         {
@@ -86,19 +80,6 @@ public sealed class LoginListener(ISwarmStore store, TimeProvider time)
     {
         var serial = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate?.SerialNumber;
         return Caller.Of(store.Current.Cluster?.Logins?.Logins.FirstOrDefault(l => l.Serial.Equals(serial, StringComparison.OrdinalIgnoreCase)), time.GetUtcNow());
-    }
-
-    private async Task<bool> HasQuorumAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await store.ViewAsync(cancellationToken);
-            return true;
-        }
-        catch (UseCaseException)
-        {
-            return false;
-        }
     }
 
     private Server Issue(LoginAuthority logins)

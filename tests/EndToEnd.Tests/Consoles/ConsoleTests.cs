@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>The web console as its users see it. With <c>CONSOLE_PICTURES</c> set to a directory, the README's pictures are made there.</summary>
-public sealed class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSwarm>
+public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSwarm>
 {
     [Fact(Skip = ConsoleSwarm.BrowserIsMissing, SkipType = typeof(ConsoleSwarm), SkipUnless = nameof(ConsoleSwarm.HasBrowser))]
     public async Task WrongToken_LetsNobodyIn_AndTheRightOneDoes()

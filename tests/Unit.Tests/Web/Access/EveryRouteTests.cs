@@ -32,7 +32,8 @@ public sealed class EveryRouteTests : ConsoleWorld
             using var response = await Open(cookies).SendAsync(request, Stop);
 
             var isDenied = response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Found || await response.Content.ReadAsStringAsync(Stop) == "Log in first.";
-            var isAllowed = Public.Contains(pattern) || role == AccessRole.Operator || (role == AccessRole.ReadOnly && Readable.Contains(pattern));
+            var isAllowed = Public.Contains(pattern) || (role == AccessRole.Operator && !pattern.StartsWith("/terminal/", StringComparison.Ordinal))
+                || (role == AccessRole.ReadOnly && Readable.Contains(pattern));
             Assert.True(isAllowed != isDenied, $"{request.Method} {pattern} {action}: {response.StatusCode}");
         }
     }
