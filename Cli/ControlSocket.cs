@@ -5,17 +5,18 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli;
 
-/// <summary>gRPC over a manager's control socket.</summary>
+/// <summary>gRPC over a manager's control socket, or over a context's connection.</summary>
 internal static class ControlSocket
 {
     public const string Default = "/var/run/swarmd.sock";
 
-    public static CallInvoker Connect(string path)
+    public static CallInvoker Connect(string path) => Over(UnixSocketHandler.To(path));
+
+    public static CallInvoker Over(SocketsHttpHandler handler, bool isTls = false)
     {
-        var handler = UnixSocketHandler.To(path);
         // A call says itself which trace it belongs to.
         handler.ActivityHeadersPropagator = null;
-        return CallTraces.Around(GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
+        return CallTraces.Around(GrpcChannel.ForAddress(isTls ? $"https://{LoginConnector.ServerName}" : "http://localhost", new GrpcChannelOptions
         {
             MaxReceiveMessageSize = null,
             HttpHandler = handler,

@@ -2,6 +2,8 @@ using System.CommandLine;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
+using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
@@ -9,21 +11,16 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 namespace SwarmOrleans.Cli;
 
 /// <summary>The global options, with the clients and output writers that they configure.</summary>
-internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<string, CallInvoker> connect, Func<Stream> input)
+internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<string, CallInvoker>? connect, Func<Stream> input)
 {
     // Knows what may be inside of messages that can hold any other.
     private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithTypeRegistry(TypeRegistry.FromMessages(AddressUsage.Descriptor)));
 
-    private readonly Option<string> _socket = new("--socket", "-s")
-    {
-        Description = "path of a manager's control socket",
-        Recursive = true,
-        DefaultValueFactory = _ => Environment.GetEnvironmentVariable("SWARM_SOCKET") is { Length: > 0 } path ? path : ControlSocket.Default,
-    };
-
     private readonly Option<bool> _noResolve = new("--no-resolve", "-n") { Description = "show IDs instead of names", Recursive = true };
 
     private readonly Option<OutputFormat> _format = new("--output") { Description = "output format: table or json", Recursive = true };
+
+    public ManagerSelection Manager { get; } = new(connect);
 
     public EscapingWriter Output { get; } = new(output);
 
@@ -37,24 +34,25 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
 
     public void AddTo(Command root)
     {
-        root.Add(_socket);
+        root.Add(Manager.Socket);
+        root.Add(Manager.Context);
         root.Add(_noResolve);
         root.Add(_format);
     }
 
     /// <summary>Path of the control socket.</summary>
-    public string SocketOf(ParseResult result) => result.GetValue(_socket)!;
+    public string SocketOf(ParseResult result) => result.GetValue(Manager.Socket)!;
 
     /// <summary>Calls to the manager, for other services than those below.</summary>
-    public CallInvoker Connect(ParseResult result) => connect(result.GetValue(_socket)!);
+    public CallInvoker Connect(ParseResult result) => Manager.Connect(result, Error).Intercept(new StaleReadNotice(Error), new WarningNotice(Error));
 
-    public ControlRpc.ControlClient Client(ParseResult result) => new(connect(result.GetValue(_socket)!));
+    public ControlRpc.ControlClient Client(ParseResult result) => new(Connect(result));
 
-    public Explainer.ExplainerClient ExplainerClient(ParseResult result) => new(connect(result.GetValue(_socket)!));
+    public Explainer.ExplainerClient ExplainerClient(ParseResult result) => new(Connect(result));
 
-    public Logs.LogsClient LogsClient(ParseResult result) => new(connect(result.GetValue(_socket)!));
+    public Logs.LogsClient LogsClient(ParseResult result) => new(Connect(result));
 
-    public ClusterStatus.ClusterStatusClient StatusClient(ParseResult result) => new(connect(result.GetValue(_socket)!));
+    public ClusterStatus.ClusterStatusClient StatusClient(ParseResult result) => new(Connect(result));
 
     public bool ShowsIds(ParseResult result) => result.GetValue(_noResolve);
 

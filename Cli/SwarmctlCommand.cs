@@ -2,8 +2,10 @@ using System.CommandLine;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using SwarmOrleans.Cli.Commands;
+using SwarmOrleans.Cli.Commands.Exec;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Compose.Shipping;
 using SwarmOrleans.Compose.Yaml;
 
@@ -18,9 +20,9 @@ public sealed class SwarmctlCommand
     private readonly RootCommand _root = new("Manage a SwarmOrleans cluster.");
     private readonly GlobalOptions _globals;
 
-    private SwarmctlCommand(TextWriter output, TextWriter error, Func<string, CallInvoker> connect, Func<Stream> input)
+    private SwarmctlCommand(TextWriter output, TextWriter error, Func<string, CallInvoker>? connect, Func<Stream> input)
     {
-        var globals = _globals = new GlobalOptions(output, error, path => WithNotices(connect(path)), input);
+        var globals = _globals = new GlobalOptions(output, error, connect, input);
         globals.AddTo(_root);
         _root.Add(ClusterCommands.Create(globals));
         _root.Add(NodeCommands.Create(globals));
@@ -28,6 +30,10 @@ public sealed class SwarmctlCommand
         _root.Add(StackCommands.Create(globals));
         _root.Add(ComposeCommands.Create(globals));
         _root.Add(TaskCommands.Create(globals));
+        _root.Add(new ExecCommand(globals, isRun: false));
+        _root.Add(new ExecCommand(globals, isRun: true));
+        _root.Add(CopyCommand.Create(globals));
+        _root.Add(PortForwardCommand.Create(globals));
         _root.Add(NetworkCommands.Create(globals));
         _root.Add(IngressCommands.Create(globals));
         _root.Add(RouteCommands.Create(globals));
@@ -35,7 +41,8 @@ public sealed class SwarmctlCommand
         _root.Add(ConfigCommands.Create(globals));
         _root.Add(VolumeCommands.Create(globals));
         _root.Add(DoctorCommand.Create(globals));
-        _root.Add(SupportCommand.Create(globals, text => new SwarmctlCommand(text, text, path => connect(path).Intercept(new TaskErrorRedactor()), input)));
+        _root.Add(SupportCommand.Create(globals, (text, manager) => new SwarmctlCommand(text, text, _ => manager.Intercept(new TaskErrorRedactor()), input)));
+        _root.Add(ContextCommands.Create(globals));
         _root.Add(LoginCommands.Create(globals));
         _root.Add(AccessCommands.Create(globals));
         _root.Add(RaftToolCommand.Create());
@@ -48,7 +55,7 @@ public sealed class SwarmctlCommand
     /// <param name="input">Standard input; null for the process's.</param>
     public static SwarmctlCommand Create(
         TextWriter output, TextWriter error, Func<string, CallInvoker>? connect = null, Func<Stream>? input = null) =>
-        new(output, error, connect ?? ControlSocket.Connect, input ?? Console.OpenStandardInput);
+        new(output, error, connect, input ?? Console.OpenStandardInput);
 
     /// <summary>The tree's root.</summary>
     internal Command Root => _root;
@@ -61,7 +68,7 @@ public sealed class SwarmctlCommand
     }
 
     /// <summary>Runs one command line.</summary>
-    /// <returns>0, or <see cref="Failure"/>.</returns>
+    /// <returns>0, <see cref="Failure"/>, or the exit status of a command in a task.</returns>
     public async Task<int> RunAsync(string[] args)
     {
         var parsed = _root.Parse(ArgumentOrder.Arrange(_root, args));
@@ -73,23 +80,24 @@ public sealed class SwarmctlCommand
 
         try
         {
-            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+            var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = false };
+            if (parsed.CommandResult.Command is ExecCommand)
+            {
+                // It forwards signals to the task.
+                configuration.ProcessTerminationTimeout = null;
+            }
+
+            return await parsed.InvokeAsync(configuration);
         }
         catch (RpcException e)
         {
-            await _globals.Error.WriteLineAsync($"Error: {Describe(e)}");
+            await _globals.Error.WriteLineAsync($"Error: {_globals.Manager.Describe(e)}");
             return Failure;
         }
-        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException)
+        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException or Contracts.NodeStreamException)
         {
             await _globals.Error.WriteLineAsync($"Error: {e.Message}");
             return Failure;
         }
     }
-
-    private CallInvoker WithNotices(CallInvoker invoker) => invoker.Intercept(new StaleReadNotice(_globals.Error), new WarningNotice(_globals.Error));
-
-    private static string Describe(RpcException e) => e.StatusCode == StatusCode.Unavailable && e.Status.DebugException is { } cause
-        ? $"cannot connect to the manager's control socket: {cause.GetBaseException().Message}; check that swarmd is running as a manager, and --socket or SWARM_SOCKET"
-        : e.Status.Detail;
 }

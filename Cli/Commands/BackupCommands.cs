@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Google.Protobuf;
 using Grpc.Core;
+using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
@@ -24,8 +25,7 @@ internal static class BackupCommands
             var partial = path + ".part";
             try
             {
-                await using (var stream = new FileStream(
-                    partial, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite }))
+                await using (var stream = LocalFiles.CreatePrivate(partial))
                 {
                     await foreach (var part in call.ResponseStream.ReadAllAsync(cancellationToken))
                     {

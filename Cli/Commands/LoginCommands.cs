@@ -1,17 +1,16 @@
 using System.CommandLine;
 using Google.Protobuf;
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Compose;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl login</c>: manages client certificates for the Docker API over TCP.</summary>
+/// <summary><c>swarmctl login</c>: manages client certificates for contexts and the Docker API over TCP.</summary>
 internal static class LoginCommands
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
-    public static Command Create(GlobalOptions globals) => new("login", "Manage client certificates for the Docker API over TCP") { New(globals), List(globals), Revoke(globals) };
+    public static Command Create(GlobalOptions globals) => new("login", "Manage client certificates for contexts and the Docker API over TCP") { New(globals), List(globals), Revoke(globals) };
 
     private static Command New(GlobalOptions globals)
     {
@@ -72,7 +71,7 @@ internal static class LoginCommands
 
     private static void Write(string directory, string name, ByteString content)
     {
-        using var file = new FileStream(Path.Combine(directory, name), new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });
+        using var file = LocalFiles.CreatePrivate(Path.Combine(directory, name));
         file.Write(content.Span);
     }
 }

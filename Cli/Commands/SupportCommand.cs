@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
+using Grpc.Core;
+using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
@@ -18,14 +20,14 @@ internal static class SupportCommand
 
     /// <param name="globals">Where the manager is.</param>
     /// <param name="another">The command tree once more, with that output.</param>
-    public static Command Create(GlobalOptions globals, Func<TextWriter, SwarmctlCommand> another)
+    public static Command Create(GlobalOptions globals, Func<TextWriter, CallInvoker, SwarmctlCommand> another)
     {
         var file = new Argument<string>("FILE") { Description = "archive to write", DefaultValueFactory = _ => "swarm-support.tar.gz" };
         var command = new Command("support", "Create a support bundle (contains no secrets)") { file };
         command.SetAction(async (result, cancellationToken) =>
         {
             var path = result.GetValue(file)!;
-            var socket = globals.SocketOf(result);
+            var manager = globals.Manager.Connect(result, globals.Error);
             var services = (await globals.Client(result).ListServicesAsync(new ListServicesRequest(), cancellationToken: cancellationToken)).Services;
             try
             {
@@ -33,7 +35,7 @@ internal static class SupportCommand
                 foreach (var words in Commands.Concat(services.Take(MaxServices).Select(s => new[] { "service", "explain", s.Id })))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    await archive.WriteEntryAsync(await RunAsync(another, words, socket), cancellationToken);
+                    await archive.WriteEntryAsync(await RunAsync(another, words, manager), cancellationToken);
                 }
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -53,17 +55,17 @@ internal static class SupportCommand
         // An existing bundle would keep its mode. Devices such as /dev/null must keep theirs.
         if (new FileInfo(path) is { Exists: true, LinkTarget: null } existing && (existing.Length > 0 || !existing.FullName.StartsWith("/dev/", StringComparison.Ordinal)))
         {
-            existing.UnixFileMode = OwnerOnly;
+            LocalFiles.SetMode(path, OwnerOnly);
         }
 
-        return new FileStream(path, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });
+        return LocalFiles.CreatePrivate(path);
     }
 
     // A command that fails says why: that is worth knowing too.
-    private static async Task<PaxTarEntry> RunAsync(Func<TextWriter, SwarmctlCommand> another, string[] words, string socket)
+    private static async Task<PaxTarEntry> RunAsync(Func<TextWriter, CallInvoker, SwarmctlCommand> another, string[] words, CallInvoker manager)
     {
         using var text = new StringWriter();
-        await another(text).RunAsync(["--socket", socket, .. words]);
+        await another(text, manager).RunAsync(words);
         return new PaxTarEntry(TarEntryType.RegularFile, $"swarm-support/{string.Join('-', words.Where(w => w[0] != '-'))}.txt")
         {
             DataStream = new MemoryStream(Encoding.UTF8.GetBytes(text.ToString())),

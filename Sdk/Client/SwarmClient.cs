@@ -7,7 +7,7 @@ using WatchRpc = SwarmOrleans.Contracts.Watch;
 
 namespace SwarmOrleans.Client;
 
-/// <summary>A swarm, through the control socket of one of its managers. All members may be called from several threads.</summary>
+/// <summary>A swarm, through a manager's control socket or mTLS. All members may be called from several threads.</summary>
 public sealed class SwarmClient : IDisposable
 {
     private readonly GrpcChannel _channel;
@@ -15,13 +15,27 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Opens a control socket; the first call connects.</summary>
     /// <param name="socket">Its path; unless given, that in the variable SWARM_SOCKET, or else /var/run/swarmd.sock.</param>
     public SwarmClient(string? socket = null)
+        : this("http://localhost", UnixSocketHandler.To(socket ?? (Environment.GetEnvironmentVariable("SWARM_SOCKET") is { Length: > 0 } path ? path : "/var/run/swarmd.sock")))
     {
-        socket ??= Environment.GetEnvironmentVariable("SWARM_SOCKET") is { Length: > 0 } path ? path : "/var/run/swarmd.sock";
-        _channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
+    }
+
+    /// <summary>Uses mTLS. Each new connection goes to the first manager that answers; a call in progress fails with its manager.</summary>
+    /// <param name="managers">Remote API addresses, as HOST or HOST:PORT.</param>
+    /// <param name="loginDirectory">The directory that <c>swarmctl login create</c> wrote.</param>
+    /// <exception cref="FormatException">An address or a file is invalid.</exception>
+    /// <exception cref="IOException">A file is missing.</exception>
+    public SwarmClient(IEnumerable<string> managers, string loginDirectory)
+        : this($"https://{LoginConnector.ServerName}", new LoginConnector(managers, loginDirectory).CreateHandler())
+    {
+    }
+
+    private SwarmClient(string address, SocketsHttpHandler handler)
+    {
+        _channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions
         {
             MaxReceiveMessageSize = null,
             DisposeHttpClient = true,
-            HttpHandler = UnixSocketHandler.To(socket),
+            HttpHandler = handler,
         });
         Control = new ControlRpc.ControlClient(_channel);
     }

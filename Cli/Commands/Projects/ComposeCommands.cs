@@ -19,6 +19,8 @@ internal static class ComposeCommands
             List(globals, input),
             LogCommands.OfProject(globals, async (result, names, stop) => await ServicesAsync(globals.Client(result), await input.ReadNameAsync(result, stop), names, stop)),
             Config(globals, input),
+            new Exec.ExecCommand(globals, isRun: false, input),
+            new Exec.ExecCommand(globals, isRun: true, input),
         };
         input.AddTo(command);
         return command;

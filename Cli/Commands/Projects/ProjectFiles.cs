@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Compose.Shipping;
 using SwarmOrleans.Contracts;
 
@@ -10,7 +11,7 @@ internal sealed class ProjectFiles : IProjectFiles
 {
     private const int SniffedBytes = 4096;
 
-    public SourceType TypeOf(string path) => FileStatus.Of(path) switch
+    public SourceType TypeOf(string path) => LocalFiles.StatusOf(path) switch
     {
         null => SourceType.Missing,
         { IsDirectory: true } => SourceType.Directory,
@@ -53,13 +54,13 @@ internal sealed class ProjectFiles : IProjectFiles
 
     private static GnuTarEntry EntryOf(string root, string name, bool keepsTimes)
     {
-        var (path, entryName) = (Path.Join(root, name), Path.Join(ShippedArchive.Root, name));
+        var (path, entryName) = (Path.Join(root, name), Path.Join(ShippedArchive.Root, name).Replace(Path.DirectorySeparatorChar, '/'));
         if (name.Length > 0 && new FileInfo(path).LinkTarget is { } target)
         {
             return new GnuTarEntry(TarEntryType.SymbolicLink, entryName) { LinkName = target, ModificationTime = DateTimeOffset.UnixEpoch };
         }
 
-        if (FileStatus.Of(path) is not { } status)
+        if (LocalFiles.StatusOf(path) is not { } status)
         {
             RequireMissing(path);
             return new GnuTarEntry(TarEntryType.Directory, entryName) { ModificationTime = DateTimeOffset.UnixEpoch };
@@ -68,7 +69,7 @@ internal sealed class ProjectFiles : IProjectFiles
         var entry = status.IsDirectory ? new GnuTarEntry(TarEntryType.Directory, entryName)
             : status.IsRegular ? new GnuTarEntry(TarEntryType.RegularFile, entryName) { DataStream = File.OpenRead(path) }
             : throw new IOException($"{path} is a socket, pipe or device");
-        (entry.Mode, entry.Uid, entry.Gid) = (File.GetUnixFileMode(path), (int)status.User, (int)status.Group);
+        (entry.Mode, entry.Uid, entry.Gid) = (LocalFiles.ModeOf(path), (int)status.User, (int)status.Group);
         entry.ModificationTime = keepsTimes ? File.GetLastWriteTimeUtc(path) : DateTimeOffset.UnixEpoch;
         return entry;
     }

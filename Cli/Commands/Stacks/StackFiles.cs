@@ -35,7 +35,7 @@ internal sealed partial class StackFiles : IStackFiles
             throw new IOException($"{path} is a directory");
         }
 
-        using var handle = Open(path, ReadAtOnce);
+        using var handle = OperatingSystem.IsLinux() ? Open(path, ReadAtOnce) : File.OpenHandle(path);
         if (handle.IsInvalid)
         {
             throw File.Exists(path) ? new IOException($"cannot read {path}: {Marshal.GetLastPInvokeErrorMessage()}") : new FileNotFoundException($"{path} is missing");

@@ -43,7 +43,7 @@ public sealed class LoginConnector
         }
     }
 
-    /// <summary>A handler for a channel to <c>http://localhost</c>. TLS is below it, so that a failed handshake also leads to the next manager.</summary>
+    /// <summary>A handler for a channel to any https address. The connector does the TLS handshake itself, so that a failed one also leads to the next manager.</summary>
     public SocketsHttpHandler CreateHandler() => new()
     {
         EnableMultipleHttp2Connections = true,

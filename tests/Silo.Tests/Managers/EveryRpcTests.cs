@@ -79,7 +79,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     [InlineData(CallerRole.ReadOnly)]
     [InlineData(CallerRole.Operator)]
     [InlineData(CallerRole.Administrator)]
-    public Task User_MayCallOnlyTheRpcsOfTheirRole(CallerRole role) => CallerPropagation.RunAsAsync(new Caller("ana", role), async () =>
+    public Task User_MayCallOnlyTheRpcsOfTheirRole(CallerRole role) => CallerPropagation.RunAsAsync(new Caller("ana", role) { AllowsExec = true }, async () =>
     {
         using var channel = GrpcChannel.ForAddress("http://local", new GrpcChannelOptions { HttpHandler = UnixSocketHandler.To(manager.ControlSocket) });
         var invoker = channel.CreateCallInvoker().ForwardingCaller();
@@ -101,7 +101,8 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // Stated independently of the table under test.
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
-        (_, "BackupLocalVolume" or "RestoreLocalVolume" or "ReportLocalVolumes" or "ReportUsage") => CallerRole.Administrator,
+        ("TaskExec", _) => CallerRole.Operator,
+        (_, "ReportLocalVolumes" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
         ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
