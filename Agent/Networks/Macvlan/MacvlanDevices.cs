@@ -33,7 +33,7 @@ internal sealed class MacvlanDevices(string file, char letter)
 
     /// <summary>The <c>link add</c> lines of a router's devices.</summary>
     public static IEnumerable<string> AddedBy(RouterConfig? router) => (router?.Parts.Values.AsEnumerable() ?? [])
-        .Where(p => p.Script.Length > 0).Select(p => p.Script[p.Script.IndexOf(Add, StringComparison.Ordinal)..].Split('\n')[0]);
+        .Where(p => p.Script.Contains(Add, StringComparison.Ordinal)).Select(p => p.Script[p.Script.IndexOf(Add, StringComparison.Ordinal)..].Split('\n')[0]);
 
     public void Save(RouterConfig? router)
     {
