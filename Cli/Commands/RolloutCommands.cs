@@ -6,7 +6,7 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>swarmctl service pause</c>, <c>resume</c>, <c>rollback</c> and <c>revisions</c>.</summary>
+/// <summary><c>swarmctl service pause</c>, <c>resume</c>, <c>promote</c>, <c>rollback</c> and <c>revisions</c>.</summary>
 internal static class RolloutCommands
 {
     public static Command Pause(GlobalOptions globals) =>
@@ -14,6 +14,9 @@ internal static class RolloutCommands
 
     public static Command Resume(GlobalOptions globals) =>
         RolloutCommand(globals, "resume", "Resume a paused update and reset its failure count", RolloutAction.Resume);
+
+    public static Command Promote(GlobalOptions globals) =>
+        RolloutCommand(globals, "promote", "Update all replicas to the spec of the service's canary", RolloutAction.Promote, new WaitFlags());
 
     public static Command RollBack(GlobalOptions globals)
     {
@@ -78,16 +81,18 @@ internal static class RolloutCommands
         return command;
     }
 
-    private static Command RolloutCommand(GlobalOptions globals, string verb, string description, RolloutAction action)
+    private static Command RolloutCommand(GlobalOptions globals, string verb, string description, RolloutAction action, WaitFlags? wait = null)
     {
         var name = new Argument<string>("SERVICE");
         var command = new Command(verb, description) { name };
+        wait?.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
             var request = RequestFor(await Lookup.ServiceAsync(client, result.GetValue(name)!, cancellationToken));
             request.Rollout = action;
             await UpdateAsync(globals, result, client, request, cancellationToken);
+            await (wait?.WaitAsync(globals, result, request.ServiceId, cancellationToken) ?? Task.CompletedTask);
         });
         return command;
     }

@@ -15,7 +15,7 @@ internal static class ServiceCommands
         var command = new Command("service", "Manage services")
         {
             List(globals), ServiceCreateCommand.Create(globals), Inspect(globals), ServiceUpdateCommand.Create(globals), ScaleCommand.Create(globals), Remove(globals), Ps(globals),
-            RolloutCommands.Pause(globals), RolloutCommands.Resume(globals), RolloutCommands.RollBack(globals), RolloutCommands.Revisions(globals),
+            RolloutCommands.Pause(globals), RolloutCommands.Resume(globals), RolloutCommands.Promote(globals), RolloutCommands.RollBack(globals), RolloutCommands.Revisions(globals),
             RebalanceCommand.Create(globals), ExplainCommands.Service(globals), EventsCommand.Create(globals), LogCommands.OfServices(globals),
         };
         command.Aliases.Add("svc");
@@ -86,7 +86,7 @@ internal static class ServiceCommands
     private static string Number(Service service, Dictionary<string, int> running, Dictionary<string, int> completed) => service.Spec.ModeCase switch
     {
         ServiceSpec.ModeOneofCase.Replicated => string.Create(
-            CultureInfo.InvariantCulture, $"{running.GetValueOrDefault(service.Id)}/{service.Spec.Replicated.Replicas}"),
+            CultureInfo.InvariantCulture, $"{running.GetValueOrDefault(service.Id)}/{service.Spec.Replicated.Replicas + service.CanaryReplicas()}"),
         ServiceSpec.ModeOneofCase.ReplicatedJob => string.Create(
             CultureInfo.InvariantCulture,
             $"{running.GetValueOrDefault(service.Id)}/{service.Spec.ReplicatedJob.MaxConcurrent} ({completed.GetValueOrDefault(service.Id)}/{service.Spec.ReplicatedJob.TotalCompletions} completed)"),

@@ -3,12 +3,13 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary>Routes, dependencies, the schedule and host access as <c>service inspect</c> shows them.</summary>
+/// <summary>Routes, autoscaling, canaries, dependencies, the schedule and host access as <c>service inspect</c> shows them.</summary>
 internal static class SettingsSummary
 {
     public static void AddStart(Summary summary, Service service)
     {
         summary.Add("Routes", string.Join(' ', service.Spec.Routes.Select(Routes.Format)));
+        AddPolicies(summary, service.Spec);
         summary.Add("Depends on", string.Join(", ", service.Spec.DependsOn.Select(Dependencies.Format))).Add("Rollout", service.DependencyWait?.Message);
         if (service is not { Spec.Schedule: { } schedule, ScheduleStatus: { } status })
         {
@@ -32,5 +33,20 @@ internal static class SettingsSummary
             .Add("  GPUs", string.Join("; ", access.Gpus.Select(g => g.Count switch { Gpus.All => "all", 0 => $"device={string.Join(',', g.DeviceIds)}", _ => $"{g.Count}" })))
             .Add("  Shm size", container.ShmSize > 0 ? $"{container.ShmSize} bytes" : null)
             .Add("  Pull policy", container.PullPolicy == default ? null : container.PullPolicy.ToString().ToLowerInvariant());
+    }
+
+    private static void AddPolicies(Summary summary, ServiceSpec spec)
+    {
+        if (spec.Autoscale is { } scale)
+        {
+            summary.Add("Autoscale", $"{Math.Max(1, scale.MinReplicas)} to {scale.MaxReplicas} replicas").Add(" CPU target", scale.TargetNanoCpus > 0 ? $"{scale.TargetNanoCpus / 1e9}" : null)
+                .Add(" Memory target", scale.TargetMemoryBytes > 0 ? Text.Size(scale.TargetMemoryBytes) : null).Add(" Window", scale.StabilizationWindow is { } window ? Text.Span(window) : null);
+        }
+
+        if (spec.Update?.Canary is { } canary)
+        {
+            summary.Add("Canary", $"{canary.Percent}%").Add(" Max errors", canary.HasMaxErrorPercent ? $"{canary.MaxErrorPercent}% for {Text.Span(canary.Duration)}" : null)
+                .Add(" Min requests", canary.MinRequests > 0 ? $"{canary.MinRequests}" : null);
+        }
     }
 }

@@ -25,7 +25,7 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         var iteration = service.JobStatus?.JobIteration?.Index ?? 0;
 
         // Of the tasks in one place, the one that is to run longest, and of those the one that has the longest way to go; then the newest.
-        var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration)
+        var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration).Where(t => t.IsCanary() == (service.Canary is not null))
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
             .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt).MinBy(t => ((int)t.DesiredState, isJob ? t.Status.State : Progress(t)))!)
@@ -33,7 +33,7 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
             .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob, runsOnce))).ToList();
         ulong? wanted = spec.ModeCase switch
         {
-            ServiceSpec.ModeOneofCase.Replicated => spec.Replicated.Replicas,
+            ServiceSpec.ModeOneofCase.Replicated => service.Canary is null ? spec.Replicated.Replicas : service.CanaryReplicas(),
             ServiceSpec.ModeOneofCase.ReplicatedJob => spec.ReplicatedJob.TotalCompletions,
             _ => slots.Count == 0 ? null : (ulong)slots.Count,
         };

@@ -35,6 +35,9 @@ internal sealed class ConvergenceWatch(TimeProvider time)
         {
             State.Paused => new ConvergenceStatus(progress, $"the update is paused: {update.Message}", Outcome.Failed),
             State.RollbackPaused => new ConvergenceStatus(progress, $"the rollback is paused: {update.Message}", Outcome.Failed),
+            _ when service.Canary is not null && progress.HasConverged && left <= TimeSpan.Zero => service.Spec.Update.Canary.HasMaxErrorPercent
+                ? new ConvergenceStatus(progress, "the canary is running; waiting for its duration and for enough requests", Outcome.None)
+                : new ConvergenceStatus(progress, "the canary is running; finish with \"service promote\" or \"service rollback\"", Outcome.Done),
             State.Completed when progress.HasConverged => new ConvergenceStatus(progress, "the update is complete", Outcome.Done),
             State.RollbackCompleted when progress.HasConverged && left <= TimeSpan.Zero =>
                 new ConvergenceStatus(progress, $"the service was rolled back: {update.Message}", Outcome.RolledBack),

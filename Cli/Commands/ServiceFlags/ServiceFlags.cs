@@ -22,6 +22,8 @@ internal sealed class ServiceFlags
         PlacementFlags.AddTo(_flags);
         ResourceFlags.AddTo(_flags);
         PolicyFlags.AddTo(_flags);
+        CanaryFlags.AddTo(_flags);
+        AutoscaleFlags.AddTo(_flags);
         _flags.Map("--label -l", "service label, key=value", s => s.Annotations.Labels);
         _flags.Text("--log-driver", "logging driver", (s, _, v) => LogDriver(s).Name = v);
         _flags.Texts("--log-opt", "logging driver option, key=value; replaces all", SetLogOptions);

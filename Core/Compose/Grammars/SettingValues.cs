@@ -23,12 +23,25 @@ internal static class SettingValues
     public static uint HistoryLimit(string field, string text) =>
         Quantities.Whole(field, text) is > 0 and var limit ? (uint)Math.Min(limit, uint.MaxValue) : throw new InvalidValueException(field, text, "must be at least 1");
 
+    public static ulong MinReplicas(string field, string text) =>
+        Quantities.Whole(field, text) is > 0 and var replicas ? replicas : throw new InvalidValueException(field, text, "must be at least 1");
+
     /// <summary>Unsets the messages whose settings are all off: their presence alone needs a capability.</summary>
     public static void RemoveEmpty(ServiceSpec spec)
     {
         if (spec.Task.Container?.HostAccess?.CalculateSize() == 0)
         {
             spec.Task.Container.HostAccess = null;
+        }
+
+        if (spec.Autoscale?.CalculateSize() == 0)
+        {
+            spec.Autoscale = null;
+        }
+
+        if (spec.Update?.Canary?.CalculateSize() == 0)
+        {
+            spec.Update.Canary = null;
         }
 
         if (spec.Schedule?.CalculateSize() == 0)

@@ -68,7 +68,8 @@ public static class VolumeWarnings
         var left = after.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).Where(c => c.Warning.Length > 0 && before.Find<VolumeClaim>(c.Id)?.TaskId != c.TaskId);
         var waiting = after.Tasks.OfService(service.Id).Where(VolumeMessages.IsWaiting).Select(t => $"{LocalVolumeQueries.NameOf(t)} is {t.Status.Err}");
         var isPinned = VolumeDemand.PolicyOf(service.Spec.Task, after.Cluster) != VolumeAffinity.None;
-        return left.Select(c => c.Warning).Concat(waiting).Order(StringComparer.Ordinal).Take(MaxSlots).Concat(isPinned ? TwoWriters(service.Spec) : []);
+        return left.Select(c => c.Warning).Concat(waiting).Order(StringComparer.Ordinal).Take(MaxSlots).Concat(isPinned ? TwoWriters(service.Spec) : [])
+            .Concat(CanaryWriters(service.Spec));
     }
 
     // Placement filters do not depend on the time.
@@ -80,6 +81,11 @@ public static class VolumeWarnings
         from mount in spec.Task.Container?.Mounts ?? []
         where LocalMounts.IsLocal(mount) && !mount.Readonly
         select $"{order.Field}: start-first runs two writers on {VolumeLocation.TitleOf(mount.Source)}, which corrupts most databases; use stop-first";
+
+    private static IEnumerable<string> CanaryWriters(ServiceSpec spec) =>
+        from mount in spec.Task.Container?.Mounts ?? []
+        where spec.Update?.Canary is not null && LocalMounts.IsLocal(mount) && !mount.Readonly
+        select $"update: a canary is an additional task, so it writes to {VolumeLocation.TitleOf(mount.Source)} beside a replica, or to an empty copy; do not use it for a database";
 
     private static List<string> Predict(StoreView view, Service service, IEnumerable<ulong> slots, ExplainInput input)
     {

@@ -38,6 +38,11 @@ internal static class ServiceSettings
         }
 
         RouteSettings.Resolve(view, spec, stored);
+        if (spec.Autoscale is not null)
+        {
+            spec.Replicated.Replicas = AutoscaleValidator.Replicas(spec, stored, keepCount: keepSettings);
+        }
+
         ManagerCapabilities.Require(view, stored, spec);
         return spec;
     }

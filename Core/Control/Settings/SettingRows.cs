@@ -8,6 +8,23 @@ namespace SwarmOrleans.Control;
 /// <summary>The rows of <see cref="SettingTable"/> that are one field with one label.</summary>
 internal static class SettingRows
 {
+    public static IEnumerable<ServiceSetting> Autoscale { get; } =
+    [
+        Value("autoscale-min", s => s.Autoscale?.MinReplicas, (s, v) => AutoscaleOf(s).MinReplicas = v, SettingValues.MinReplicas),
+        Value("autoscale-max", s => s.Autoscale?.MaxReplicas, (s, v) => AutoscaleOf(s).MaxReplicas = v, Quantities.Whole),
+        Value("autoscale-cpu", s => s.Autoscale?.TargetNanoCpus, (s, v) => AutoscaleOf(s).TargetNanoCpus = v, Quantities.NanoCpus),
+        Value("autoscale-memory", s => s.Autoscale?.TargetMemoryBytes, (s, v) => AutoscaleOf(s).TargetMemoryBytes = v, Sizes.Parse),
+        Row("autoscale-window", s => s.Autoscale?.StabilizationWindow, (s, v) => AutoscaleOf(s).StabilizationWindow = ((Duration?)v)?.Clone(), Durations.Parse),
+    ];
+
+    public static IEnumerable<ServiceSetting> Canary { get; } =
+    [
+        Value("update-canary", s => s.Update?.Canary?.Percent, (s, v) => CanaryOf(s).Percent = v, Percentages.Whole),
+        Row("update-canary-max-errors", s => s.Update?.Canary is { HasMaxErrorPercent: true } canary ? canary.MaxErrorPercent : null, SetMaxErrors, (k, v) => Percentages.Parse(k, v)),
+        Row("update-canary-duration", s => s.Update?.Canary?.Duration, (s, v) => CanaryOf(s).Duration = ((Duration?)v)?.Clone(), Durations.Parse),
+        Value("update-canary-min-requests", s => s.Update?.Canary?.MinRequests, (s, v) => CanaryOf(s).MinRequests = v, Quantities.Whole),
+    ];
+
     public static IEnumerable<ServiceSetting> Schedule { get; } =
     [
         Text("schedule", s => s.Schedule?.Cron, (s, v) => ScheduleOf(s).Cron = v),
@@ -30,6 +47,19 @@ internal static class SettingRows
         Value("shm-size", s => s.Task?.Container?.ShmSize, (s, v) => ContainerOf(s).ShmSize = v, Sizes.Parse),
         Value("pull-policy", s => s.Task?.Container?.PullPolicy, (s, v) => ContainerOf(s).PullPolicy = v, PullPolicies.Parse),
     ];
+
+    private static AutoscalePolicy AutoscaleOf(ServiceSpec spec) => spec.Autoscale ??= new AutoscalePolicy();
+
+    private static CanaryPolicy CanaryOf(ServiceSpec spec) => SettingTable.Update(spec).Canary ??= new CanaryPolicy();
+
+    private static void SetMaxErrors(ServiceSpec spec, object? value)
+    {
+        CanaryOf(spec).ClearMaxErrorPercent();
+        if (value is double percent)
+        {
+            CanaryOf(spec).MaxErrorPercent = percent;
+        }
+    }
 
     private static JobSchedule ScheduleOf(ServiceSpec spec) => spec.Schedule ??= new JobSchedule();
 

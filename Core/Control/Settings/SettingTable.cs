@@ -38,13 +38,15 @@ internal static class SettingTable
             (s, v) => Placement(s).Strategy = (Strategy?)v ?? Strategy.Default,
             new SettingLabel("placement-strategy", (s, k, v) => Placement(s).Strategy = PlacementStrategies.Parse(k, v))),
         SettingRows.Route,
+        .. SettingRows.Autoscale,
+        .. SettingRows.Canary,
         .. SettingRows.Schedule,
         .. SettingRows.WithComposeKey,
     ];
 
     private static RebalancePolicy Rebalance(ServiceSpec spec) => spec.Rebalance ??= new RebalancePolicy();
 
-    private static UpdateConfig Update(ServiceSpec spec) => spec.Update ??= new UpdateConfig { Parallelism = 1, Delay = new Duration() };
+    public static UpdateConfig Update(ServiceSpec spec) => spec.Update ??= new UpdateConfig { Parallelism = 1, Delay = new Duration() };
 
     private static UpdateConfig Rollback(ServiceSpec spec) => spec.Rollback ??= new UpdateConfig { Parallelism = 1, Delay = new Duration() };
 

@@ -26,6 +26,7 @@ internal static class FixedAddresses
     private static string? SpecError(ServiceSpec spec) => spec switch
     {
         not ({ Replicated.Replicas: <= 1 } or { ReplicatedJob.MaxConcurrent: <= 1 }) => "needs a service with at most one replica",
+        { Autoscale.MaxReplicas: > 1 } or { Update.Canary: not null } => "cannot be combined with autoscaling or a canary",
         { Update.Order: UpdateOrder.StartFirst } or { Rollback.Order: UpdateOrder.StartFirst } => "needs the order stop-first",
         _ => null,
     };

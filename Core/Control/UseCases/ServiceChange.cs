@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Control;
@@ -66,6 +67,7 @@ internal static class ServiceChange
         var leaving = stored.Clone();
         leaving.PendingDelete = true;
         leaving.DependencyWait = null;
+        leaving.Canary = null;
         leaving.Spec?.Task?.Container?.Secrets.Clear();
         leaving.Spec?.Task?.Container?.Configs.Clear();
         return leaving;
@@ -75,6 +77,8 @@ internal static class ServiceChange
     public static void Begin(Service? stored, Service service, bool isRollback, Timestamp now)
     {
         DependencyGate.Apply(stored, service, isRollback);
+        CanaryGate.Apply(stored, service, isRollback, now);
+        CanaryValidator.ValidateChange(service);
         ScheduledRuns.Apply(stored, service, isRollback, now);
         if (Services.IsJob(service.Spec) && (stored is null || service.Spec.Schedule is null))
         {
@@ -91,6 +95,11 @@ internal static class ServiceChange
         if (service.PreviousSpec is null)
         {
             throw UseCaseException.Precondition($"service {service.Id} does not have a previous spec");
+        }
+
+        if (service is { Canary: not null } or { PreviousSpec.Autoscale: not null })
+        {
+            service.PreviousSpec = RollbackTarget.AtScaleOf(service.Spec, service.PreviousSpec);
         }
 
         (service.Spec, service.PreviousSpec) = (service.PreviousSpec, service.Spec);

@@ -76,6 +76,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
         {
             RolloutAction.Pause => Rollouts.Pause(service) ?? throw Refused($"rollout: no update of service {service.Id} is in progress"),
             RolloutAction.Resume => Rollouts.Resume(service) ?? throw Refused($"rollout: no update of service {service.Id} is paused"),
+            RolloutAction.Promote => service.Canary is null ? throw Refused($"rollout: service {service.Id} has no canary") : CanaryGate.Promote(service, " by an operator"),
             RolloutAction.Rebalance => ServiceRebalances.Request(service, view.Cluster, Timestamp.FromDateTimeOffset(time.GetUtcNow())),
             _ => throw UseCaseException.Invalid($"rollout: {request.Rollout} is unknown"),
         };

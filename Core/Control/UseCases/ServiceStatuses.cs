@@ -33,7 +33,7 @@ public static class ServiceStatuses
         status.DesiredTasks += service?.Spec.ModeCase switch
         {
             _ when service is { PendingDelete: true } => 0,
-            ServiceSpec.ModeOneofCase.Replicated => service.Spec.Replicated.Replicas,
+            ServiceSpec.ModeOneofCase.Replicated => service.Spec.Replicated.Replicas + service.CanaryReplicas(),
             ServiceSpec.ModeOneofCase.ReplicatedJob => service.Spec.ReplicatedJob.MaxConcurrent,
             _ => 0,
         };

@@ -24,6 +24,8 @@ public static class ServiceSpecValidator
         ValidateUpdates(spec);
         ValidateEndpoint(spec.Endpoint);
         ValidateRebalance(spec);
+        AutoscaleValidator.Validate(spec);
+        CanaryValidator.Validate(spec);
         HostSettingsValidator.Validate(spec);
         StartSettingsValidator.Validate(spec);
     }

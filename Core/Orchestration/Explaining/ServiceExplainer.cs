@@ -56,7 +56,7 @@ public static class ServiceExplainer
     private static ulong Desired(Service service, Workspace work) => service.Spec.ModeCase switch
     {
         _ when service.PendingDelete => 0,
-        ServiceSpec.ModeOneofCase.Replicated => service.Spec.Replicated.Replicas,
+        ServiceSpec.ModeOneofCase.Replicated => service.Spec.Replicated.Replicas + service.CanaryReplicas(),
         ServiceSpec.ModeOneofCase.ReplicatedJob => service.Spec.ReplicatedJob.MaxConcurrent,
         _ => (ulong)NodeTasks.OpenNodes(work).Count,
     };

@@ -34,6 +34,11 @@ internal static class ServiceHolds
             holds.Add(new Hold { Kind = Kind.Dependency, Text = wait.Message, ExampleTaskId = wait.FailedTaskId });
         }
 
+        if (service.Canary is not null)
+        {
+            holds.Add(new Hold { Kind = Kind.Canary, Text = CanaryAnalysis.Describe(service.Spec.Update.Canary), Count = service.CanaryReplicas() });
+        }
+
         if (service.ScheduleStatus is ({ NextDue: not null } or { Error.Length: > 0 }) and var schedule)
         {
             var text = schedule.Error.Length > 0 ? schedule.Error : string.Create(CultureInfo.InvariantCulture, $"the next run is due at {schedule.NextDue?.ToDateTimeOffset():u}");

@@ -31,7 +31,7 @@ public static class ConstraintEnforcer
             }
 
             var reserved = task.Spec?.Resources?.Reservations;
-            var spec = findService(task.ServiceId)?.ActiveSpec()?.Task ?? task.Spec;
+            var spec = task.IsCanary() ? task.Spec : findService(task.ServiceId)?.ActiveSpec()?.Task ?? task.Spec;
             if (!ConstraintSet.Of(spec).Matches(node) || (reserved?.NanoCpus ?? 0) > cpu || (reserved?.MemoryBytes ?? 0) > memory
                 || HostAccessRules.MissingFlags(task.Spec?.Container?.HostAccess, node.Description?.HostAccess) is not null
                 || !task.AssignedGenericResources.All(r => GenericResources.Offers(generic, r)))

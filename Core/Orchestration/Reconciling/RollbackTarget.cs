@@ -13,7 +13,7 @@ internal sealed record RollbackTarget(ServiceSpec Spec, ObjectVersion? Version)
     {
         if (service.PreviousSpec is { } previous && !RevisionStep.IsSameRollout(previous, service.Spec))
         {
-            return new RollbackTarget(previous, service.PreviousSpecVersion);
+            return new RollbackTarget(previous.Autoscale is null ? previous : AtScaleOf(service.Spec, previous), service.PreviousSpecVersion);
         }
 
         return progress.Revisions.LastOrDefault(r => !RevisionStep.IsSameRollout(r.Spec, service.Spec)) is { } revision
@@ -28,7 +28,7 @@ internal sealed record RollbackTarget(ServiceSpec Spec, ObjectVersion? Version)
         switch (spec.ModeCase)
         {
             case ServiceSpec.ModeOneofCase.Replicated when now.Replicated is not null:
-                spec.Replicated = now.Replicated;
+                spec.Replicated = spec.Autoscale is { } policy ? new ReplicatedService { Replicas = policy.Clamp(now.Replicated.Replicas) } : now.Replicated;
                 break;
             case ServiceSpec.ModeOneofCase.ReplicatedJob when now.ReplicatedJob is not null:
                 spec.ReplicatedJob = now.ReplicatedJob;

@@ -30,7 +30,7 @@ internal static class ScaleStep
             }
         }
 
-        foreach (var key in work.Slots.Where(k => !used.Contains(k.Slot)))
+        foreach (var key in work.Slots.Where(k => !used.Contains(k.Slot) && k.Slot <= Canaries.SlotBase))
         {
             Retire(work, key);
         }

@@ -63,6 +63,10 @@ public static class ServiceReconciler
         }
 
         ScaleStep.ScaleUp(work, slots);
-        RebalanceStep.Run(work);
+        CanaryStep.Run(work);
+        if (work.Service.Canary is null)
+        {
+            RebalanceStep.Run(work);
+        }
     }
 }

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>A slot that counts: with tasks that are meant to run, or filled by one that is finished for good (REP-7).</summary>
 internal sealed record SlotView(SlotKey Key, SwarmTask[] Updatable)
 {
-    /// <summary>All slots that count, in order.</summary>
+    /// <summary>All slots that count, in order, without canary slots.</summary>
     public static List<SlotView> Of(Workspace work)
     {
         // What is finished for good is run again by a rollback, so that it always converges (UPD-17).
@@ -21,7 +21,7 @@ internal sealed record SlotView(SlotKey Key, SwarmTask[] Updatable)
                 work.Keep(newest);
             }
 
-            if (wanted.Length > 0)
+            if (wanted.Length > 0 && !wanted[0].IsCanary())
             {
                 slots.Add(new SlotView(key, wanted));
             }

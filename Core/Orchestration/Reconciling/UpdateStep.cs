@@ -26,7 +26,7 @@ internal sealed class UpdateStep
 
     public static void Run(Workspace work, List<SlotView> slots)
     {
-        if (work.Service.DependencyWait is not null)
+        if (work.Service is { DependencyWait: not null } or { Canary: not null })
         {
             work.Progress.Update = null;
             return;

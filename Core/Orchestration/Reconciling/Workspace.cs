@@ -23,6 +23,7 @@ internal sealed class Workspace
     private bool _serviceChanged;
     private bool _usesPreviousSpec;
     private DirtyCheck? _dirty;
+    private Service? _stable;
 
     public Workspace(ServiceInput input)
     {
@@ -122,9 +123,10 @@ internal sealed class Workspace
 
     public bool IsDirty(SwarmTask task)
     {
-        if (!ReferenceEquals(_dirty?.Spec, Service.Spec))
+        var service = ServiceFor(task.Slot);
+        if (!ReferenceEquals(_dirty?.Spec, service.Spec))
         {
-            _dirty = new DirtyCheck(Service);
+            _dirty = new DirtyCheck(service);
         }
 
         return _dirty!.IsDirty(task, NodeOf(task));
@@ -132,7 +134,7 @@ internal sealed class Workspace
 
     public SwarmTask Create(SlotKey key, TaskState desired)
     {
-        var task = TaskFactory.Create(Service, Cluster, key, desired, _input.Ids.NewId(), Timestamp);
+        var task = TaskFactory.Create(ServiceFor(key.Slot), Cluster, key, desired, _input.Ids.NewId(), Timestamp);
         _created.Add(task.Id, task);
         _tasks = null;
         Enlist(task);
@@ -257,6 +259,11 @@ internal sealed class Workspace
             IsEmpty = !isChanged,
         };
     }
+
+    // During a canary, only the canary slots run the service's spec.
+    private Service ServiceFor(ulong slot) => Service.Canary is null || slot > Canaries.SlotBase
+        ? Service
+        : _stable ??= new Service(Service) { Spec = Service.PreviousSpec, SpecVersion = Service.PreviousSpecVersion };
 
     private void Enlist(SwarmTask task)
     {

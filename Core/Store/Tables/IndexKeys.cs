@@ -21,7 +21,7 @@ internal static class IndexKeys
                 CollectNetworks(service, keys);
                 CollectPorts(service, keys);
                 CollectRoutes(service, keys);
-                CollectDependencyWait(service, keys);
+                CollectHeldRollout(service, keys);
                 CollectAddresses(service, keys);
                 if (service.Spec?.ModeCase is ServiceSpec.ModeOneofCase.Global or ServiceSpec.ModeOneofCase.GlobalJob)
                 {
@@ -115,9 +115,9 @@ internal static class IndexKeys
     }
 
     // The previous spec still starts tasks, so what it refers to is in use.
-    private static void CollectDependencyWait(Service service, List<(IndexName Index, string Key)> keys)
+    private static void CollectHeldRollout(Service service, List<(IndexName Index, string Key)> keys)
     {
-        if (service.DependencyWait is null)
+        if (service is { DependencyWait: null, Canary: null })
         {
             return;
         }
@@ -128,7 +128,7 @@ internal static class IndexKeys
             AddOnce(keys, IndexName.ServiceByNetwork, network.Target);
         }
 
-        foreach (var dependency in service.Spec.DependsOn)
+        foreach (var dependency in service.DependencyWait is null ? [] : service.Spec.DependsOn)
         {
             AddOnce(keys, IndexName.HolderOfKey, StoreKeys.WaitsFor(dependency.Service));
         }

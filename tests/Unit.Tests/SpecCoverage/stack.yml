@@ -56,6 +56,20 @@ services:
   global: {image: nginx, credential_spec: {file: f}, deploy: {mode: global}}
   job: {image: nginx, credential_spec: {registry: r}, deploy: {mode: replicated-job}}
   global-job: {image: nginx, deploy: {mode: global-job}}
+  elastic:
+    image: nginx
+    deploy:
+      labels:
+        - swarmorleans.autoscale-min=2
+        - swarmorleans.autoscale-max=4
+        - swarmorleans.autoscale-cpu=0.5
+        - swarmorleans.autoscale-memory=64m
+        - swarmorleans.autoscale-window=1m
+        - swarmorleans.route=canary.localhost:80
+        - swarmorleans.update-canary=10%
+        - swarmorleans.update-canary-max-errors=2%
+        - swarmorleans.update-canary-duration=1m
+        - swarmorleans.update-canary-min-requests=9
   gpu: {image: nginx, deploy: {labels: [swarmorleans.gpus=all]}}
   backup:
     image: nginx

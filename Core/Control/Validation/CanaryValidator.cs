@@ -1,0 +1,40 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+
+namespace SwarmOrleans.Control.Validation;
+
+/// <summary>Checks a canary policy, and the changes that a canary can carry.</summary>
+internal static class CanaryValidator
+{
+    /// <exception cref="UseCaseException">A field is invalid.</exception>
+    public static void Validate(ServiceSpec spec)
+    {
+        var error = spec.Update?.Canary switch
+        {
+            _ when spec.Rollback?.Canary is not null => "a rollback cannot have one",
+            null => null,
+            _ when spec.Replicated is null => "needs the mode replicated",
+            { Percent: 0 or > 99 } => "a share from 1% to 99% is required",
+            { MaxErrorPercent: not (>= 0 and < 100) } => "the maximum error rate must be at least 0% and below 100%",
+            { Duration: { Seconds: < 1 or > 720 * 3600 } or { Nanos: < 0 or > 999_999_999 } } => "the duration must be from 1s to 720h",
+            { HasMaxErrorPercent: false, Duration: null, MinRequests: 0 } => null,
+            { HasMaxErrorPercent: false } or { Duration: null } => "an automatic decision needs both a maximum error rate and a duration",
+            _ => spec.Routes.Count == 0 ? "an error rate needs a route, because the proxy measures it" : null,
+        };
+        if (error is not null)
+        {
+            throw UseCaseException.Invalid($"canary: {error}");
+        }
+    }
+
+    /// <summary>Both versions serve behind the same addresses.</summary>
+    /// <exception cref="UseCaseException">The canary's spec would change them.</exception>
+    public static void ValidateChange(Service service)
+    {
+        if (service is { Canary: not null, PreviousSpec: var stable, Spec: var next }
+            && !(NormalSpec.Equal(stable.Endpoint, next.Endpoint) && stable.Routes.Equals(next.Routes) && stable.Task.Networks.Equals(next.Task.Networks)))
+        {
+            throw UseCaseException.Invalid($"canary: cannot change the ports, networks or routes of {next.Annotations.Name}; make that change in an update without a canary");
+        }
+    }
+}
