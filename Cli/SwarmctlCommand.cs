@@ -40,6 +40,7 @@ public sealed class SwarmctlCommand
         _root.Add(SecretCommands.Create(globals));
         _root.Add(ConfigCommands.Create(globals));
         _root.Add(VolumeCommands.Create(globals));
+        _root.Add(StatsCommand.Create(globals));
         _root.Add(DoctorCommand.Create(globals));
         _root.Add(SupportCommand.Create(globals, (text, manager) => new SwarmctlCommand(text, text, _ => manager.Intercept(new TaskErrorRedactor()), input)));
         _root.Add(ContextCommands.Create(globals));

@@ -17,6 +17,7 @@ using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Silo.Stats;
 using SwarmOrleans.Silo.Streams;
 using SwarmOrleans.Silo.TaskLogs;
 using SwarmOrleans.Store;
@@ -36,6 +37,7 @@ internal static class ManagerApi
 
     // Four thousand task states, each with a long error.
     private const int LargestReport = 16 << 20;
+    private const int LargestUsageReport = 2 << 20;
     private const int LargestRequest = 64 << 10;
 
     public static WebApplication Build(
@@ -50,7 +52,8 @@ internal static class ManagerApi
         PeerChannels peers,
         SiloLink? silos = null,
         HistoryService? history = null,
-        Func<Orleans.IGrainFactory?>? grains = null)
+        Func<Orleans.IGrainFactory?>? grains = null,
+        UsageCollector? collector = null)
     {
         // The empty one: the others look for settings in files, and watch a directory for them.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -121,7 +124,8 @@ internal static class ManagerApi
         builder.Services.AddSingleton<AccessService>();
         var usages = new UsageTable(options.TimeProvider);
         builder.Services.AddSingleton(usages);
-        builder.Services.AddSingleton(new UsageService(store, usages, peers, options.TimeProvider));
+        builder.Services.AddSingleton(collector ??= new UsageCollector(store, () => null, options.TimeProvider));
+        builder.Services.AddSingleton(new UsageService(store, usages, collector, options.Security, peers, options.TimeProvider));
         builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
         builder.Services.AddLocalVolumes(options, store, streams, ids);
@@ -137,6 +141,7 @@ internal static class ManagerApi
             o.MaxReceiveMessageSize = 64 << 20;
             o.MaxSendMessageSize = null;
         }).AddServiceOptions<DispatcherService>(o => o.MaxReceiveMessageSize = LargestReport)
+            .AddServiceOptions<UsageService>(o => o.MaxReceiveMessageSize = LargestUsageReport)
             .AddServiceOptions<DoctorService>(o => o.MaxReceiveMessageSize = LargestRequest)
             .AddServiceOptions<ResourceAllocatorService>(o => o.MaxReceiveMessageSize = LargestRequest)
             .AddServiceOptions<NodeCertificateService>(o => o.MaxReceiveMessageSize = LargestRequest);

@@ -19,6 +19,7 @@ using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Restoring;
 using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Silo.Serving;
+using SwarmOrleans.Silo.Stats;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
@@ -52,6 +53,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
 
     /// <summary>Its control API for this process.</summary>
     public LocalApi Api { get; private set; } = null!;
+
+    /// <inheritdoc cref="SiloHost.UsageClient" />
+    public Orleans.IClusterClient? UsageClient => _silo?.UsageClient;
 
     /// <summary>True while it knows a leader: only then can it serve its own node's agent.</summary>
     public bool IsServing => _store!.Leadership is { IsLeader: true } or { LeaderAddress: not null };
@@ -141,9 +145,10 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var silos = new SiloLink(_store);
         var (cache, journal) = (new HistoryCache(), new DecisionJournal(time, _options.LoggerFactory.CreateLogger<DecisionJournal>()));
         var backups = new BackupLoop(serving, new BackupDirectory(_options.State.BackupDirectory, self.ClusterId), time, _options.LoggerFactory.CreateLogger<BackupLoop>());
+        var usage = new UsageCollector(_store, () => UsageClient, time);
         _api = ManagerApi.Build(
             _options, serving, dispatcher, health, listener, () => GroupService(backups), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time),
-            () => _silo?.Grains);
+            () => _silo?.Grains, usage);
         Api = new LocalApi(
             _api.Services.GetRequiredService<ControlService>(), _api.Services.GetRequiredService<WatchService>(), _api.Services.GetRequiredService<CallGuard>(), _stop.Token);
         await _api.StartAsync(cancellationToken);
@@ -170,6 +175,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new LocalVolumeLoop(_store, _api.Services.GetRequiredService<IVolumeAgents>(), time, journal),
                 new ConstraintEnforcerLoop(_store, time),
                 new VolumeEnforcerLoop(_store, time),
+                new AutoscalerLoop(_store, usage.Grains, time, journal),
+                new CanaryLoop(_store, usage.Grains, time, journal),
                 new ReaperLoop(_store),
                 new OneOffReaperLoop(_store, health.IsReachable, time),
                 new NetworkReaperLoop(_store),
@@ -188,6 +195,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
             _options.LoggerFactory.CreateLogger<LeaderLoops>());
         _running.Add(dispatcher.RunAsync(_stop.Token));
         _running.Add(backups.RunAsync(_stop.Token));
+        _running.Add(usage.RunAsync(_stop.Token));
         _running.Add(loops.RunAsync(_stop.Token));
         _running.Add(_silo.RunAsync(_stop.Token));
         _running.Add(new KeyReconciler(_store, keys, _log!.CompactAsync, time, _options.LoggerFactory.CreateLogger<KeyReconciler>()).RunAsync(_stop.Token));

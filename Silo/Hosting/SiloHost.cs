@@ -7,11 +7,13 @@ using Orleans.Configuration;
 using Orleans.Hosting;
 using Orleans.Runtime;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Grains;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Membership;
 using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Stats;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Hosting;
@@ -41,9 +43,13 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     private readonly HistoryCache _cache = cache ?? new HistoryCache();
     private readonly LegacySilos _earlier = new(store, options.Security, options.TimeProvider);
     private RunningSilo? _silo;
+    private volatile IClusterClient? _client;
 
     /// <summary>Calls to grains; null while the silo is down.</summary>
     public IGrainFactory? Grains => _silo?.Host.Services.GetService<IGrainFactory>();
+
+    /// <summary>The silo's own client, for usage. Null until the silo is active, and while a manager of an earlier release may host the grains.</summary>
+    public IClusterClient? UsageClient => ManagerCapabilities.AllSupport(store.Current, NodeCapabilities.Usage) ? _client : null;
 
     /// <summary>Keeps a silo running until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -74,11 +80,13 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     public async ValueTask DisposeAsync() => await StopAsync(isDead: false);
 
     /// <summary>What the grains need to be activated.</summary>
-    internal static void AddGrains(IServiceCollection services, ISwarmStore store, TimeProvider time, HistoryCache cache, DecisionJournal? journal = null)
+    internal static void AddGrains(ISiloBuilder silo, ISwarmStore store, TimeProvider time, HistoryCache cache, DecisionJournal? journal = null)
     {
+        silo.AddSampleStorage(time);
+        var services = silo.Services.AddSingleton(store);
         services.AddSingleton(new ServiceRunner(store, RandomIdSource.Secure, time, journal));
         services.AddSingleton(cache);
-        services.AddSingleton(silo => ActivatorUtilities.CreateInstance<HistoryReplicas>(silo, time));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HistoryReplicas>(provider, time));
         services.AddPlacementDirector<OnManager, OnManagerDirector>();
         services.AddSingleton(new NodeRunner(store, time));
         services.AddSingleton(new TaskRouter(store));
@@ -110,6 +118,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             await starting;
             await NoteAsync(endPoint, "", ending.Token);
             LogSiloActive(endPoint);
+            _client = host.Services.GetRequiredService<IClusterClient>();
             var waker = new Waker(
                 store,
                 new RendezvousOwnership(store.ManagerId),
@@ -173,7 +182,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             _link.AddTo(silo.Services);
             silo.ConfigureEndpoints(endPoint.Address, endPoint.Port, gatewayPort: 0, listenOnAnyHostAddress: false);
             silo.Services.AddSingleton<IMembershipTable>(new StoreMembershipTable(store));
-            AddGrains(silo.Services, store, options.TimeProvider, _cache, journal);
+            AddGrains(silo, store, options.TimeProvider, _cache, journal);
             silo.Configure<SiloConnectionOptions>(o => o.ConfigureSiloOutboundConnection(c => c.UseSwarmTls(options.Security, peers, cut)));
             ConfigureTimes(silo);
         });
@@ -240,6 +249,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
 
     private async Task StopAsync(bool isDead)
     {
+        _client = null;
         if (Interlocked.Exchange(ref _silo, null) is not { } silo)
         {
             return;

@@ -50,7 +50,10 @@ public sealed partial class ControlService
 
         var service = await services.UpdateAsync(request, context.CancellationToken);
         string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
-        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), access, VolumeWarnings.OfService(before, service) } };
+        string[] scale = request is { KeepSettings: true, Rollback: UpdateServiceRequest.Types.Rollback.None } && !Equals(request.Spec.Replicated, service.Spec.Replicated)
+            ? [$"replicas: ignored, because the service is autoscaled; it has {service.Spec.Replicated.Replicas}"]
+            : [];
+        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), access, scale, VolumeWarnings.OfService(before, service) } };
     });
 
     /// <inheritdoc />

@@ -3,11 +3,12 @@ using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Silo.Stats;
 
 namespace SwarmOrleans.Silo.Rpc;
 
 /// <summary>The dispatcher over gRPC.</summary>
-public sealed class DispatcherService(DispatcherCore core, SecurityConfig security, UsageTable usages) : Dispatcher.DispatcherBase
+public sealed class DispatcherService(DispatcherCore core, SecurityConfig security, UsageTable usages, UsageCollector collector) : Dispatcher.DispatcherBase
 {
     /// <inheritdoc />
     public override Task Session(SessionRequest request, IServerStreamWriter<SessionMessage> responseStream, ServerCallContext context) =>
@@ -29,6 +30,11 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
     public override Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context) => AgentCalls.AnswerAsync(() =>
     {
         var nodeId = CallerContext.NodeIdOf(context, security);
+        if (request.Usage is not null)
+        {
+            collector.Add(nodeId, new UsageReport { Host = request.Usage });
+        }
+
         return Task.FromResult(new HeartbeatResponse
         {
             Period = Duration.FromTimeSpan(core.Heartbeat(nodeId, request.SessionId)),

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Diagnosing;
+using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
@@ -92,6 +93,7 @@ internal sealed class AgentFleet : IAsyncDisposable
         {
             Executor = executor,
             Diagnostics = diagnostics,
+            Usage = new UsageSampler(executor, TimeProvider.System),
             Database = database,
             Managers = known,
             OnSessionMessage = renewer is null ? null : renewer.Observe,

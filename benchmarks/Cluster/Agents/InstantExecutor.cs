@@ -1,10 +1,11 @@
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Benchmarks.ClusterLoad.Agents;
 
 /// <summary>Tasks that do everything at once and run until they are stopped: what is left is the orchestrator's own time.</summary>
-internal sealed class InstantExecutor(string hostname) : IExecutor
+internal sealed class InstantExecutor(string hostname) : IExecutor, IUsageSource
 {
     public Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken) => Task.FromResult(new NodeDescription
     {
@@ -16,11 +17,16 @@ internal sealed class InstantExecutor(string hostname) : IExecutor
 
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public ITaskController CreateController(SwarmTask task, TaskFiles files) => new Controller();
+    public ITaskController CreateController(SwarmTask task, TaskFiles files) => new Controller(task.Id);
+
+    // Constant counters: managers do the same work for any values.
+    public Task<IReadOnlyDictionary<string, TaskCounters>> ReadAsync(IReadOnlyList<ContainerStatus> containers, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyDictionary<string, TaskCounters>>(
+            containers.ToDictionary(c => c.ContainerId, _ => new TaskCounters(0, 1 << 20, 0, (0, 0)) { ReadAt = TimeProvider.System.GetTimestamp() }));
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private sealed class Controller : ITaskController
+    private sealed class Controller(string id) : ITaskController
     {
         private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -40,7 +46,7 @@ internal sealed class InstantExecutor(string hostname) : IExecutor
 
         public Task RemoveAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-        public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult<ContainerStatus?>(null);
+        public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult<ContainerStatus?>(new ContainerStatus { ContainerId = id });
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -1,0 +1,97 @@
+using System.Threading.Channels;
+using Orleans;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.GrainInterfaces;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Stats;
+
+/// <summary>Validates the reports of this manager's agents, and passes them to the grains in batches. Overflow is dropped.</summary>
+public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grains, TimeProvider time)
+{
+    private const int MaxWaiting = 10_000;
+    private const int MaxCalls = 64;
+
+    // Far above any real value, and low enough that sums cannot overflow.
+    private const long MaxValue = 1L << 46;
+
+    private static readonly TimeSpan Batch = TimeSpan.FromSeconds(1);
+
+    private readonly Channel<Report> _waiting = Channel.CreateBounded<Report>(new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest });
+
+    /// <summary>The grains that hold the samples.</summary>
+    public Func<IGrainFactory?> Grains => grains;
+
+    /// <summary>Queues a report, without the tasks and routes that the node does not serve.</summary>
+    public void Add(string nodeId, UsageReport report)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        var view = store.Current;
+        var tasks = from sample in report.Tasks.DistinctBy(t => t.TaskId)
+                    let task = view.Find<SwarmTask>(sample.TaskId)
+                    where task is { ServiceId.Length: > 0 } && task.NodeId == nodeId
+                    select (task.ServiceId, new TaskSample(task.Id, PointOf(sample.Usage), sample.OomKills));
+        var isProxy = report.Requests.Count > 0 && ProxyItems.IsProxyNode(view.IngressConfig, view.Find<Node>(nodeId));
+        var requests = from counts in report.Requests
+                       where isProxy && counts is { LatencyBuckets.Count: LatencyBuckets.Count, Requests: <= MaxValue } && counts.Errors <= counts.Requests && HasRoute(view, counts)
+                       select (counts.ServiceId, new RequestSample(counts.Route, counts.CanaryId, counts.Requests, counts.Errors, [.. counts.LatencyBuckets]));
+        var host = report.Host is { } usage ? new ResourceUsage { NanoCpus = usage.NanoCpus, MemoryBytes = usage.MemoryBytes } : null;
+        _waiting.Writer.TryWrite(new Report(nodeId, PointOf(host), [.. tasks], [.. requests]));
+    }
+
+    /// <summary>Runs until cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (await _waiting.Reader.WaitToReadAsync(cancellationToken))
+        {
+            await Task.Delay(Batch, time, cancellationToken);
+            await FlushAsync(cancellationToken);
+        }
+    }
+
+    internal async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        var reports = new List<Report>();
+        while (reports.Count < MaxWaiting && _waiting.Reader.TryRead(out var report))
+        {
+            reports.Add(report);
+        }
+
+        await Parallel.ForEachAsync(CallsFor(reports), new ParallelOptions { MaxDegreeOfParallelism = MaxCalls, CancellationToken = cancellationToken }, async (call, _) => await grains.TryAsync(
+            async factory =>
+            {
+                await call(factory);
+                return true;
+            },
+            time));
+    }
+
+    private static IEnumerable<Func<IGrainFactory, Task>> CallsFor(List<Report> reports)
+    {
+        var tasks = reports.SelectMany(r => r.Tasks).ToLookup(t => t.ServiceId, t => t.Sample);
+        var requests = reports.SelectMany(r => r.Requests).ToLookup(r => r.ServiceId, r => r.Sample);
+        foreach (var id in tasks.Select(g => g.Key).Union(requests.Select(g => g.Key)))
+        {
+            yield return factory => factory.GetGrain<IServiceUsageGrain>(id).AddAsync([.. tasks[id]], [.. requests[id]]);
+        }
+
+        foreach (var report in reports)
+        {
+            yield return factory => factory.GetGrain<INodeUsageGrain>(report.NodeId).AddAsync(report.Host, Array.ConvertAll(report.Tasks, t => t.Sample));
+        }
+    }
+
+    private static bool HasRoute(StoreView view, RequestCounts counts) => view.Find<Service>(counts.ServiceId)?.ActiveSpec().Routes.Any(r => r.Name == counts.Route) == true;
+
+    private static UsagePoint? PointOf(ResourceUsage? usage) => usage is null ? null : new UsagePoint(
+        0,
+        Bounded(usage.NanoCpus),
+        Bounded(usage.MemoryBytes),
+        usage.HasReceivedBytesPerSecond ? Bounded(usage.ReceivedBytesPerSecond) : float.NaN,
+        usage.HasSentBytesPerSecond ? Bounded(usage.SentBytesPerSecond) : float.NaN);
+
+    private static long Bounded(long value) => Math.Clamp(value, 0, MaxValue);
+
+    private sealed record Report(string NodeId, UsagePoint? Host, (string ServiceId, TaskSample Sample)[] Tasks, (string ServiceId, RequestSample Sample)[] Requests);
+}
