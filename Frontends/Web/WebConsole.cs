@@ -9,6 +9,7 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
 using SwarmOrleans.Web.Actions;
+using SwarmOrleans.Web.Charts;
 using SwarmOrleans.Web.Live;
 using SwarmOrleans.Web.Pages;
 
@@ -24,9 +25,10 @@ public static class WebConsole
     /// <param name="options">Where it listens.</param>
     /// <param name="store">The manager's replica.</param>
     /// <param name="manager">The manager's control API.</param>
+    /// <param name="grains">The client of the manager's silo; null while that is down.</param>
     /// <param name="time">Clock.</param>
     /// <param name="loggers">Logs.</param>
-    public static WebApplication Build(WebConsoleOptions options, ISwarmStore store, CallInvoker manager, TimeProvider time, ILoggerFactory loggers)
+    public static WebApplication Build(WebConsoleOptions options, ISwarmStore store, CallInvoker manager, Func<IClusterClient?> grains, TimeProvider time, ILoggerFactory loggers)
     {
         ArgumentNullException.ThrowIfNull(options);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -53,7 +55,7 @@ public static class WebConsole
         var app = builder.Build();
         var clients = new SwarmClients(manager.ForwardingCaller());
         var sessions = new Sessions(store, time);
-        var pages = new PageRenderer(new PageTable(store, clients, changes, time), app.Services, loggers);
+        var pages = new PageRenderer(new PageTable(store, clients, changes, new ChartSource(grains, time), time), app.Services, loggers);
         var live = new LivePages(pages, changes, time, loggers.CreateLogger<LivePages>());
         app.Lifetime.ApplicationStopping.Register(live.Dispose);
         app.UseRouting();

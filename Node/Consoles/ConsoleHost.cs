@@ -15,7 +15,7 @@ internal sealed partial class ConsoleHost : IAsyncDisposable
 
     /// <summary>Starts it, if it is wanted.</summary>
     /// <exception cref="IOException">The port is in use.</exception>
-    public static async Task<ConsoleHost?> StartAsync(NodeOptions options, ISwarmStore store, ILoggerFactory loggers, CancellationToken cancellationToken)
+    public static async Task<ConsoleHost?> StartAsync(NodeOptions options, ISwarmStore store, Func<Orleans.IClusterClient?> grains, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         if (options.WebConsole is not { } console)
         {
@@ -23,7 +23,7 @@ internal sealed partial class ConsoleHost : IAsyncDisposable
         }
 
         var manager = UnixSocketChannel.Open(options.ControlSocket);
-        var host = new ConsoleHost(manager, Web.WebConsole.Build(console, store, manager.CreateCallInvoker(), TimeProvider.System, loggers));
+        var host = new ConsoleHost(manager, Web.WebConsole.Build(console, store, manager.CreateCallInvoker(), grains, TimeProvider.System, loggers));
         try
         {
             await host._app.StartAsync(cancellationToken);

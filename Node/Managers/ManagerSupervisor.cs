@@ -81,7 +81,7 @@ internal sealed partial class ManagerSupervisor(
         try
         {
             await using var manager = await starting;
-            await using var console = await ConsoleHost.StartAsync(options, manager.Store, loggers, serving.Token);
+            await using var console = await ConsoleHost.StartAsync(options, manager.Store, () => manager.UsageClient, loggers, serving.Token);
             managers.Local = new LocalManager(options.ControlSocket, options.AdvertiseRemoteApi.ToString(), () => manager.IsServing, options.ListenRemoteApi);
             local.Manager = manager.Api;
             _settled.TrySetResult();

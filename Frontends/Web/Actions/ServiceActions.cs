@@ -28,6 +28,7 @@ internal sealed class ServiceActions(SwarmClients swarm, ISwarmStore store)
             "image" when service.Spec.Task?.Container is not null => Update(service, $"update {name} to image {to}", spec => spec.Task.Container.Image = to),
             "restart" => Update(service, $"restart the tasks of {name}", spec => spec.Task.ForceUpdate++),
             "rollback" => Update(service, $"roll {name} back", _ => { }, Rollback.Previous),
+            "promote" when service.Canary is not null => Promote(service, $"promote the canary of {name}"),
             "remove" => Remove(service, $"remove {name}"),
             _ => null,
         };
@@ -74,6 +75,16 @@ internal sealed class ServiceActions(SwarmClients swarm, ISwarmStore store)
             }
         }
     }
+
+    private OperatorAction Promote(Service service, string what) => new()
+    {
+        What = what,
+        Note = $"A rolling update replaces every replica with a task of {service.Spec.Task.Container?.Image}.",
+        ServiceId = service.Id,
+        Next = $"/services/{service.Id}",
+        Version = service.SpecVersion.Index,
+        DoAsync = cancellationToken => UpdateAsync(service, new UpdateServiceRequest { ServiceId = service.Id, Rollout = RolloutAction.Promote }, cancellationToken),
+    };
 
     private OperatorAction Remove(Service service, string what) => new()
     {

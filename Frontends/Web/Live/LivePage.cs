@@ -71,7 +71,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
                 var seen = changes.Count;
                 var begin = time.GetTimestamp();
                 var content = await MakeAsync(cancellationToken);
-                var refreshAfter = hasChanged || content is not { RefreshesOnce: true } ? content?.RefreshAfter : null;
+                var refreshAfter = (hasChanged ? content?.RefreshAfterChange : null) ?? content?.RefreshAfter;
                 var pause = time.GetElapsedTime(begin) * PauseForWork;
                 pause = pause < ShortestPause ? ShortestPause : pause > LongestPause ? LongestPause : pause;
                 var changed = changes.AfterAsync(seen);

@@ -20,6 +20,6 @@ internal sealed record PageContent(string Title, Type Component, Dictionary<stri
     /// <summary>When to render again without a change; null for never.</summary>
     public TimeSpan? RefreshAfter { get; init; }
 
-    /// <summary>Only once after each change: what is told about it comes a little later.</summary>
-    public bool RefreshesOnce { get; init; }
+    /// <summary>An earlier refresh after each change, for events that are recorded a little later.</summary>
+    public TimeSpan? RefreshAfterChange { get; init; }
 }

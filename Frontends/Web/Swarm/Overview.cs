@@ -52,7 +52,10 @@ public sealed class Overview
         }
 
         services.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
-        var sorted = nodes.Values.OrderByDescending(n => n.IsManager).ThenBy(n => n.Name, StringComparer.Ordinal).ToList();
+
+        // Among hundreds of nodes, those that are down must be near the top. node-2 comes before node-10.
+        var sorted = nodes.Values.OrderByDescending(n => n.IsManager).ThenByDescending(n => n.IsDown)
+            .ThenBy(n => n.Name.AsSpan().TrimEnd("0123456789").ToString(), StringComparer.Ordinal).ThenBy(n => n.Name.Length).ThenBy(n => n.Name, StringComparer.Ordinal).ToList();
         return new Overview { Nodes = sorted, Services = services, Tasks = all, Alerts = [.. AlertsOf(view, leader, sorted, services, now).Take(MaxAlerts)] };
     }
 

@@ -10,6 +10,9 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
 
     public string Name => service.Spec.Annotations.Name;
 
+    /// <summary>Its stack or Compose project; empty for none.</summary>
+    public string Stack => service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
+
     /// <summary>Without those that are to stop, as one on a node that is down.</summary>
     public ulong Running => (ulong)Tasks[TaskCondition.Running];
 
@@ -30,7 +33,7 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     /// <summary>The operation in progress, or the reason it is blocked; empty if there is none.</summary>
     public string Doing => service.PendingDelete ? "is being removed" : service.DependencyWait?.Message ?? service.UpdateStatus?.State switch
     {
-        UpdateState.Updating => "is being updated",
+        UpdateState.Updating => service.Canary is null ? "is being updated" : $"canary at {service.CanaryPercent()}%",
         UpdateState.Paused => "update paused",
         UpdateState.RollbackStarted => "is being rolled back",
         UpdateState.RollbackPaused => "rollback paused",

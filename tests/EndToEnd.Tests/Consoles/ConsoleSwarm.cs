@@ -72,7 +72,7 @@ public sealed class ConsoleSwarm : IAsyncLifetime
     internal Task CreateAsync(string name, int tasks, string command, params string[] arguments) => DoAsync(
     [
         "service", "create", "--name", name, "--image", $"registry.example/{name}:1.4", "--replicas", tasks.ToString(CultureInfo.InvariantCulture),
-        "--command", command, .. arguments.SelectMany(a => new[] { "--args", a }),
+        "--label", "com.docker.stack.namespace=store", "--command", command, .. arguments.SelectMany(a => new[] { "--args", a }),
     ]);
 
     /// <summary>A new browser, in which nobody has logged in, at a manager's login page.</summary>

@@ -51,19 +51,34 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.FollowAsync("Swarm");
         await visit.FollowAsync("web");
         await visit.ShowsAsync("Service events");
+        await visit.ChartsAsync("Memory [0-9.]+ MiB");
         await visit.Page.ClickAsync("details.log summary");
         await visit.ShowsAsync(ConsoleSwarm.LogLine);
+        await visit.Page.EvaluateExpressionAsync("scrollTo(0, 0)");
         await visit.PictureAsync("console-service.png");
         await visit.FitsOnAPhoneAsync();
         Assert.Equal("web · SwarmOrleans", await visit.Page.GetTitleAsync());
+
+        await visit.Page.TypeAsync("[type=search]", "WEB.2");
+        await Task.WhenAll(visit.Page.WaitForNavigationAsync(), visit.Page.Keyboard.PressAsync("Enter"));
+        await visit.FitsOnAPhoneAsync();
+        await visit.FollowAsync("web.2");
+        await visit.ChartsAsync("Memory [0-9.]+ MiB");
 
         // What the machine uses is asked of its agent.
         await visit.FollowAsync("Swarm");
         await visit.FollowAsync("m1");
         await visit.ShowsAsync("in use");
+        await visit.ChartsAsync("CPU [0-9.]+%");
         await visit.PictureAsync("console-node.png");
         await visit.FitsOnAPhoneAsync();
 
+        await visit.FollowAsync("Routes");
+        await visit.ShowsAsync("The ingress proxy is off");
+        await visit.FitsOnAPhoneAsync();
+        await visit.FollowAsync("Volumes");
+        await visit.ShowsAsync("Local volumes");
+        await visit.FitsOnAPhoneAsync();
         await visit.FollowAsync("Secrets and configs");
         await visit.ShowsAsync("db-password");
         await visit.FitsOnAPhoneAsync();

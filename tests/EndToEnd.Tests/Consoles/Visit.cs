@@ -31,6 +31,17 @@ internal sealed class Visit(IBrowserContext context, IPage page, string? picture
     /// <summary>Waits until the page no longer shows that text.</summary>
     public Task HidesAsync(string text) => page.WaitForFunctionAsync("text => document.body && !document.body.innerText.includes(text)", WaitOptions, text);
 
+    /// <summary>Waits until the chart has a visible line and its caption matches.</summary>
+    public Task ChartsAsync(string caption) => page.WaitForFunctionAsync(
+        """
+        (caption, width) => [...document.querySelectorAll('figure')].some(chart =>
+            new RegExp(caption).test(chart.querySelector('figcaption').innerText.replace(/\s+/g, ' '))
+            && [...chart.querySelectorAll('path')].some(line => line.getBBox().width > width && getComputedStyle(line).stroke !== 'none'))
+        """,
+        WaitOptions,
+        caption,
+        pictures is null ? 0 : 70);
+
     /// <summary>Follows the link with that text, once it is there.</summary>
     public async Task FollowAsync(string link)
     {

@@ -53,7 +53,7 @@ public abstract class ConsoleWorld : IAsyncLifetime
             World.Services, World.Rollouts, World.Tasks, World.Nodes, World.Clusters, World.Networks, World.Secrets, World.Configs, World.Volumes,
             World.Extensions, World.Resources);
         var manager = new LoopbackInvoker(new AccessService(Tokens), new HistoryService(World.Store, new HistoryCache(), Journal, () => null, World.Time), control, new ExplainerService(World.Explanations, _planner));
-        _console = WebConsole.Build(new WebConsoleOptions(new IPEndPoint(IPAddress.Loopback, 0), null), World.Store, manager, TimeProvider.System, NullLoggerFactory.Instance);
+        _console = WebConsole.Build(new WebConsoleOptions(new IPEndPoint(IPAddress.Loopback, 0), null), World.Store, manager, () => null, TimeProvider.System, NullLoggerFactory.Instance);
         await _console.StartAsync(Stop);
         Address = new Uri(_console.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single());
     }

@@ -23,6 +23,16 @@ public sealed class SwarmPageTests : ConsoleWorld
     }
 
     [Fact]
+    public async Task Services_AreGroupedByStack_AndNodesAreInNumericOrder()
+    {
+        await World.CreateServiceAsync("alone");
+        await World.CreateServiceAsync("shop_web", s => s.Annotations.Labels["com.docker.stack.namespace"] = "shop");
+        await World.CreateAsync(NodeOf("n1", "node-10"), NodeOf("n2", "node-2"));
+
+        Assert.Matches("(?s)>shop <.*>shop_web<.*>No stack <.*>alone<.*>node-2<.*>node-10<", await PageAsync((await LogInAsync()).Browser, "/"));
+    }
+
+    [Fact]
     public async Task TextOfUsers_StaysText()
     {
         const string Markup = "<img src=x onerror=alert(1)>";

@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Text;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Web.Charts;
+
+/// <summary>One line of a chart: values by their age in seconds, oldest first. NaN is a gap.</summary>
+public sealed record ChartLine(string Name, IReadOnlyList<(long Age, double Value)> Points)
+{
+    /// <summary>NaN unless the newest point is recent.</summary>
+    public double Current => Points is [.., var last] && last.Age <= UsageSampling.MaxAge.TotalSeconds ? last.Value : double.NaN;
+}
+
+/// <summary>The geometry of a line chart, in a box of 100 by 100.</summary>
+public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] lines)
+{
+    private static readonly int[] Spans = [1, 2, 5, 10, 15];
+
+    public string Title => title;
+
+    public ChartUnit Unit => unit;
+
+    public IReadOnlyList<ChartLine> Lines => lines;
+
+    public bool HasValues => lines.Any(l => l.Points.Any(p => double.IsFinite(p.Value)));
+
+    /// <summary>The width of the time axis, which grows with the data.</summary>
+    public int Minutes { get; } = Spans.FirstOrDefault(minutes => lines.All(l => l.Points.All(p => p.Age <= minutes * 60)), Spans[^1]);
+
+    /// <summary>The top of the value axis, which starts at zero.</summary>
+    public double Top { get; } = unit.RoundUp(lines.SelectMany(l => l.Points).Select(p => p.Value).Where(double.IsFinite).DefaultIfEmpty().Max());
+
+    /// <summary>SVG path data. Missing samples break the line, and a lone one is a dot.</summary>
+    public string PathOf(ChartLine line)
+    {
+        ArgumentNullException.ThrowIfNull(line);
+        var (path, previous) = (new StringBuilder(), (long?)null);
+        foreach (var (age, value) in line.Points.Where(p => double.IsFinite(p.Value) && p.Age <= Minutes * 60))
+        {
+            var point = string.Create(CultureInfo.InvariantCulture, $"{100 - (Math.Max(0, age) * 100.0 / (Minutes * 60)):0.#} {100 - (value * 100 / Top):0.#}");
+            path.Append(previous - age <= UsageSampling.MaxAge.TotalSeconds ? $"L{point}" : $"M{point}h0");
+            previous = age;
+        }
+
+        return path.ToString();
+    }
+}

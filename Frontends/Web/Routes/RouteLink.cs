@@ -1,0 +1,9 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Web.Routes;
+
+/// <summary>The address of a route's page.</summary>
+internal static class RouteLink
+{
+    public static string Of(ServiceRoute route) => $"/routes/{route.Host}{(route.Path.Length > 0 ? $"?path={Uri.EscapeDataString(route.Path)}" : "")}";
+}
