@@ -90,12 +90,12 @@ public sealed class SwarmctlCommand
 
             return await parsed.InvokeAsync(configuration);
         }
-        catch (RpcException e)
+        catch (Exception e) when (e is RpcException or Contracts.NodeStreamException)
         {
             await _globals.Error.WriteLineAsync($"Error: {_globals.Manager.Describe(e)}");
             return Failure;
         }
-        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException or Contracts.NodeStreamException)
+        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException)
         {
             await _globals.Error.WriteLineAsync($"Error: {e.Message}");
             return Failure;

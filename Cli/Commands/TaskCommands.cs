@@ -41,7 +41,8 @@ internal static class TaskCommands
             foreach (var task in tasks)
             {
                 var node = globals.ShowsIds(result) ? task.NodeId : nodes.GetValueOrDefault(task.NodeId, task.NodeId);
-                table.Add(task.Id, task.ServiceAnnotations is { Name.Length: > 0 } service ? $"{service.Name}.{task.Slot}" : "-", Text.Of(task.DesiredState), Text.WithAge(task.Status, now), node);
+                var name = task.ServiceAnnotations is not { Name.Length: > 0 } service ? "-" : task.Spec?.OneOff is null ? $"{service.Name}.{task.Slot}" : $"{service.Name}.run";
+                table.Add(task.Id, name, Text.Of(task.DesiredState), Text.WithAge(task.Status, now), node);
             }
 
             table.WriteTo(globals.Output);

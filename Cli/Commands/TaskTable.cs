@@ -26,7 +26,7 @@ internal static class TaskTable
             [
                 task.Id,
                 task.ServiceAnnotations?.Name ?? "",
-                task.Slot == 0 ? "" : task.Slot.ToString(CultureInfo.InvariantCulture),
+                task.Spec?.OneOff is not null ? "run" : task.Slot == 0 ? "" : task.Slot.ToString(CultureInfo.InvariantCulture),
                 task.Spec?.Container?.Image ?? "",
                 Text.Of(task.DesiredState),
                 Text.WithAge(task.Status, now) + (task.Status?.Err is { Length: > 0 } error ? $": {error}" : ""),

@@ -47,8 +47,16 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
         return _connected.Value.Manager;
     }
 
-    /// <summary>The user's message for a failed call.</summary>
-    public string Describe(RpcException e) => (e.Status.DebugException?.GetBaseException().Message, _context) switch
+    /// <summary>The user's message for a failed call or stream.</summary>
+    public string Describe(Exception e) => e switch
+    {
+        RpcException rpc => DescribeCall(rpc),
+        Contracts.NodeStreamException { IsTransient: true, InnerException: RpcException } when _context is { IsSsh: false } =>
+            $"{e.Message.TrimEnd('.')}; the manager may have stopped or lost quorum, or the login was revoked",
+        _ => e.Message,
+    };
+
+    private string DescribeCall(RpcException e) => (e.Status.DebugException?.GetBaseException().Message, _context) switch
     {
         ({ } cause, { } context) when e.StatusCode is StatusCode.Unavailable or StatusCode.Internal => $"cannot reach a manager of context {context.Name}: {cause}",
         ({ } cause, _) when e.StatusCode == StatusCode.Unavailable =>

@@ -41,7 +41,7 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
                 await WarnAsync(warning);
             }
 
-            await RelayAsync(task, request, client, cancellationToken);
+            await LoopGroup.RunAsync(cancellationToken, stop => RelayAsync(task, request, client, stop), stop => _oneOffs.WatchServiceAsync(task.Spec.OneOff.ServiceId, stop));
         }
         finally
         {

@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Loops;
 
-/// <summary>Removes one-off tasks whose service is gone, or whose client's manager has restarted, left or become unreachable.</summary>
+/// <summary>Removes one-off tasks whose client's manager has restarted, left or become unreachable.</summary>
 public sealed class OneOffReaperLoop(ISwarmStore store, Func<string, bool> isReachable, TimeProvider time) : ILeaderLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -25,6 +25,6 @@ public sealed class OneOffReaperLoop(ISwarmStore store, Func<string, bool> isRea
         }
     }
 
-    private bool IsAbandoned(StoreView view, OneOffRun run) => view.Find<Service>(run.ServiceId) is not { PendingDelete: false }
-        || view.Find<Manager>(run.ManagerId) is not { } manager || manager.BootId != run.ManagerBootId || (manager.Id != store.ManagerId && !isReachable(manager.Addr));
+    private bool IsAbandoned(StoreView view, OneOffRun run) =>
+        view.Find<Manager>(run.ManagerId) is not { } manager || manager.BootId != run.ManagerBootId || (manager.Id != store.ManagerId && !isReachable(manager.Addr));
 }

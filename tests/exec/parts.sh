@@ -38,7 +38,10 @@ part_postgres() {
     is "it is no backend of the service" "$(ctl $context run shop_db sh -c 'busybox sleep 2; busybox nslookup -type=a tasks.shop_db' 2> /dev/null | grep -c '^Name:')" 1
     until_true 60 "its container is removed" one_offs 0
     is "it made no claim" "$(swarm volume ls --local)" "$claims"
-    ctl $context compose down -v > /dev/null 2>&1
+    background $context run shop_db sh -c 'trap exit HUP; echo open; busybox sleep 777 & wait'
+    until_true 60 "another one runs" client_says open
+    ctl $context compose down -v > "$lab/down.log" 2>&1 || { cat "$lab/down.log"; return 1; }
+    until_true 30 "compose down ends it" client_says 'the service was removed'
   done
 }
 sql() { on "$user" psql -h 127.0.0.1 -p 15432 -U postgres -qAtc "$1"; }

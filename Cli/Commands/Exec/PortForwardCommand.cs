@@ -82,7 +82,7 @@ internal sealed class PortForwardCommand(GlobalOptions globals, ParseResult resu
             socket.Close(0);
             if (e is NodeStreamException or RpcException)
             {
-                globals.Error.WriteLine($"Warning: connection to {target}:{port} failed: {(e is RpcException rpc ? globals.Manager.Describe(rpc) : e.Message)}");
+                globals.Error.WriteLine($"Warning: connection to {target}:{port} failed: {globals.Manager.Describe(e)}");
             }
         }
 

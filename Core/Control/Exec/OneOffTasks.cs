@@ -68,6 +68,17 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
         throw UseCaseException.Precondition("the task was removed before it started");
     }
 
+    /// <summary>Runs until cancelled, or throws once the service is removed.</summary>
+    public async Task WatchServiceAsync(string serviceId, CancellationToken cancellationToken)
+    {
+        while (store.Current.Find<Service>(serviceId) is { PendingDelete: false })
+        {
+            await time.DelayAsync(TimeSpan.FromMilliseconds(200), cancellationToken);
+        }
+
+        throw UseCaseException.Precondition("the service was removed");
+    }
+
     /// <summary>Raises the desired state, if the task exists. Retries through elections and a lost quorum.</summary>
     public async Task AdvanceAsync(string id, TaskState desired, CancellationToken cancellationToken)
     {

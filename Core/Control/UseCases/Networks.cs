@@ -109,7 +109,7 @@ public sealed class Networks(ISwarmStore store, IIdSource ids)
     }
 
     private static bool IsOfRemovedService(StoreView view, SwarmTask task) =>
-        task.ServiceId.Length > 0 && view.Find<Service>(task.ServiceId) is not { PendingDelete: false };
+        (task.Spec?.OneOff?.ServiceId ?? task.ServiceId) is { Length: > 0 } id && view.Find<Service>(id) is not { PendingDelete: false };
 
     private static Network Find(StoreView view, string id) =>
         id.Length == 0 ? throw UseCaseException.Invalid("network_id is required") : view.Find<Network>(id) ?? throw UseCaseException.NotFound("network", id);

@@ -28,7 +28,7 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     /// <summary>As <c>web.3</c>, or <c>agent.worker-1</c> for a service with one task a node.</summary>
     public static string NameOf(SwarmTask task, StoreView view)
     {
-        var place = task.Slot > 0 ? task.Slot.ToString(CultureInfo.InvariantCulture) : view.Find<Node>(task.NodeId)?.DisplayName() ?? task.NodeId;
+        var place = task.Spec?.OneOff is not null ? "run" : task.Slot > 0 ? task.Slot.ToString(CultureInfo.InvariantCulture) : view.Find<Node>(task.NodeId)?.DisplayName() ?? task.NodeId;
         var service = task.ServiceAnnotations?.Name is { Length: > 0 } name ? name : "task";
         return place.Length == 0 ? service : $"{service}.{place}";
     }
