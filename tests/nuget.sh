@@ -46,4 +46,8 @@ for _ in $(seq 300); do
 done
 [ "$(dotnet "$work/bin/Sample.dll")" = hello ] || { cat "$work/log"; echo 'nuget: the sample has not said hello' >&2; exit 1; }
 "$work/tools/swarmctl" service ls | grep -q hello && { echo 'nuget: the sample has not removed its service' >&2; exit 1; }
+"$work/tools/swarmctl" login create sample -d "$work/login" > /dev/null
+sed -i "s|new SwarmClient()|new SwarmClient([\"127.0.0.1:24242\"], \"$work/login\")|" "$work/sample/Program.cs"
+(cd "$work" && dotnet build sample -v q -nologo -o "$work/bin")
+[ "$(SWARM_SOCKET=$work/none dotnet "$work/bin/Sample.dll")" = hello ] || { echo 'nuget: the sample fails over mTLS' >&2; exit 1; }
 echo 'the packages install and work'

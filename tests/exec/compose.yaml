@@ -2,6 +2,7 @@ name: shop
 services:
   db:
     image: real
+    pull_policy: never
     user: postgres
     command: [/bin/sh, /start.sh]
     stop_signal: SIGINT
