@@ -101,7 +101,7 @@ public static class SwarmBuilderExtensions
     }
 
     // All are held at once, so that they differ.
-    private static List<int> FreePorts(int count)
+    internal static List<int> FreePorts(int count)
     {
         var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
         listeners.ForEach(l => l.Start());

@@ -36,7 +36,7 @@ public sealed class SwarmNodeResource : ExecutableResource
     /// <summary>It is a member already, of the cluster that it has its certificate from.</summary>
     internal bool HasJoined => File.Exists(Path.Combine(StateDirectory, "certificates", "swarm-node.crt"));
 
-    /// <summary>Finds its process: the one with an argument that is its directory.</summary>
+    /// <summary>Finds its process: the one with its directory after <c>-d</c>, unlike its ingress proxy and network daemon.</summary>
     /// <exception cref="InvalidOperationException">It does not run.</exception>
     internal int FindProcess()
     {
@@ -44,7 +44,7 @@ public sealed class SwarmNodeResource : ExecutableResource
         {
             try
             {
-                if (int.TryParse(Path.GetFileName(process), out var id) && File.ReadAllText($"{process}/cmdline").Split('\0').Contains(StateDirectory))
+                if (int.TryParse(Path.GetFileName(process), out var id) && File.ReadAllText($"{process}/cmdline").Contains($"\0-d\0{StateDirectory}\0", StringComparison.Ordinal))
                 {
                     return id;
                 }

@@ -14,7 +14,7 @@ public sealed class LocalSwarmTests
         await application.ResourceNotifications.WaitForResourceHealthyAsync("swarm", cancellationToken);
         var swarm = builder.Resources.OfType<SwarmResource>().Single();
 
-        Assert.Contains("with 3 tasks", (await DoAsync(application, "run-demo")).Message, StringComparison.Ordinal);
+        Assert.Contains("with 3 tasks at http://demo.localhost:", (await DoAsync(application, "run-demo")).Message, StringComparison.Ordinal);
         Assert.Contains("was killed", (await DoAsync(application, "kill-leader")).Message, StringComparison.Ordinal);
 
         // The swarm's socket leads to another manager, and that one takes writes.

@@ -61,6 +61,10 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
         return status is null ? null : (status.DesiredTasks, status.RunningTasks);
     }
 
+    /// <summary>Whether tasks are processes; null if no manager responds.</summary>
+    public async Task<bool?> RunsProcessesAsync(CancellationToken cancellationToken) =>
+        (await AskAsync(async (manager, options) => await manager.ListNodesAsync(new ListNodesRequest(), options), cancellationToken))?.Nodes.Any(n => n.Description.RunsProcesses());
+
     /// <summary>Closes the connections.</summary>
     public void Dispose()
     {

@@ -14,8 +14,8 @@ internal static class SwarmCommands
         .WithCommand(
             "run-demo",
             "Run demo service",
-            context => DemoService.RunAsync(swarmctl, client, context.CancellationToken),
-            new CommandOptions { IconName = "Play", Description = $"Creates the service {DemoService.Name} with three tasks.", IsHighlighted = true })
+            context => DemoService.RunAsync(swarm.Resource, swarmctl, client, context.CancellationToken),
+            new CommandOptions { IconName = "Play", Description = $"Creates the service {DemoService.Name} with three tasks and a route.", IsHighlighted = true })
         .WithCommand(
             "scale",
             "Scale service",
