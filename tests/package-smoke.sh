@@ -42,6 +42,13 @@ get() { curl -fsSL --noproxy '*' --max-time 60 "$@"; }
 prints 1 shop_web get --unix-socket "$work/docker.sock" http://localhost/services || fail 'Docker API'
 prints 1 '<html' get http://127.0.0.1:4280/login || fail 'web console'
 prints 1 '^swarm_manager_leader' get http://127.0.0.1:9324/metrics || fail 'metrics'
+echo routed > "$work/index.html"
+swarmctl ingress enable > /dev/null || fail 'ingress proxy'
+swarmctl ingress ca > "$work/ca.pem"
+swarmctl service create --name page --image none --route page.localhost:8080 --command busybox --args httpd --args -fp8080 --workdir "$work" > /dev/null
+await 'a route, through its redirect to HTTPS' prints 1 routed get --cacert "$work/ca.pem" --connect-to ::127.0.0.1: http://page.localhost
+await 'the metrics of the route' prints 1 '^swarm_route_requests_total.*page.localhost' get http://127.0.0.1:9324/metrics
+prints 0 root ps -o user= -p "$(cat "$work/new/worker/proxy.pid")" || fail 'the ingress proxy runs as root'
 stop
 echo 'ok: new swarm'
 

@@ -19,7 +19,7 @@ internal sealed class RouteMetrics : IDisposable
     public RouteMetrics(ProxyConfig config, Func<bool> isUp)
     {
         _config = config;
-        _meter.CreateObservableGauge("swarm.ingress.up", () => isUp() ? 1 : 0, description: "1 while this node's ingress proxy serves");
+        _meter.CreateObservableGauge("swarm.ingress.up", () => isUp() ? 1 : 0, "{proxy}", "1 while this node's ingress proxy serves");
         _requests = _meter.CreateCounter<long>("swarm.route.requests", "{request}", "Requests for a route's tasks");
         _errors = _meter.CreateCounter<long>("swarm.route.errors", "{request}", "Those with a 5xx response");
 

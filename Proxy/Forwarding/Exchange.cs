@@ -51,20 +51,29 @@ internal sealed class Exchange(Route route, string target, ClientInfo client, Ti
         ForwardingHeaders.Set(proxyRequest.Headers, httpContext.Request, client, route.Spec);
     }
 
-    public override ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
+    public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
     {
-        if (proxyResponse is not null)
+        if (proxyResponse is null)
         {
-            _hasResponse = true;
-            Count((int)proxyResponse.StatusCode);
-            var headers = httpContext.Response.Headers;
-            if (route.Spec.Sticky && _cookie != _backend!.Token)
-            {
-                headers.SetCookie = $"{route.CookieName}={_backend.Token}; Path=/; HttpOnly; SameSite=Lax{(client.IsHttps ? "; Secure" : "")}";
-            }
+            return false;
         }
 
-        return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        _hasResponse = true;
+        Count((int)proxyResponse.StatusCode);
+        await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        var response = httpContext.Response;
+        if (route.Spec.Sticky && _cookie != _backend!.Token)
+        {
+            response.Headers.Append("Set-Cookie", $"{route.CookieName}={_backend.Token}; Path=/; HttpOnly; SameSite=Lax{(client.IsHttps ? "; Secure" : "")}");
+        }
+
+        // YARP sends headers with the first bytes of the body, and a stream's client may wait for them long before that.
+        if (response.ContentType?.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase) == true || (IsGrpc(httpContext.Request) && response.Headers.GrpcStatus.Count == 0))
+        {
+            await response.Body.FlushAsync(cancellationToken);
+        }
+
+        return true;
     }
 
     private static ForwarderRequestConfig ConfigOf(Version version) =>

@@ -25,3 +25,15 @@ tests:
         exp_samples:
           - { labels: '{instance="old"}', value: 1 }
           - { labels: '{instance="missing"}', value: 1 }
+  - name: certificates are fresh, expiring or missing
+    interval: 1m
+    input_series:
+      - { series: 'swarm_route_certificate_expiry_seconds{Host="fresh"}', values: 864000x20 }
+      - { series: 'swarm_route_certificate_expiry_seconds{Host="expiring"}', values: 86400x20 }
+      - { series: 'swarm_route_certificate_expiry_seconds{Host="missing"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count by (Host) (ALERTS{alertname="SwarmRouteCertificateExpires", alertstate="firing"})
+        eval_time: 19m
+        exp_samples:
+          - { labels: '{Host="expiring"}', value: 1 }
+          - { labels: '{Host="missing"}', value: 1 }

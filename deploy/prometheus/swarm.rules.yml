@@ -63,3 +63,17 @@ groups:
         annotations:
           summary: "The swarm's data has {{ $value | humanizePercentage }} of its limit"
           description: At the limit, new objects are refused. Remove what is no longer needed, or raise it with swarmctl cluster update default --data-limit.
+      - alert: SwarmRouteCertificateExpires
+        expr: max by (Host) (swarm_route_certificate_expiry_seconds) - time() < 7 * 86400
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate for {{ $labels.Host }} is missing or expires within a week"
+          description: swarmctl route ls shows the last error.
+      - alert: SwarmIngressProxyDown
+        expr: swarm_ingress_up == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The ingress proxy on {{ $labels.instance }} does not serve"
+          description: swarmctl ingress inspect shows why.

@@ -94,7 +94,7 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
         try
         {
-            var pem = secret.Spec.Data.ToStringUtf8();
+            var pem = ServerCertificate.Normalize(secret.Spec.Data.Span);
             var certificate = ServerCertificate.Parse(pem, pem);
             return certificate.NotAfter > time.GetUtcNow()
                 ? new SecretCertificate { SecretId = secret.Id, SecretName = name, Names = { certificate.Names }, NotAfter = certificate.NotAfter.ToTimestamp() }

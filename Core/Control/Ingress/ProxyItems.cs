@@ -4,6 +4,7 @@ using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Security;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -35,9 +36,9 @@ public static class ProxyItems
                 Service = new ProxyService { Name = service.Spec.Annotations.Name, Routes = { routes }, CanaryPercent = service.CanaryPercent() },
             }),
             SwarmTask task when BackendOf(view, task) is { } backend => new ProxyItem { Id = task.Id, Backend = backend },
-            HostCertificate { Chain.Length: > 0 } issued => Shared.GetValue(issued, _ => Certificate(issued.Id, [issued.Id], ByteString.CopyFromUtf8($"{issued.Chain}\n{issued.Key}"), 0)),
+            HostCertificate { Chain.Length: > 0 } issued => Shared.GetValue(issued, _ => Certificate(issued.Id, [issued.Id], $"{issued.Chain}\n{issued.Key}", 0)),
             Secret secret when view.IngressConfig?.SecretCertificates.FirstOrDefault(c => c.SecretId == secret.Id) is { } own =>
-                Certificate(secret.Id, own.Names, secret.Spec.Data, own.NotAfter.Seconds),
+                Certificate(secret.Id, own.Names, ServerCertificate.Normalize(secret.Spec.Data.Span), own.NotAfter.Seconds),
             _ => null,
         };
     }
@@ -53,8 +54,9 @@ public static class ProxyItems
         }
 
         var isOverlay = transport == RouteTransport.Overlay;
+        var isMapped = !isOverlay && !node.Description.RunsProcesses() && !task.Networks.Any(n => n.Network.DriverName() == NetworkFacts.Host);
         var address = isOverlay ? task.Networks.FirstOrDefault(n => n.Network.IsIngress())?.Addresses.FirstOrDefault()?.Split('/')[0] : view.Find<Manager>(node.Id)?.Addr ?? node.Status.Addr;
-        return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(service, task, isOverlay) is not { } ports ? null : new ProxyBackend
+        return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(service, task, isMapped) is not { } ports ? null : new ProxyBackend
         {
             ServiceId = service.Id,
             Address = endpoint.Address.ToString(),
@@ -65,8 +67,8 @@ public static class ProxyItems
         };
     }
 
-    // Null while a host port is unknown.
-    private static Dictionary<uint, uint>? PortsOf(Service service, SwarmTask task, bool isOverlay)
+    // Null if a container has not published one of the ports: at its node's address, that is another program's.
+    private static Dictionary<uint, uint>? PortsOf(Service service, SwarmTask task, bool isMapped)
     {
         // An update may change the image and its port together: each task keeps the port of its own version.
         var own = service.PreviousSpec is { } previous && !previous.Routes.Equals(service.Spec.Routes) && !NormalSpec.Equal(task.Spec, service.Spec.Task) ? previous : service.Spec;
@@ -74,8 +76,7 @@ public static class ProxyItems
         foreach (var route in RoutesOf(service).DistinctBy(r => r.TargetPort))
         {
             var target = (own.Routes.FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
-            var published = isOverlay ? [] : (task.Status.PortStatus?.Ports ?? []).Concat(task.Endpoint.Spec.Ports);
-            ports[route.TargetPort] = published.FirstOrDefault(p => RouteSettings.IsOnHost(p) && p.TargetPort == target)?.PublishedPort ?? target;
+            ports[route.TargetPort] = isMapped ? task.Status.PortStatus?.Ports.FirstOrDefault(p => RouteSettings.IsOnHost(p) && p.TargetPort == target)?.PublishedPort ?? 0 : target;
         }
 
         return ports.Values.Any(p => p is 0 or > ushort.MaxValue) ? null : ports.Where(p => p.Key != p.Value).ToDictionary();
@@ -90,6 +91,6 @@ public static class ProxyItems
         AcmeThumbprint = config.AcmeThumbprint,
     };
 
-    private static ProxyItem Certificate(string id, IEnumerable<string> names, ByteString pem, long priority) =>
-        new() { Id = id, Certificate = new ProxyCertificate { Names = { names }, Pem = pem, Priority = priority } };
+    private static ProxyItem Certificate(string id, IEnumerable<string> names, string pem, long priority) =>
+        new() { Id = id, Certificate = new ProxyCertificate { Names = { names }, Pem = ByteString.CopyFromUtf8(pem), Priority = priority } };
 }

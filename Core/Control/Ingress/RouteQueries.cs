@@ -47,7 +47,9 @@ public static class RouteQueries
     public static IEnumerable<string> WarningsOf(StoreView view, ServiceSpec? spec)
     {
         ArgumentNullException.ThrowIfNull(view);
-        return spec is not { Routes.Count: > 0 } ? []
+        var label = SettingRows.Route.Labels[0].Key;
+        return spec?.Task?.Container?.Labels.ContainsKey(label) == true ? [$"{spec.Annotations.Name}: {label} has no effect as a container label; put it under deploy.labels"]
+            : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
             : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null).OfType<string>();
     }

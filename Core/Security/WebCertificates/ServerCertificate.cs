@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace SwarmOrleans.Security;
 
@@ -34,6 +35,9 @@ public sealed record ServerCertificate(IReadOnlyList<string> Names, DateTimeOffs
             throw new CryptographicException("the key does not match the certificate", e);
         }
     }
+
+    /// <summary>Starts each block on a new line. A block after a byte order mark, or joined to the previous one, would be ignored.</summary>
+    public static string Normalize(ReadOnlySpan<byte> pem) => Encoding.UTF8.GetString(pem).Replace("\uFEFF", "", StringComparison.Ordinal).Replace("-----BEGIN", "\n-----BEGIN", StringComparison.Ordinal);
 
     /// <summary>Every certificate in a PEM text.</summary>
     public static X509Certificate2Collection ReadAll(string pem)

@@ -53,7 +53,8 @@ public abstract class CommandLineTest : IAsyncDisposable
         using var planner = new ServicePlanner(World.Store, new RandomIdSource(new Random(3)), World.Time);
         var explainer = new ExplainerService(World.Explanations, planner);
         var stacks = new StackService(new StackDeployments(World.Store, _stackIds, World.Time), new StackRemovals(World.Store), planner);
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, stacks, Logs, Directories) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), null!);
+        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, stacks, ingress, Logs, Directories) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.AutomaticBackups;
@@ -36,6 +37,7 @@ public sealed partial class TelemetryPageTests
         await using var test = TestStore.Create();
         await test.CreateAsync(new Node { Id = "n" });
         using var gauges = new ManagerGauges(test.Store);
+        using var routes = new RouteMetrics(new ProxyConfig(), () => true);
         using var backups = new BackupLoop(test.Store, new BackupDirectory("", ""), TimeProvider.System, NullLogger<BackupLoop>.Instance).CreateGauges();
         using var usage = UsageMetrics.Create(new UsageSampler(null!, TimeProvider.System));
         ManagerInstruments.SessionJoins.Add(0);

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# Compares the ingress proxy with Traefik, Caddy and nginx over TLS, in a private network namespace. As root; needs those three, wrk, curl and openssl.
+#   benchmarks/routes.sh [ROUNDS [SECONDS]]
+# The proxy under test has CPU 0. The client and the backend, an nginx that returns 1 KB, share CPU 1.
+set -euo pipefail
+# shellcheck source=tests/lib.sh
+. "$(dirname "$0")/../tests/lib.sh"
+isolate "$@"
+rounds=${1:-3} seconds=${2:-4} bin=${BUILT:-$(cd "$(dirname "$0")/../artifacts/bin" && pwd)} host=r1-1.bench.internal
+export PATH=$bin/Node/release:$bin/Cli/release:$PATH HOME=$work
+cd "$work"
+declare -A pids ports
+
+echo "127.0.0.1 localhost $host" > hosts
+mount --bind hosts /etc/hosts
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -addext 'subjectAltName=DNS:*.bench.internal' -keyout key.pem -out cert.pem 2> /dev/null
+
+start() { # NAME PORT COMMAND...
+  taskset -c 0 "${@:3}" > "$1.log" 2>&1 &
+  pids[$1]=$! ports[$1]=$2
+}
+
+nginx_config() { # NAME DIRECTIVES
+  echo "daemon off; master_process off; pid $1.pid; error_log stderr; events {} http { access_log off; keepalive_requests 100000000; $2 }" > "$1.conf"
+}
+
+# The measured service's task only stands for the backend, which all proxies share.
+start_swarm() { # NAME PORT SERVICES ROUTES-EACH
+  local i ctl=(swarmctl --socket "$work/$1/swarmd.sock")
+  start "$1" "$2" swarmd -d "$work/$1" --executor process --listen-remote-api "127.0.0.1:$(($2 + 100))"
+  await "$1" prints 1 ' READY ' "${ctl[@]}" node ls
+  cat cert.pem key.pem | "${ctl[@]}" secret create tls
+  "${ctl[@]}" ingress enable --http-port $(($2 + 200)) --https-port "$2" --certificate tls
+  {
+    echo 'networks: {host: {external: true}}'
+    echo 'services:'
+    for i in $(seq "$3"); do
+      echo "  s$i: {image: none, entrypoint: sleep 3600, networks: [host], deploy: {replicas: $((i == 1)), labels: [swarmorleans.route=$(seq -s ' ' -f "r$i-%g.bench.internal:9000" "$4")]}}"
+    done
+  } > stack.yml
+  "${ctl[@]}" stack deploy --detach --resolve-image never -c stack.yml bench
+  await "the routes of $1" prints $(($3 * $4)) . "${ctl[@]}" route ls -q
+  pids[$1]=$(cat "$1/worker/proxy.pid")
+} > /dev/null
+
+ticks() { awk '{ print $14 + $15 }' "/proc/${pids[$1]}/stat"; }
+
+# Prints requests per second, p99 in milliseconds, and CPU per request in microseconds.
+measure() { # NAME SECONDS
+  local before; before=$(ticks "$1")
+  taskset -c 1 wrk -t1 -c32 -d"$2" --timeout 10 -s report.lua "https://$host:${ports[$1]}/" > wrk.log
+  ! grep -qE 'Non-2xx|Socket errors' wrk.log || fail "requests through $1 failed"
+  tail -n 1 wrk.log | awk -v cpu=$((($(ticks "$1") - before) * 1000000 / $(getconf CLK_TCK))) '{ printf "%d %.1f %d\n", $1 * 1e6 / $2, $3 / 1000, cpu / $1 }'
+}
+
+median() { cut -d' ' -f"$2" "$1.results" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
+
+echo 'done = function(all, latency) print(all.requests, all.duration, latency:percentile(99)) end' > report.lua
+nginx_config backend "server { listen 9000; return 200 $(printf '%01024d' 0); }"
+taskset -c 1 nginx -p "$work" -e stderr -c backend.conf &
+
+nginx_config nginx "upstream app { server 127.0.0.1:9000; keepalive 64; keepalive_requests 100000000; }
+  server { listen 8001 ssl; ssl_protocols TLSv1.3; ssl_certificate cert.pem; ssl_certificate_key key.pem;
+    location / { proxy_pass http://app; proxy_http_version 1.1; proxy_set_header Connection ''; proxy_set_header Host \$host; proxy_set_header X-Forwarded-For \$remote_addr; } }"
+start nginx 8001 nginx -p "$work" -e stderr -c nginx.conf
+
+cat > routers.yml << YAML
+http:
+  routers: {app: {rule: 'Host("$host")', service: app, tls: {}}}
+  services: {app: {loadBalancer: {servers: [url: 'http://127.0.0.1:9000']}}}
+tls: {certificates: [{certFile: cert.pem, keyFile: key.pem}]}
+YAML
+start traefik 8002 traefik --global.checkNewVersion=false --global.sendAnonymousUsage=false --entryPoints.tls.address=:8002 --providers.file.filename=routers.yml
+
+printf '%s\n' '{' 'admin off' 'auto_https off' '}' "https://$host:8003 {" 'tls cert.pem key.pem' 'reverse_proxy 127.0.0.1:9000' '}' > Caddyfile
+start caddy 8003 caddy run
+
+start_swarm routes-5 8004 1 5
+start_swarm routes-5000 8005 50 100
+
+names=(routes-5 routes-5000 traefik caddy nginx)
+for name in "${names[@]}"; do
+  await "$name" curl -fsS --noproxy '*' --cacert cert.pem "https://$host:${ports[$name]}/"
+  # The JIT compiler needs the longer warm-up.
+  measure "$name" "$([[ $name == routes-* ]] && echo 20 || echo 2)" > /dev/null
+done
+for _ in $(seq "$rounds"); do
+  for name in "${names[@]}"; do measure "$name" "$seconds" >> "$name.results"; done
+done
+
+row='%-12s %10s %7s %14s %8s  %s\n'
+# shellcheck disable=SC2059
+{
+  printf "$row" proxy requests/s 'p99 ms' 'CPU us/request' 'RSS MiB' 'requests/s by round'
+  for name in "${names[@]}"; do
+    printf "$row" "$name" "$(median "$name" 1)" "$(median "$name" 2)" "$(median "$name" 3)" $(($(ps -o rss= -p "${pids[$name]}") / 1024)) "$(cut -d' ' -f1 "$name.results" | xargs)"
+  done
+}

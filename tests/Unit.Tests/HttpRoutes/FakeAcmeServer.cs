@@ -1,0 +1,80 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace SwarmOrleans.Tests.Unit.HttpRoutes;
+
+/// <summary>An ACME CA in memory, for what Pebble lacks: ARI, rate limits and virtual time. It checks no signatures.</summary>
+internal sealed class FakeAcmeServer(TimeProvider time) : HttpMessageHandler
+{
+    public const string Url = "https://acme.invalid";
+
+    public List<Order> Orders { get; } = [];
+
+    /// <summary>The order's status once its challenge has started.</summary>
+    public string Verdict { get; set; } = "ready";
+
+    public TimeSpan? RateLimit { get; set; }
+
+    /// <summary>The start of a renewal window of one hour; null for a CA without ARI.</summary>
+    public DateTimeOffset? Window { get; set; }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var encoded = request.Content is null ? "" : (string)JsonNode.Parse(await request.Content.ReadAsStringAsync(cancellationToken))!["payload"]!;
+        var payload = encoded.Length == 0 ? null : JsonNode.Parse(Base64Url.DecodeFromChars(encoded));
+        var path = request.RequestUri!.AbsolutePath.Split('/')[1..];
+        if (path is ["new"])
+        {
+            Orders.Add(new Order(time.GetUtcNow(), (string?)payload!["replaces"]));
+            if (RateLimit is { } wait)
+            {
+                var problem = new StringContent("""{"type":"urn:ietf:params:acme:error:rateLimited","detail":"too many"}""", new MediaTypeHeaderValue("application/problem+json"));
+                return new HttpResponseMessage(HttpStatusCode.TooManyRequests) { Content = problem, Headers = { RetryAfter = new RetryConditionHeaderValue(wait) } };
+            }
+        }
+
+        var body = path switch
+        {
+            [""] => new { newNonce = $"{Url}/nonce", newAccount = $"{Url}/account", newOrder = $"{Url}/new", renewalInfo = Window is null ? null : $"{Url}/ari" },
+            ["ari", _] => new { suggestedWindow = new { start = Window, end = Window?.AddHours(1) } },
+            [var number, var step] => Step(Orders[int.Parse(number, null)], $"{Url}/{number}", step, payload),
+            _ => "",
+        };
+        return new HttpResponseMessage { Content = new StringContent(body as string ?? JsonSerializer.Serialize(body)), Headers = { { "Replay-Nonce", "n" }, { "Location", $"{Url}/{Orders.Count - 1}/order" } } };
+    }
+
+    private object Step(Order order, string url, string step, JsonNode? payload) => step switch
+    {
+        "authorization" => new
+        {
+            status = "pending",
+            challenges = new[] { new { type = "http-01", url = $"{url}/challenge", status = order.IsStarted ? "processing" : "pending", error = new { type = "dns", detail = "no A record" } } },
+        },
+        "challenge" => order.IsStarted = true,
+        "finalize" => order.Chain = Issue((string)payload!["csr"]!),
+        "chain" => order.Chain!,
+        _ => new { status = order.Chain is not null ? "valid" : order.IsStarted ? Verdict : "pending", authorizations = new[] { $"{url}/authorization" }, finalize = $"{url}/finalize", certificate = $"{url}/chain" },
+    };
+
+    // The key identifier and serial number are those of the example in RFC 9773.
+    private string Issue(string csr)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = CertificateRequest.LoadSigningRequest(Base64Url.DecodeFromChars(csr), HashAlgorithmName.SHA256, CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions);
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(Convert.FromHexString("69885B6B87464041E1B37B847BA0AE2CDE01C8D4")));
+        var now = time.GetUtcNow();
+        return request.Create(new X500DistinguishedName("CN=fake"), X509SignatureGenerator.CreateForECDsa(key), now, now.AddDays(9), [0x87, 0x65, 0x43, 0x21]).ExportCertificatePem();
+    }
+
+    internal sealed record Order(DateTimeOffset At, string? Replaces)
+    {
+        public bool IsStarted { get; set; }
+
+        public string? Chain { get; set; }
+    }
+}

@@ -1,0 +1,170 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Ingress;
+using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Store;
+using SwarmOrleans.Testing;
+using SwarmOrleans.Tests.Unit.Agent;
+using SwarmOrleans.Tests.Unit.Control;
+
+namespace SwarmOrleans.Tests.Unit.HttpRoutes;
+
+/// <summary>Orders, renewals and backoff in virtual time. The CA's certificates last nine days.</summary>
+public sealed class RouteCertificateLoopTests
+{
+    private const string Host = "shop.test";
+
+    [Fact]
+    public void NewLeader_ContinuesTheOrder_AndRenewsAfterTwoThirds()
+    {
+        using var world = new World();
+        world.Ca.Verdict = "pending";
+        world.PassSeconds(5);
+        world.Lead();
+        world.Ca.Verdict = "ready";
+        world.PassSeconds(5);
+        Assert.NotNull(world.Certificate.NotAfter);
+        world.PassHours(143);
+        Assert.Single(world.Ca.Orders);
+        world.PassHours(2);
+        Assert.Equal([null, null], world.Ca.Orders.Select(o => o.Replaces));
+    }
+
+    [Fact]
+    public void RenewalWindow_IsFollowed_WhenTheCaMovesIt()
+    {
+        using var world = new World();
+        world.Ca.Window = world.Now.AddDays(7);
+        world.PassHours(12);
+        var start = (world.Ca.Window = world.Now.AddHours(8)).Value;
+        world.PassHours(10);
+        Assert.InRange(world.Ca.Orders[1].At, start, start.AddMinutes(65));
+        Assert.Equal("aYhba4dGQEHhs3uEe6CuLN4ByNQ.AIdlQyE", world.Ca.Orders[1].Replaces);
+    }
+
+    [Fact]
+    public void WrongDns_FailsAtMostFiveValidationsAnHour_DespiteRetriesAndElections()
+    {
+        using var world = new World();
+        world.Ca.Verdict = "invalid";
+        for (var minute = 0; minute < 120; minute++)
+        {
+            world.PassSeconds(60);
+            world.Retry();
+            world.Lead();
+        }
+
+        Assert.Equal("dns: no A record", world.Certificate.LastError);
+        Assert.Equal(5, world.Ca.Orders.Max(first => world.Ca.Orders.Count(o => o.At >= first.At && o.At <= first.At.AddHours(1))));
+        world.Ca.Verdict = "ready";
+        world.PassHours(1);
+        Assert.True(world.Certificate is { LastError: "", NotAfter: not null });
+    }
+
+    [Fact]
+    public void RetryAfter_IsObeyed()
+    {
+        using var world = new World();
+        world.Ca.RateLimit = TimeSpan.FromHours(10);
+        world.PassHours(1);
+        world.Retry();
+        world.PassHours(8);
+        Assert.Equal((1, "rateLimited: too many"), (world.Ca.Orders.Count, world.Certificate.LastError));
+        world.PassHours(2);
+        Assert.Equal(2, world.Ca.Orders.Count);
+    }
+
+    [Fact]
+    public void NothingIsOrdered_WithoutAProxy_ForALocalName_OrForARouteThatReturns()
+    {
+        using var world = new World { Proxy = new ProxyStatus { Hostname = "n", Problem = "port in use" } };
+        world.SetHosts(Host, "a.internal");
+        world.PassHours(1);
+        Assert.Equal((0, "waiting for the ingress proxy on n: port in use"), (world.Ca.Orders.Count, world.Certificate.LastError));
+        Assert.NotNull(RouteQueries.CertificateOf(world.View, "a.internal").NotAfter);
+        world.Proxy.Settings = new ProxySettings { HttpPort = 80 };
+        foreach (var hosts in (string[][])[[Host], [], [Host], []])
+        {
+            world.SetHosts(hosts);
+            world.PassHours(1);
+        }
+
+        world.PassHours(9 * 24);
+        Assert.Single(world.Ca.Orders);
+        Assert.Null(world.View.Find<HostCertificate>(Host));
+    }
+
+    [Fact]
+    public void ManyNames_ShareTheAccountsBudget()
+    {
+        using var world = new World();
+        world.Ca.RateLimit = TimeSpan.FromDays(1);
+        world.SetHosts([.. Enumerable.Range(0, 120).Select(i => $"h{i}.test")]);
+        world.PassSeconds(330);
+        Assert.Equal(105, world.Ca.Orders.Count);
+    }
+
+    private sealed class World : IProxyStatuses, IDisposable
+    {
+        private readonly VirtualThread _thread = new();
+        private readonly TestStore _test;
+        private readonly IngressSettings _settings;
+        private CancellationTokenSource _term = new();
+
+        public World()
+        {
+            (_test, Ca) = (TestStore.Create(_thread.Time), new FakeAcmeServer(_thread.Time));
+            _settings = new IngressSettings(_test.Store, _thread.Time);
+            _thread.Finish(_settings.UpdateAsync(new IngressSpec { Enabled = true, HttpPort = 80, HttpsPort = 443, Acme = new AcmeSpec { Directory = FakeAcmeServer.Url } }, 0, default));
+            _thread.Finish(_test.CreateAsync(new Service { Id = "s", Spec = ControlWorld.Spec() }));
+            Lead();
+            SetHosts(Host);
+        }
+
+        public FakeAcmeServer Ca { get; }
+
+        public ProxyStatus Proxy { get; init; } = new() { Settings = new ProxySettings { HttpPort = 80 } };
+
+        public DateTimeOffset Now => _thread.Time.GetUtcNow();
+
+        public StoreView View => _test.Store.Current;
+
+        public RouteCertificate Certificate => RouteQueries.CertificateOf(View, Host);
+
+        public Task<IReadOnlyList<ProxyStatus>> CollectAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<ProxyStatus>>([Proxy]);
+
+        public void Lead()
+        {
+            Interlocked.Exchange(ref _term, new CancellationTokenSource()).Cancel();
+            _ = new RouteCertificateLoop(_test.Store, this, _ => Ca, _thread.Time, NullLogger.Instance).RunAsync(_test.Store.Leadership.Term, _term.Token);
+        }
+
+        public void SetHosts(params string[] hosts)
+        {
+            var service = new Service(View.Find<Service>("s")) { Spec = ControlWorld.Spec(change: s => s.Routes.AddRange(hosts.Select(h => new ServiceRoute { Host = h }))) };
+            _thread.Finish(_test.Store.CommitAsync(new StoreTransaction().Update(service), default).AsTask());
+        }
+
+        public void Retry() => _thread.Finish(_settings.RetryAsync(Host, default));
+
+        public void PassSeconds(int seconds) => Pass(seconds * 2, TimeSpan.FromSeconds(0.5));
+
+        public void PassHours(int hours) => Pass(hours * 180, TimeSpan.FromSeconds(20));
+
+        public void Dispose()
+        {
+            _term.Cancel();
+            _thread.Dispose();
+        }
+
+        private void Pass(int steps, TimeSpan step)
+        {
+            for (; steps > 0; steps--)
+            {
+                _thread.Time.Advance(step);
+                _thread.Settle();
+            }
+        }
+    }
+}
