@@ -46,6 +46,8 @@ public sealed class SwarmctlCommand
         _root.Add(ContextCommands.Create(globals));
         _root.Add(LoginCommands.Create(globals));
         _root.Add(AccessCommands.Create(globals));
+        _root.Add(GrantCommands.Create(globals));
+        _root.Add(AuditCommand.Create(globals));
         _root.Add(RaftToolCommand.Create());
     }
 

@@ -23,6 +23,7 @@ internal sealed class WarningNotice(TextWriter error) : Interceptor
             UpdateServiceResponse updated => updated.Warnings,
             UpdateNodeResponse node => node.Warnings,
             ListLocalVolumesResponse volumes => volumes.Warnings,
+            ListAuditRecordsResponse audit => audit.Warnings,
             _ => [],
         })
         {

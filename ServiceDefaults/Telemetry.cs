@@ -58,6 +58,10 @@ public sealed class Telemetry : IAsyncDisposable
             logging.AddFilter("Orleans.Runtime.Messaging", LogLevel.Error);
             logging.AddFilter("Orleans.Runtime.GrainCallCancellationManager", LogLevel.Critical);
             logging.AddFilter("Orleans.Runtime.MembershipService.SiloHealthMonitor", LogLevel.Error);
+
+            // Audit records are exported at every log level. They have their own files, so the console gets only write errors.
+            logging.AddFilter<ConsoleLoggerProvider>("SwarmOrleans.Silo.Auditing", LogLevel.Error);
+            logging.AddFilter("SwarmOrleans.Silo.Auditing", LogLevel.Information);
             logging.AddSimpleConsole(console =>
             {
                 console.SingleLine = true;

@@ -16,9 +16,10 @@ internal static class LoginCommands
     {
         var name = new Argument<string>("NAME") { Description = "user name" };
         var readOnly = new Option<bool>("--read-only") { Description = "read-only access; join tokens and keys are hidden (the default role is equivalent to root on every node)" };
+        var stacks = GrantCommands.StackOption();
         var valid = new Option<int>("--days") { Description = "certificate lifetime in days", DefaultValueFactory = _ => 365 };
         var directory = new Option<string>("--directory", "-d") { Description = "output directory for ca.pem, cert.pem and key.pem; use it as DOCKER_CERT_PATH", Required = true };
-        var command = new Command("create", "Create a client certificate") { name, readOnly, valid, directory };
+        var command = new Command("create", "Create a client certificate") { name, readOnly, stacks, valid, directory };
         command.SetAction(async (result, cancellationToken) =>
         {
             var path = result.GetValue(directory)!;
@@ -27,11 +28,13 @@ internal static class LoginCommands
                 throw new CommandException($"--directory: {path} already contains key.pem; use another directory");
             }
 
+            await CapabilityCheck.RequireAsync(globals.Client(result), result.GetValue(stacks) is [] ? [] : [NodeCapabilities.Deployers], cancellationToken);
             var created = await Client(globals, result).CreateLoginAsync(
                 new CreateLoginRequest
                 {
                     Name = result.GetValue(name)!,
                     IsReadOnly = result.GetValue(readOnly),
+                    Stacks = { result.GetValue(stacks)! },
                     ValidSeconds = (long)TimeSpan.FromDays(result.GetValue(valid)).TotalSeconds,
                 },
                 cancellationToken: cancellationToken);
@@ -58,7 +61,7 @@ internal static class LoginCommands
         new TextTable("Serial", "Name", "Access", "Expires", "State"),
         async (result, cancellationToken) => (await Client(globals, result).ListLoginsAsync(new ListLoginsRequest(), cancellationToken: cancellationToken)).Logins,
         l => l.Serial,
-        l => [l.Serial, l.Name, l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), l.RevokedAt is null ? "valid" : "revoked"]);
+        l => [l.Serial, l.Name, l.Stacks.Count > 0 ? GrantCommands.RoleOf(l.Stacks) : l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), l.RevokedAt is null ? "valid" : "revoked"]);
 
     private static Command Revoke(GlobalOptions globals) =>
         BatchCommand.Command(globals, "revoke", "Revoke client certificates by user name or serial number", "LOGIN", async (result, name, cancellationToken) =>

@@ -47,6 +47,9 @@ public sealed class UseCaseException(UseCaseError error, string message) : Excep
     /// <summary>A field is invalid.</summary>
     public static UseCaseException Invalid(string message) => new(UseCaseError.InvalidArgument, message);
 
+    /// <summary>The caller may not do it. The reason goes into the audit log, so it quotes no value that could be secret.</summary>
+    public static UseCaseException Denied(string reason) => new(UseCaseError.PermissionDenied, $"permission denied: {reason}");
+
     /// <summary>The cluster's state forbids it now.</summary>
     public static UseCaseException Precondition(string message) => new(UseCaseError.FailedPrecondition, message);
 

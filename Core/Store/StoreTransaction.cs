@@ -18,6 +18,9 @@ public sealed class StoreTransaction
     /// <summary>True when there is nothing to commit.</summary>
     public bool IsEmpty => _writes.Count == 0 && _conditions.Count == 0;
 
+    /// <summary>The objects that it writes; the item is null for a removal.</summary>
+    public IEnumerable<(ObjectKind Kind, string Id, IStoreObject? Item)> Objects => _writes.Select(w => (w.Kind, w.Id, w.Item));
+
     internal List<Condition> Conditions => _conditions;
 
     internal List<Write> Writes => _writes;

@@ -125,6 +125,19 @@ public sealed class StoreView
     /// <summary>Some object holds the key: one of <see cref="StoreKeys"/>.</summary>
     public bool IsHeld(string key) => IdGroup.ToArray(_tables.Index(IndexName.HolderOfKey, key)).Length > 0;
 
+    /// <summary>A view that has only these of this view's objects, each of which is listed once.</summary>
+    public StoreView Subset(IEnumerable<IStoreObject> items)
+    {
+        ArgumentNullException.ThrowIfNull(items);
+        var draft = TableSet.Empty.Edit();
+        foreach (var item in items)
+        {
+            draft.Put(item.Kind, item.Id, default, _tables.Find(item.Kind, item.Id));
+        }
+
+        return new StoreView(Version, draft.Freeze());
+    }
+
     /// <summary>Throws if an object of this view was mutated and <see cref="FreezeGuard"/> is enabled.</summary>
     internal void VerifyFrozen() => FreezeGuard.Verify(_tables);
 

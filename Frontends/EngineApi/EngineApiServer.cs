@@ -91,10 +91,13 @@ public static class EngineApiServer
 
         var feed = new EventFeed(swarm, self, options.Time, loggers.CreateLogger<EventFeed>());
         builder.Services.AddHostedService(_ => feed);
+        var audit = new RequestAudit(new FrontEndAudit(manager, options.Time));
+        builder.Services.AddSingleton(audit);
         var app = builder.Build();
         app.Lifetime.ApplicationStopped.Register(() => engine?.Dispose());
         var logger = loggers.CreateLogger(typeof(EngineApiServer));
         app.Use((context, next) => ApiPipeline.RunAsync(context, next, Product.Header, logger));
+        app.Use(audit.RunAsync);
         app.Use(authentication.RunAsync);
         app.UseRouting();
         app.Use(RouteAuthorization.RunAsync);
@@ -127,7 +130,7 @@ public static class EngineApiServer
         var removals = new PendingRemovals(swarm, options.Time);
         new SystemEndpoints(swarm, swarms, self, engine?.Engine, options.Time).Map(app);
         swarms.Map(app);
-        new MembershipEndpoints(swarm, swarms, self, membership).Map(app);
+        new MembershipEndpoints(swarm, swarms, self, membership, app.Services.GetRequiredService<RequestAudit>()).Map(app);
         new NodeEndpoints(swarm, lookup).Map(app);
         new ServiceEndpoints(swarm, lookup, removals, new ServiceNames(options.Random)).Map(app);
         new TaskEndpoints(swarm, lookup, self).Map(app);

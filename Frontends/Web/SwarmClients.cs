@@ -8,6 +8,8 @@ internal sealed class SwarmClients(CallInvoker invoker)
 {
     public Contracts.Access.AccessClient Access { get; } = new(invoker);
 
+    public Audit.AuditClient Audit { get; } = new(invoker);
+
     public Contracts.Control.ControlClient Control { get; } = new(invoker);
 
     public Explainer.ExplainerClient Explainer { get; } = new(invoker);

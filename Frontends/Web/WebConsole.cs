@@ -10,6 +10,7 @@ using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
 using SwarmOrleans.Web.Actions;
 using SwarmOrleans.Web.Charts;
+using SwarmOrleans.Web.Auditing;
 using SwarmOrleans.Web.Live;
 using SwarmOrleans.Web.Pages;
 
@@ -54,20 +55,22 @@ public static class WebConsole
         builder.Services.AddHostedService(_ => changes);
         var app = builder.Build();
         var clients = new SwarmClients(manager.ForwardingCaller());
+        var audit = new FrontEndAudit(manager, time);
         var sessions = new Sessions(store, time);
         var pages = new PageRenderer(new PageTable(store, clients, changes, new ChartSource(grains, time), time), app.Services, loggers);
         var live = new LivePages(pages, changes, time, loggers.CreateLogger<LivePages>());
         app.Lifetime.ApplicationStopping.Register(live.Dispose);
         app.UseRouting();
-        app.Use(new AuthenticationMiddleware(new HostNames(options.Certificate), sessions, store).RunAsync);
+        app.Use(new AuthenticationMiddleware(new HostNames(options.Certificate), sessions, store, audit).RunAsync);
         app.UseWebSockets();
         AssetEndpoints.Map(app);
-        new LoginEndpoints(clients, sessions, pages, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
+        new LoginEndpoints(clients, sessions, pages, audit, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
         new ActionEndpoints(clients, store, pages, loggers.CreateLogger<ActionEndpoints>()).Map(app);
+        new AuditEndpoint(clients, pages).Map(app);
         new LiveEndpoint(live, sessions, store, time).Map(app);
         new Terminals.TerminalEndpoints(manager.ForwardingCaller(), sessions, store, pages, time).Map(app);
         new LogEndpoint(clients, sessions, store, changes, time).Map(app);
-        app.For(Operation.Read).MapGet("/{**path}", context => pages.AnswerAsync(context));
+        app.For(Operation.ReadStack).MapGet("/{**path}", context => pages.AnswerAsync(context));
         return app;
     }
 }

@@ -18,11 +18,13 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
         if (request.Run is { } run)
         {
             var (service, slot) = ExecTargets.FindService(view, request.Target) ?? throw UseCaseException.NotFound("service", request.Target);
+            await UserCall.BeginSessionAsync(view, service, request);
             await RunAsync(OneOffPlanner.Plan(view, service, slot, run, ids.NewId()), request, client, cancellationToken);
         }
         else
         {
             var task = ExecTargets.TaskOf(view, request.Target);
+            await UserCall.BeginSessionAsync(view, task, request);
             ExecTargets.RequireSupport(view, task.NodeId);
             await RelayAsync(task, request, client, cancellationToken);
         }

@@ -12,6 +12,7 @@ using SwarmOrleans.Raft.Group;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Admission;
+using SwarmOrleans.Silo.Auditing;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Ingress;
@@ -42,7 +43,7 @@ internal static class ManagerApi
 
     public static WebApplication Build(
         ManagerOptions options,
-        ISwarmStore store,
+        ISwarmStore replica,
         DispatcherCore dispatcher,
         IManagerHealth health,
         RaftListener listener,
@@ -55,6 +56,8 @@ internal static class ManagerApi
         Func<Orleans.IGrainFactory?>? grains = null,
         UsageCollector? collector = null)
     {
+        var store = new DeployerStore(replica);
+
         // The empty one: the others look for settings in files, and watch a directory for them.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(options.LoggerFactory);
@@ -78,7 +81,8 @@ internal static class ManagerApi
             kestrel.ListenUnixSocket(options.ControlSocket, UseControlSocket);
         });
         var ids = RandomIdSource.Secure;
-        builder.Services.AddSingleton(store);
+        builder.Services.AddSingleton<ISwarmStore>(store);
+        builder.Services.AddUsers(options, store, peers);
         builder.Services.AddSingleton(options.Security);
         builder.Services.AddSingleton(dispatcher);
         builder.Services.AddSingleton<Authorization>();
@@ -129,7 +133,9 @@ internal static class ManagerApi
         builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
         builder.Services.AddLocalVolumes(options, store, streams, ids);
-        builder.Services.AddExec(store, streams, grains, options.TimeProvider);
+
+        // A session is authorized once, at its start: its cleanup must not depend on the user's permissions.
+        builder.Services.AddExec(replica, streams, grains, options.TimeProvider);
         builder.Services.AddSingleton<LockingService>();
         builder.Services.AddSingleton(new LoginService(new UserLogins(store, options.TimeProvider)));
         builder.Services.AddSingleton(new BackupService(store, options));
@@ -165,6 +171,8 @@ internal static class ManagerApi
         app.MapGrpcService<NodeCertificateService>();
         app.MapGrpcService<HealthService>();
         app.MapGrpcService<AccessService>();
+        app.MapGrpcService<AuditService>();
+        app.MapGrpcService<GrantService>();
         app.MapGrpcService<UsageService>();
         app.MapGrpcService<HistoryService>();
         app.MapTaskLogs();

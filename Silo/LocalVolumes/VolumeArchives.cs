@@ -12,6 +12,7 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
     public async Task BackupAsync(NodeStream client, CancellationToken cancellationToken)
     {
         var request = await client.ReceiveAsync<LocalVolumeRequest>(cancellationToken);
+        await UserCall.RecordStartAsync($"volume {request.Volume}");
         var backup = await operations.CheckAsync(Type.Backup, request, cancellationToken);
         if (request.Live)
         {
@@ -31,6 +32,7 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
     public async Task RestoreAsync(NodeStream client, CancellationToken cancellationToken)
     {
         var request = await client.ReceiveAsync<LocalVolumeRequest>(cancellationToken);
+        await UserCall.RecordStartAsync($"volume {request.Volume}");
         var restore = await operations.CheckAsync(Type.Restore, request, cancellationToken);
         var volume = new NodeVolume { Name = request.Volume, Labels = { LabelsOf(restore) } };
         using var staged = await agents.ImportAsync(restore.TargetNodeId, volume, request.Force, client, _ => { }, cancellationToken);

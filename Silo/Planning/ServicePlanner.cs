@@ -22,7 +22,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
         return TryAsync(
             async (view, trial, clock) =>
             {
-                var services = new Services(trial, ids, clock, requireSupported);
+                var services = new Services(new DeployerStore(trial), ids, clock, requireSupported);
                 var service = request.ServiceId.Length == 0
                     ? await services.CreateAsync(request.Spec, cancellationToken)
                     : await services.UpdateAsync(request.ServiceId, request.ServiceVersion, request.Spec, request.Rollback, cancellationToken);

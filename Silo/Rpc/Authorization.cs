@@ -1,6 +1,5 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Store;
@@ -8,7 +7,7 @@ using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Authorizes each RPC by node role and user role, and rejects removed nodes. Demotion takes effect immediately, before the certificate is renewed.</summary>
+/// <summary>Authorizes each RPC by node role, and rejects removed nodes. Demotion takes effect immediately, before the certificate is renewed.</summary>
 public sealed class Authorization(SecurityConfig security, ISwarmStore store)
 {
     /// <summary>The calling node with its current role; null without a certificate.</summary>
@@ -24,11 +23,6 @@ public sealed class Authorization(SecurityConfig security, ISwarmStore store)
             // It may have been promoted, and this replica be behind.
             isDemoted = IsDemoted(await ReadAsync(context.CancellationToken), caller);
             refusal = RoleTable.Refuse(context.Method, caller, isDemoted);
-        }
-
-        if (CallerContext.UserOf(context) is { } user)
-        {
-            refusal ??= AccessPolicy.Denial(user, RpcOperations.Of(context.Method));
         }
 
         if (caller is not null && PeerRules.IsRemoved(store.Current, caller.NodeId))

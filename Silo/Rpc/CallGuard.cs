@@ -8,7 +8,7 @@ using SwarmOrleans.Silo.Tracing;
 namespace SwarmOrleans.Silo.Rpc;
 
 /// <summary>Authorizes calls, limits the concurrent calls of workers and joining nodes, and turns unexpected exceptions into a status and a log entry.</summary>
-public sealed partial class CallGuard(Authorization authorization, ILogger<CallGuard> logger) : Interceptor
+public sealed partial class CallGuard(Authorization authorization, UserGuard users, ILogger<CallGuard> logger) : Interceptor
 {
     /// <summary>Calls of one node at once: as many as one connection carries, and agents have one.</summary>
     public const int MaxCalls = 1000;
@@ -18,19 +18,19 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
     /// <inheritdoc />
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
-        GuardAsync(context, () => continuation(request, context));
+        GuardAsync(context, request, () => continuation(request, context));
 
     /// <inheritdoc />
     public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, ServerCallContext context, ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        GuardAsync(context, () => continuation(requestStream, context));
+        GuardAsync(context, null, () => continuation(requestStream, context));
 
     /// <inheritdoc />
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
-        ServerStreamingServerMethod<TRequest, TResponse> continuation) => GuardAsync(context, async () =>
+        ServerStreamingServerMethod<TRequest, TResponse> continuation) => GuardAsync(context, request, async () =>
         {
             await continuation(request, responseStream, context);
             return true;
@@ -41,13 +41,13 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
         IAsyncStreamReader<TRequest> requestStream,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
-        DuplexStreamingServerMethod<TRequest, TResponse> continuation) => GuardAsync(context, async () =>
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation) => GuardAsync(context, null, async () =>
         {
             await continuation(requestStream, responseStream, context);
             return true;
         });
 
-    private async Task<T> GuardAsync<T>(ServerCallContext context, Func<Task<T>> call)
+    private async Task<T> GuardAsync<T>(ServerCallContext context, object? request, Func<Task<T>> call)
     {
         var caller = await authorization.AdmitAsync(context);
         var key = caller is { Role: NodeRole.Manager } ? null : caller?.NodeId ?? CallerContext.AddressOf(context);
@@ -59,7 +59,7 @@ public sealed partial class CallGuard(Authorization authorization, ILogger<CallG
 
         try
         {
-            return await ManagerSpans.AnswerAsync(context, call);
+            return await ManagerSpans.AnswerAsync(context, () => users.RunAsync(context, caller, request, call));
         }
         catch (Exception e) when (e is not RpcException && !context.CancellationToken.IsCancellationRequested)
         {

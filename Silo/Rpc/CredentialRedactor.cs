@@ -6,11 +6,11 @@ using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Silo.Rpc;
 
-/// <summary>Removes registry credentials from responses to remote users who may not read keys. The other front ends never show that field.</summary>
+/// <summary>Removes registry credentials from responses to read-only logins. The other front ends never show that field.</summary>
 internal sealed class CredentialRedactor : Interceptor
 {
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
-        CallerContext.LoginOf(context) is { } login && !login.User().May(Operation.ReadKeys) ? RedactAsync(continuation(request, context)) : continuation(request, context);
+        CallerContext.LoginOf(context) is { } login && !login.User().May(Operation.WriteStack) ? RedactAsync(continuation(request, context)) : continuation(request, context);
 
     // The response shares frozen objects with the store.
     private static async Task<T> RedactAsync<T>(Task<T> response)

@@ -12,7 +12,7 @@ public sealed class LoginService(UserLogins logins) : Logins.LoginsBase
     public override Task<CreateLoginResponse> CreateLogin(CreateLoginRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(async () =>
     {
         var (login, issued) = await logins.CreateAsync(
-            request.Name, request.IsReadOnly, TimeSpan.FromSeconds(Math.Clamp(request.ValidSeconds, -1, int.MaxValue)), context.CancellationToken);
+            request.Name, request.IsReadOnly, request.Stacks, TimeSpan.FromSeconds(Math.Clamp(request.ValidSeconds, -1, int.MaxValue)), context.CancellationToken);
         return new CreateLoginResponse
         {
             Login = login,

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Streams;
 using SwarmOrleans.Store;
 
@@ -14,6 +15,12 @@ internal sealed class ProjectDirectoryService(ISwarmStore store, INodeStreams st
 
     public override async Task<LocateDirectoryResponse> LocateDirectory(LocateDirectoryRequest request, ServerCallContext context)
     {
+        if (UserCall.Deployer is not null)
+        {
+            // A deployer may neither probe host paths nor mount them. Without a node, the client ships the files.
+            return new LocateDirectoryResponse();
+        }
+
         var first = request.NodeId.Length > 0 ? request.NodeId : store.ManagerId;
         var nodes = store.Current.All<Node>().Where(n => n.Id == store.ManagerId || (n.Status?.State != NodeStatus.Types.State.Down && NodeCapabilities.Projects.IsSupportedBy(n)))
             .Select(n => n.Id).OrderByDescending(id => id == first).ToList();

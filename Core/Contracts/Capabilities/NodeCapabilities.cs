@@ -15,6 +15,12 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Task?.Placement is { VolumeAffinity: not VolumeAffinity.Default } or { ShareVolumes: true },
     };
 
+    /// <summary>Managers limit deployers. An earlier release would take a deployer's certificate for an operator's.</summary>
+    public static NodeCapability Deployers { get; } = new("deployers", "deployers and the node.executor constraint")
+    {
+        IsUsedByService = spec => spec.Task?.Placement?.Constraints.Any(c => c.TrimStart().StartsWith("node.executor", StringComparison.OrdinalIgnoreCase)) == true,
+    };
+
     /// <summary>The agent accepts streams, and the manager relays them.</summary>
     public static NodeCapability Streams { get; } = new("node-streams", "streams to agents");
 
@@ -61,6 +67,7 @@ public static class NodeCapabilities
         ClusterVolumes,
         SettingLabels,
         Routes,
+        Deployers,
         LocalVolumes,
         Streams,
         Exec,

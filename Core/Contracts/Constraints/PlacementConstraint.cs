@@ -9,7 +9,7 @@ public sealed partial class PlacementConstraint
     private const string EngineLabels = "engine.labels.";
 
     private static readonly string[] PlainKeys =
-        ["node.id", "node.hostname", "node.ip", "node.role", "node.platform.os", "node.platform.arch"];
+        ["node.id", "node.hostname", "node.ip", "node.role", "node.platform.os", "node.platform.arch", "node.executor"];
 
     private readonly AddressRange? _range;
 
@@ -101,6 +101,7 @@ public sealed partial class PlacementConstraint
             "node.role" => node.Role == NodeRole.Manager ? "manager" : "worker",
             "node.platform.os" => node.Description?.Platform?.Os ?? "",
             "node.platform.arch" => node.Description?.Platform?.Architecture ?? "",
+            "node.executor" => node.Description is null ? null : node.Description.RunsProcesses() ? "process" : "docker",
             _ => null,
         };
     }

@@ -17,6 +17,15 @@ public enum Operation
     /// <summary>Changes the swarm, or plans a change.</summary>
     Write,
 
+    /// <summary>A read that is open to deployers, because its result is limited to their stacks.</summary>
+    ReadStack,
+
+    /// <summary>A change that is open to deployers, because the manager authorizes each object.</summary>
+    WriteStack,
+
+    /// <summary>Reads the audit log.</summary>
+    ReadAudit,
+
     /// <summary>Reads join tokens or the unlock key.</summary>
     ReadKeys,
 
@@ -33,13 +42,17 @@ public enum Operation
 /// <summary>The authorization decision for gRPC, the Docker API and the web console.</summary>
 public static class AccessPolicy
 {
+    internal const string NotForDeployers = "this operation is not available to deployers";
+
     /// <summary>Whether the caller may perform that kind of operation.</summary>
     public static bool May(this Caller? caller, Operation operation) => operation switch
     {
         Operation.Public => true,
         Operation.Read => caller?.Role is CallerRole.ReadOnly or CallerRole.Operator or CallerRole.Administrator,
-        Operation.Write or Operation.ReadKeys => caller?.Role is CallerRole.Operator or CallerRole.Administrator,
-        Operation.Exec => caller is { Role: CallerRole.Administrator } or { Role: CallerRole.Operator, AllowsExec: true },
+        Operation.ReadStack => caller?.Role is CallerRole.Deployer || caller.May(Operation.Read),
+        Operation.WriteStack => caller?.Role is CallerRole.Deployer || caller.May(Operation.Write),
+        Operation.Write or Operation.ReadKeys or Operation.ReadAudit => caller?.Role is CallerRole.Operator or CallerRole.Administrator,
+        Operation.Exec => caller is { Role: CallerRole.Administrator } or { Role: CallerRole.Operator or CallerRole.Deployer, AllowsExec: true },
         Operation.UseEngine or Operation.Administer => caller?.Role is CallerRole.Administrator,
         _ => false,
     };
@@ -50,7 +63,8 @@ public static class AccessPolicy
         Operation.None => "this operation has no authorization rule",
         Operation.UseEngine => "the engine's containers, images and volumes are available on unix sockets only",
         Operation.Administer => "this operation is available on the control socket only",
-        Operation.Exec when caller is { Role: CallerRole.Operator } => $"token {caller.Name} was created without --exec",
+        Operation.Exec when caller is { Role: CallerRole.Operator or CallerRole.Deployer } => $"token {caller.Name} was created without --exec",
+        _ when caller is { Role: CallerRole.Deployer } => NotForDeployers,
         _ => caller is { Role: CallerRole.ReadOnly } ? $"login {caller.Name} is read-only" : "the caller has no known role",
     };
 

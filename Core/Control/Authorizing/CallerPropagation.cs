@@ -12,6 +12,8 @@ public static class CallerPropagation
     private const string NameHeader = "swarm-caller-name";
     private const string RoleHeader = "swarm-caller-role";
     private const string ExecHeader = "swarm-caller-exec";
+    private const string StacksHeader = "swarm-caller-stacks";
+    private const string FrontEndHeader = "swarm-caller-front-end";
 
     private static readonly AsyncLocal<Caller?> Current = new();
 
@@ -24,11 +26,23 @@ public static class CallerPropagation
     }
 
     /// <summary>An invoker that forwards the current user.</summary>
-    public static CallInvoker ForwardingCaller(this CallInvoker invoker) => invoker.Intercept(headers =>
-        Current.Value is { } caller ? [.. headers, new(NameHeader, caller.Name), new(RoleHeader, caller.Role.ToString()), new(ExecHeader, caller.AllowsExec.ToString())] : headers);
+    public static CallInvoker ForwardingCaller(this CallInvoker invoker) => invoker.Intercept(headers => Current.Value is not { } caller ? headers :
+    [
+        .. headers,
+        new(NameHeader, caller.Name),
+        new(RoleHeader, caller.Role.ToString()),
+        new(ExecHeader, caller.AllowsExec.ToString()),
+        new(StacksHeader, string.Join(' ', caller.Stacks)),
+        new(FrontEndHeader, caller.FrontEnd),
+    ]);
 
     /// <summary>The user of a call on the control socket.</summary>
     public static Caller Read(Metadata? headers) => headers?.GetValue(RoleHeader) is { } role
-        ? new Caller(headers.GetValue(NameHeader) ?? "", Enum.TryParse<CallerRole>(role, out var known) ? known : CallerRole.None) { AllowsExec = headers.GetValue(ExecHeader) == bool.TrueString }
+        ? new Caller(headers.GetValue(NameHeader) ?? "", Enum.TryParse<CallerRole>(role, out var known) ? known : CallerRole.None)
+        {
+            AllowsExec = headers.GetValue(ExecHeader) == bool.TrueString,
+            Stacks = headers.GetValue(StacksHeader)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [],
+            FrontEnd = headers.GetValue(FrontEndHeader) ?? Caller.Local.FrontEnd,
+        }
         : Caller.Local;
 }

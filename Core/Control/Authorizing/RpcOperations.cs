@@ -17,6 +17,7 @@ public static class RpcOperations
         (Operation.Read, SwarmKit + "Logs", "SubscribeLogs"),
         (Operation.Read, Ours + "ClusterStatus", "GetClusterStatus"),
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
+        (Operation.Read, Ours + "Grants", "ListGrants"),
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
         (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
@@ -42,7 +43,11 @@ public static class RpcOperations
         (Operation.ReadKeys, SwarmKit + "Watch", "Watch"),
         (Operation.ReadKeys, SwarmKit + "CA", "GetUnlockKey"),
 
+        (Operation.ReadAudit, Ours + "Audit", "ListAuditRecords"),
+
         (Operation.Administer, Ours + "Access", "CreateAccessToken ListAccessTokens RevokeAccessToken LogIn"),
+        (Operation.Administer, Ours + "Audit", "AddAuditRecord"),
+        (Operation.Administer, Ours + "Grants", "AddGrants RemoveGrants AdoptStack"),
         (Operation.Administer, Ours + "Backups", "Backup Restore"),
         (Operation.Administer, Ours + "IngressControl", "UpdateIngress"),
         (Operation.Administer, Ours + "Logins", "CreateLogin ListLogins RevokeLogin IssueServerCertificate"),
@@ -60,6 +65,19 @@ public static class RpcOperations
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
         (Operation.Administer, Ours + "Usages", "ReportUsage"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
+
+    // Plans, reads and the traffic of nodes and front ends. Any other RPC that needs more than read access is audited.
+    private static readonly string[] Routine =
+    [
+        ".Dispatcher/", ".LogBroker/", ".NodeCA/", ".Raft/", ".RaftMembership/", ".ResourceAllocator/", ".Doctor/", ".ManagerGroup/", ".NodeLogs/", ".Watch/", ".Audit/",
+        ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn",
+    ];
+
+    private static readonly FrozenSet<string> Audited =
+        Rules.Where(rule => rule.Value != Operation.Read && !Routine.Any(part => rule.Key.Contains(part, StringComparison.Ordinal))).Select(rule => rule.Key).ToFrozenSet();
+
+    /// <summary>Whether allowed calls of the method go into the audit log. Denied calls always do.</summary>
+    public static bool IsAudited(string method) => Audited.Contains(method);
 
     /// <summary>Looks up a method by its full name, <c>/package.Service/Method</c>.</summary>
     public static Operation Of(string method) => Rules.GetValueOrDefault(method);

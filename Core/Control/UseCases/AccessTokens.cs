@@ -35,9 +35,13 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
             throw UseCaseException.Invalid("name: must have 1 to 64 letters, digits, '-', '_' and '.', and begin and end with a letter or digit");
         }
 
-        if (request.Role is not (AccessRole.ReadOnly or AccessRole.Operator))
+        if (request.Role == AccessRole.Deployer)
         {
-            throw UseCaseException.Invalid("role: must be read-only or operator");
+            GrantCatalog.ValidateStacks(store.Current, request.Stacks);
+        }
+        else if (request.Stacks.Count > 0 || request.Role is not (AccessRole.ReadOnly or AccessRole.Operator))
+        {
+            throw UseCaseException.Invalid("role: must be read-only or operator, or deployer with stacks");
         }
 
         if (request is { AllowsExec: true, Role: AccessRole.ReadOnly })
@@ -52,6 +56,7 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
             Id = ids.NewId(),
             Name = request.Name,
             Role = request.Role,
+            Stacks = { request.Stacks.Distinct() },
             CreatedAt = Timestamp.FromDateTimeOffset(now),
             ExpiresAt = ValidFor(request) is { } valid ? Timestamp.FromDateTimeOffset(now + valid) : null,
             Once = request.Once,

@@ -115,6 +115,7 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
         shown.Fips = false;
 
         shown.Logins = null;
+        shown.StackGrants.Clear();
         shown.UnlockKeys.Clear();
         shown.NetworkBootstrapKeys.Clear();
         shown.ConsoleAccess = null;

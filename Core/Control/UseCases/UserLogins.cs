@@ -21,11 +21,12 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
     /// <summary>Makes a login.</summary>
     /// <param name="name">Whose it is.</param>
     /// <param name="isReadOnly">True for the read-only role.</param>
+    /// <param name="stacks">The stacks of a deployer; empty for the other roles.</param>
     /// <param name="validity">How long it lasts.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="UseCaseException">A field breaks a rule, or there are too many.</exception>
     public async Task<(Login Login, IssuedCertificate Certificate)> CreateAsync(
-        string name, bool isReadOnly, TimeSpan validity, CancellationToken cancellationToken)
+        string name, bool isReadOnly, IReadOnlyList<string> stacks, TimeSpan validity, CancellationToken cancellationToken)
     {
         if (!Name().IsMatch(name))
         {
@@ -35,6 +36,11 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
         if (validity <= TimeSpan.Zero || validity > LongestValidity)
         {
             throw UseCaseException.Invalid($"valid_seconds: must be more than 0 and at most {LongestValidity.TotalSeconds}");
+        }
+
+        if (stacks is not [])
+        {
+            GrantCatalog.ValidateStacks(store.Current, isReadOnly ? throw UseCaseException.Invalid("stacks: a deployer cannot be read-only") : stacks);
         }
 
         (Login, IssuedCertificate)? made = null;
@@ -53,6 +59,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
                     Serial = issued.Serial,
                     Name = name,
                     IsReadOnly = isReadOnly,
+                    Stacks = { stacks.Distinct() },
                     IssuedAt = Timestamp.FromDateTimeOffset(now),
                     ExpiresAt = Timestamp.FromDateTimeOffset(now + validity),
                 };

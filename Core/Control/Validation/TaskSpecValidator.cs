@@ -104,7 +104,7 @@ internal static class TaskSpecValidator
                 if (!constraint.HasKnownKey)
                 {
                     throw UseCaseException.Invalid(
-                        $"placement: constraint '{expression}': key '{constraint.Key}' is unknown; use node.id, node.hostname, node.ip, node.role, node.platform.os, node.platform.arch, node.labels.* or engine.labels.*");
+                        $"placement: constraint '{expression}': key '{constraint.Key}' is unknown; use node.id, node.hostname, node.ip, node.role, node.executor, node.platform.os, node.platform.arch, node.labels.* or engine.labels.*");
                 }
             }
             catch (FormatException e)

@@ -26,6 +26,8 @@ public static class RoleTable
         ["swarmorleans.v1.Stacks/"] = Callers.Manager,
         ["swarmorleans.v1.ProjectDirectories/"] = Callers.Manager,
         ["swarmorleans.v1.TaskExec/"] = Callers.Manager,
+        ["swarmorleans.v1.Audit/"] = Callers.Manager,
+        ["swarmorleans.v1.Grants/"] = Callers.Manager,
         ["swarmorleans.v1.Backups/"] = Callers.Manager,
         ["swarmorleans.v1.IngressControl/"] = Callers.Manager,
         ["swarmorleans.v1.Locking/"] = Callers.Manager,

@@ -18,6 +18,8 @@ internal sealed class AuthenticationMiddleware(SwarmClients swarm, ILocalNode se
     // Lifetime of the certificate cache, and the interval at which open requests are rechecked.
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(1);
 
+    private static readonly Caller Local = Caller.Local with { FrontEnd = RequestAudit.FrontEnd };
+
     // As which node: in another swarm it has another authority.
     private (string NodeId, SslServerAuthenticationOptions Options)? _server;
     private LoginCache _cache = new(0, []);
@@ -49,13 +51,15 @@ internal sealed class AuthenticationMiddleware(SwarmClients swarm, ILocalNode se
     {
         if (!context.Request.IsHttps)
         {
-            context.Features.Set(Caller.Local);
-            await next(context);
+            context.Features.Set(Local);
+            await CallerPropagation.RunAsAsync(Local, () => next(context));
             return;
         }
 
         var serial = context.Connection.ClientCertificate?.SerialNumber ?? "";
-        var caller = await FindAsync(serial, context.RequestAborted) ?? throw new ApiException(StatusCodes.Status401Unauthorized, "this login was revoked or has expired");
+        var caller = await FindAsync(serial, context.RequestAborted) is { } found
+            ? found with { FrontEnd = RequestAudit.FrontEnd }
+            : throw new ApiException(StatusCodes.Status401Unauthorized, "this login was revoked or has expired") { IsDenial = true };
         context.Features.Set(caller);
         using var finished = new CancellationTokenSource();
         var monitor = AbortWhenInvalidAsync(context, serial, finished.Token);

@@ -26,7 +26,7 @@ internal static class RouteAuthorization
     {
         if (AccessPolicy.Denial(context.Features.Get<Caller>(), operation) is { } denial)
         {
-            throw new ApiException(StatusCodes.Status403Forbidden, denial);
+            throw new ApiException(StatusCodes.Status403Forbidden, denial) { IsDenial = true };
         }
     }
 }

@@ -14,11 +14,11 @@ internal sealed class ConfigEndpoints(SwarmClients swarm, Lookup lookup, Pending
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/configs", ListAsync);
-        routes.For(Operation.Write).MapPost("/configs/create", CreateAsync);
-        routes.For(Operation.Read).MapGet("/configs/{id}", async context => await context.WriteAsync(PayloadMappings.Config, await lookup.ConfigAsync(context.Id(), context.RequestAborted)));
-        routes.For(Operation.Write).MapPost("/configs/{id}/update", UpdateAsync);
-        routes.For(Operation.Write).MapDelete("/configs/{id}", RemoveAsync);
+        routes.For(Operation.ReadStack).MapGet("/configs", ListAsync);
+        routes.For(Operation.WriteStack).MapPost("/configs/create", CreateAsync);
+        routes.For(Operation.ReadStack).MapGet("/configs/{id}", async context => await context.WriteAsync(PayloadMappings.Config, await lookup.ConfigAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.WriteStack).MapPost("/configs/{id}/update", UpdateAsync);
+        routes.For(Operation.WriteStack).MapDelete("/configs/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

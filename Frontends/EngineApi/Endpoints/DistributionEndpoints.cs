@@ -13,7 +13,7 @@ internal sealed class DistributionEndpoints(RegistryClient registries)
     private const string End = "/json";
 
     // The image has slashes and colons of its own.
-    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/distribution/{**image}", async context =>
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.ReadStack).MapGet("/distribution/{**image}", async context =>
     {
         var path = (string?)context.Request.RouteValues["image"] ?? "";
         if (!path.EndsWith(End, StringComparison.Ordinal))

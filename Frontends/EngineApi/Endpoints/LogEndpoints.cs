@@ -18,13 +18,13 @@ internal sealed class LogEndpoints(SwarmClients swarm, Lookup lookup)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/services/{id}/logs", async context =>
+        routes.For(Operation.ReadStack).MapGet("/services/{id}/logs", async context =>
         {
             var options = Options(context.Request.Query);
             var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
             await StreamAsync(context, new LogSelector { ServiceIds = { service.Id } }, options, service.Spec.Task);
         });
-        routes.For(Operation.Read).MapGet("/tasks/{id}/logs", async context =>
+        routes.For(Operation.ReadStack).MapGet("/tasks/{id}/logs", async context =>
         {
             var options = Options(context.Request.Query);
             var task = await lookup.TaskAsync(context.Id(), context.RequestAborted);

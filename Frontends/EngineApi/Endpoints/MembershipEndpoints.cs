@@ -13,7 +13,7 @@ using SwarmOrleans.EngineApi.Membership;
 namespace SwarmOrleans.EngineApi.Endpoints;
 
 /// <summary><c>/swarm/init</c>, <c>join</c>, <c>leave</c> and <c>unlock</c>, which work without a running manager.</summary>
-internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swarms, ILocalNode self, IMembership membership)
+internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swarms, ILocalNode self, IMembership membership, RequestAudit audit)
 {
     private const string AlreadyPart = "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
     private const string NoPart = "This node is not part of a swarm";
@@ -111,6 +111,7 @@ internal sealed class MembershipEndpoints(SwarmClients swarm, SwarmEndpoints swa
             await RefuseLossAsync(context.RequestAborted);
         }
 
+        await audit.RecordAsync(context, AuditRecord.Types.Outcome.Started);
         await TryAsync(() => membership.LeaveAsync(context.RequestAborted));
         await context.Done();
     }

@@ -20,8 +20,8 @@ internal sealed class NodeEndpoints(SwarmClients swarm, Lookup lookup)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/nodes", ListAsync);
-        routes.For(Operation.Read).MapGet("/nodes/{id}", async context =>
+        routes.For(Operation.ReadStack).MapGet("/nodes", ListAsync);
+        routes.For(Operation.ReadStack).MapGet("/nodes/{id}", async context =>
         {
             var node = await lookup.NodeAsync(context.Id(), context.RequestAborted);
             _shown.Add(node.Id, node.Meta.Version, node.Spec);

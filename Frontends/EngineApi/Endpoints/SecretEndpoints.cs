@@ -14,11 +14,11 @@ internal sealed class SecretEndpoints(SwarmClients swarm, Lookup lookup, Pending
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/secrets", ListAsync);
-        routes.For(Operation.Write).MapPost("/secrets/create", CreateAsync);
-        routes.For(Operation.Read).MapGet("/secrets/{id}", async context => await context.WriteAsync(PayloadMappings.Secret, await lookup.SecretAsync(context.Id(), context.RequestAborted)));
-        routes.For(Operation.Write).MapPost("/secrets/{id}/update", UpdateAsync);
-        routes.For(Operation.Write).MapDelete("/secrets/{id}", RemoveAsync);
+        routes.For(Operation.ReadStack).MapGet("/secrets", ListAsync);
+        routes.For(Operation.WriteStack).MapPost("/secrets/create", CreateAsync);
+        routes.For(Operation.ReadStack).MapGet("/secrets/{id}", async context => await context.WriteAsync(PayloadMappings.Secret, await lookup.SecretAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.WriteStack).MapPost("/secrets/{id}/update", UpdateAsync);
+        routes.For(Operation.WriteStack).MapDelete("/secrets/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

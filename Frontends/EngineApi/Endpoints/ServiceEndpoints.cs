@@ -25,11 +25,11 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/services", ListAsync);
-        routes.For(Operation.Write).MapPost("/services/create", CreateAsync);
-        routes.For(Operation.Read).MapGet("/services/{id}", GetAsync);
-        routes.For(Operation.Write).MapPost("/services/{id}/update", UpdateAsync);
-        routes.For(Operation.Write).MapDelete("/services/{id}", RemoveAsync);
+        routes.For(Operation.ReadStack).MapGet("/services", ListAsync);
+        routes.For(Operation.WriteStack).MapPost("/services/create", CreateAsync);
+        routes.For(Operation.ReadStack).MapGet("/services/{id}", GetAsync);
+        routes.For(Operation.WriteStack).MapPost("/services/{id}/update", UpdateAsync);
+        routes.For(Operation.WriteStack).MapDelete("/services/{id}", RemoveAsync);
     }
 
     private async Task ListAsync(HttpContext context)

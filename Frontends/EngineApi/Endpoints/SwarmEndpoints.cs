@@ -18,7 +18,7 @@ internal sealed class SwarmEndpoints(SwarmClients swarm)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/swarm", async context =>
+        routes.For(Operation.ReadStack).MapGet("/swarm", async context =>
         {
             var cluster = await ClusterAsync(context.RequestAborted);
             _shown.Add(cluster.Id, cluster.Meta.Version, cluster.Spec);

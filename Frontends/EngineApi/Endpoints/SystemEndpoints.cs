@@ -33,9 +33,9 @@ internal sealed class SystemEndpoints(SwarmClients swarm, SwarmEndpoints swarms,
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapMethods("/_ping", ["GET", "HEAD"], PingAsync);
-        routes.For(Operation.Read).MapGet("/version", context => context.WriteAsync(WriteVersion));
-        routes.For(Operation.Read).MapGet("/info", GetInfoAsync);
+        routes.For(Operation.ReadStack).MapMethods("/_ping", ["GET", "HEAD"], PingAsync);
+        routes.For(Operation.ReadStack).MapGet("/version", context => context.WriteAsync(WriteVersion));
+        routes.For(Operation.ReadStack).MapGet("/info", GetInfoAsync);
     }
 
     private Task PingAsync(HttpContext context)

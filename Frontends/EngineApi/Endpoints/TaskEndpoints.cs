@@ -14,8 +14,8 @@ internal sealed class TaskEndpoints(SwarmClients swarm, Lookup lookup, ILocalNod
 {
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/tasks", ListAsync);
-        routes.For(Operation.Read).MapGet("/tasks/{id}", async context => await context.WriteAsync(TaskMappings.Task, await lookup.TaskAsync(context.Id(), context.RequestAborted)));
+        routes.For(Operation.ReadStack).MapGet("/tasks", ListAsync);
+        routes.For(Operation.ReadStack).MapGet("/tasks/{id}", async context => await context.WriteAsync(TaskMappings.Task, await lookup.TaskAsync(context.Id(), context.RequestAborted)));
     }
 
     private async Task ListAsync(HttpContext context)

@@ -7,6 +7,9 @@ internal sealed class ApiException(int status, string message) : Exception(messa
 {
     public int Status => status;
 
+    /// <summary>The caller lacks a valid credential or a permission.</summary>
+    public bool IsDenial { get; init; }
+
     public static ApiException BadRequest(string message) => new(StatusCodes.Status400BadRequest, message);
 
     public static ApiException NotFound(string message) => new(StatusCodes.Status404NotFound, message);

@@ -23,9 +23,9 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Write).MapPost("/networks/create", CreateAsync);
-        routes.For(Operation.Read).MapGet("/networks/{id}", GetAsync);
-        routes.For(Operation.Write).MapDelete("/networks/{id}", RemoveAsync);
+        routes.For(Operation.WriteStack).MapPost("/networks/create", CreateAsync);
+        routes.For(Operation.ReadStack).MapGet("/networks/{id}", GetAsync);
+        routes.For(Operation.WriteStack).MapDelete("/networks/{id}", RemoveAsync);
     }
 
     private async Task GetAsync(HttpContext context)

@@ -15,7 +15,7 @@ namespace SwarmOrleans.EngineApi.Networks;
 /// <summary><c>GET /networks</c>: the networks of the swarm and of the local engine. A worker lists the swarm networks that it has a copy of.</summary>
 internal sealed class NetworkListEndpoint(SwarmClients swarm, ILocalNode self, LocalEngine? localEngine)
 {
-    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/networks", ListAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.ReadStack).MapGet("/networks", ListAsync);
 
     private async Task ListAsync(HttpContext context)
     {

@@ -6,7 +6,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Web.Access;
 
 /// <summary>Checks the host name, origin, session and role of every request, including WebSockets (WEB-1, WEB-2).</summary>
-internal sealed class AuthenticationMiddleware(HostNames names, Sessions sessions, ISwarmStore store)
+internal sealed class AuthenticationMiddleware(HostNames names, Sessions sessions, ISwarmStore store, FrontEndAudit audit)
 {
     private static readonly object Key = new();
 
@@ -37,7 +37,7 @@ internal sealed class AuthenticationMiddleware(HostNames names, Sessions session
         {
             context.Items[Key] = user;
             return AccessPolicy.Denial(user.Caller, operation) is { } denial
-                ? RefuseAsync(context, StatusCodes.Status403Forbidden, denial)
+                ? DenyAsync(context, user.Caller, denial)
                 : CallerPropagation.RunAsAsync(user.Caller, () => next(context));
         }
 
@@ -54,6 +54,12 @@ internal sealed class AuthenticationMiddleware(HostNames names, Sessions session
     {
         context.Response.StatusCode = status;
         return context.Response.WriteAsync(reason);
+    }
+
+    private async Task DenyAsync(HttpContext context, Caller caller, string denial)
+    {
+        await audit.RecordAsync(caller, context.Request.Method, context.Request.Path, AuditRecord.Types.Outcome.Denied, denial);
+        await RefuseAsync(context, StatusCodes.Status403Forbidden, denial);
     }
 
     private bool IsForeign(HttpRequest request)

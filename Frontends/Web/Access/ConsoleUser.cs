@@ -12,4 +12,10 @@ public sealed record ConsoleUser(AccessToken Token, DateTimeOffset Until, string
     public Caller Caller => Caller.Of(Token);
 
     public bool IsOperator => Caller.May(Operation.Write);
+
+    /// <summary>A deployer's stacks, separated by spaces; null for the other roles.</summary>
+    public string? Stacks => Token.Role == AccessRole.Deployer ? string.Join(' ', Token.Stacks) : null;
+
+    /// <summary>Whether the navigation offers the page.</summary>
+    public bool MayOpen(string path) => Caller.May(path switch { "/audit" => Operation.ReadAudit, "/events" => Operation.Read, _ => Operation.ReadStack });
 }

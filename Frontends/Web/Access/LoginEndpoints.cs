@@ -10,7 +10,7 @@ using SwarmOrleans.Web.Pages;
 namespace SwarmOrleans.Web.Access;
 
 /// <summary>Login, logout and failover to another manager.</summary>
-internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessions, PageRenderer pages, TimeProvider time, ILogger<LoginEndpoints> logger)
+internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessions, PageRenderer pages, FrontEndAudit audit, TimeProvider time, ILogger<LoginEndpoints> logger)
 {
     public const string LoginPath = "/login";
     public const string FailoverPath = "/cross";
@@ -20,7 +20,7 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
         routes.For(Operation.Public).MapGet(LoginPath, context => AskAsync(context, StatusCodes.Status200OK, context.Request.Query["to"].ToString(), ""));
         routes.For(Operation.Public).MapPost(LoginPath, LogInAsync);
         routes.For(Operation.Public).MapPost(FailoverPath, FailOverAsync);
-        routes.For(Operation.Read).MapPost("/logout", context =>
+        routes.For(Operation.ReadStack).MapPost("/logout", context =>
         {
             sessions.End(context);
             return SeeAsync(context, LoginPath);
@@ -36,6 +36,7 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
             var token = (await swarm.Access.LogInAsync(
                 new LogInRequest { Text = form["token"].ToString().Trim() }, deadline: time.GetUtcNow().UtcDateTime.AddSeconds(15), cancellationToken: context.RequestAborted)).Token;
             LogEntered(token.Name, context.Connection.RemoteIpAddress?.ToString() ?? "");
+            await RecordAsync(context, Caller.Of(token), AuditRecord.Types.Outcome.Succeeded);
             sessions.Begin(context, token.Id);
             await SeeAsync(context, to);
         }
@@ -44,6 +45,7 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
             var isRefused = e.StatusCode == StatusCode.NotFound;
             if (isRefused)
             {
+                await RecordAsync(context, Caller.Of(new AccessToken()), AuditRecord.Types.Outcome.Denied);
                 LogRefused(context.Connection.RemoteIpAddress?.ToString() ?? "");
             }
 
@@ -54,6 +56,9 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
                 isRefused ? "This token is unknown, expired, revoked or already used." : e.Status.Detail);
         }
     }
+
+    private Task RecordAsync(HttpContext context, Caller caller, AuditRecord.Types.Outcome outcome) =>
+        audit.RecordAsync(caller, "LogIn", LoginPath, outcome, $"from {context.Connection.RemoteIpAddress}");
 
     // The page's manager is down; the failover token that it issued identifies the user.
     private async Task FailOverAsync(HttpContext context)

@@ -20,13 +20,13 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        MapKind("/services/{id}/change", (id, word, to) => _services.Find(id, word, to));
-        MapKind("/nodes/{id}/change", (id, word, _) => _nodes.Find(id, word));
+        MapKind("/services/{id}/change", Operation.WriteStack, (id, word, to) => _services.Find(id, word, to));
+        MapKind("/nodes/{id}/change", Operation.Write, (id, word, _) => _nodes.Find(id, word));
 
-        void MapKind(string path, Func<string, string, string, OperatorAction?> find)
+        void MapKind(string path, Operation operation, Func<string, string, string, OperatorAction?> find)
         {
-            routes.For(Operation.Write).MapGet(path, context => AnswerAsync(context, () => find(Id(context), context.Request.Query["act"].ToString(), context.Request.Query["to"].ToString().Trim()), ShowAsync));
-            routes.For(Operation.Write).MapPost(path, async context =>
+            routes.For(operation).MapGet(path, context => AnswerAsync(context, () => find(Id(context), context.Request.Query["act"].ToString(), context.Request.Query["to"].ToString().Trim()), ShowAsync));
+            routes.For(operation).MapPost(path, async context =>
             {
                 var form = await context.Request.ReadFormAsync(context.RequestAborted);
                 await AnswerAsync(context, () => find(Id(context), form["act"].ToString(), form["to"].ToString()), DoAsync);
@@ -48,7 +48,13 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
         }
         catch (RpcException e) when (!context.RequestAborted.IsCancellationRequested)
         {
-            await RefuseAsync(context, e.StatusCode == StatusCode.Unavailable ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest, e.Status.Detail);
+            var status = e.StatusCode switch
+            {
+                StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
+                StatusCode.PermissionDenied => StatusCodes.Status403Forbidden,
+                _ => StatusCodes.Status400BadRequest,
+            };
+            await RefuseAsync(context, status, e.Status.Detail);
         }
     }
 
@@ -73,7 +79,7 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
         {
             await act.DoAsync(context.RequestAborted);
         }
-        catch (RpcException e)
+        catch (RpcException e) when (e.StatusCode != StatusCode.PermissionDenied)
         {
             await RecordAsync(name, act, e.Status.Detail);
             throw;

@@ -10,10 +10,10 @@ namespace SwarmOrleans.Web.Live;
 /// <summary>Pushes page updates over a WebSocket while the user's session is valid.</summary>
 internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmStore store, TimeProvider time)
 {
-    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.Read).MapGet("/live/{**path}", context =>
+    public void Map(IEndpointRouteBuilder routes) => routes.For(Operation.ReadStack).MapGet("/live/{**path}", context =>
     {
         var user = AuthenticationMiddleware.UserOf(context);
-        var request = new PageRequest("/" + context.Request.RouteValues["path"], context.Request.QueryString.ToString(), user.IsOperator);
+        var request = new PageRequest("/" + context.Request.RouteValues["path"], context.Request.QueryString.ToString(), user.IsOperator, user.Stacks);
         return LiveSocket.ServeAsync(context, (socket, cancellationToken) => SendAsync(socket, request, user, cancellationToken));
     });
 

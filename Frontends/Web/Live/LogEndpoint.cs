@@ -22,8 +22,8 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.Read).MapGet("/log/services/{id}", context => ServeAsync(context, id => new LogSelector { ServiceIds = { id } }));
-        routes.For(Operation.Read).MapGet("/log/tasks/{id}", context => ServeAsync(context, id => new LogSelector { TaskIds = { id } }));
+        routes.For(Operation.ReadStack).MapGet("/log/services/{id}", context => ServeAsync(context, id => new LogSelector { ServiceIds = { id } }));
+        routes.For(Operation.ReadStack).MapGet("/log/tasks/{id}", context => ServeAsync(context, id => new LogSelector { TaskIds = { id } }));
     }
 
     private Task ServeAsync(HttpContext context, Func<string, LogSelector> select) => LiveSocket.ServeAsync(context, async (socket, cancellationToken) =>

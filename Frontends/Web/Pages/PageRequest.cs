@@ -4,7 +4,8 @@ namespace SwarmOrleans.Web.Pages;
 /// <param name="Path">As <c>/services/ID</c>.</param>
 /// <param name="Query">With its question mark, or empty.</param>
 /// <param name="IsOperator">Whether it offers to change the swarm.</param>
-internal sealed record PageRequest(string Path, string Query, bool IsOperator);
+/// <param name="Stacks">The stacks that it is limited to, separated by spaces; null for the whole swarm.</param>
+internal sealed record PageRequest(string Path, string Query, bool IsOperator, string? Stacks);
 
 /// <summary>A page's title, component and parameters.</summary>
 /// <param name="Title">Of the window.</param>

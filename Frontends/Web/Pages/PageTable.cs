@@ -31,6 +31,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
     public async Task<PageContent> FindAsync(PageRequest request, CancellationToken cancellationToken)
     {
         var (view, leader, now) = (store.Current, store.Leadership.LeaderAddress, time.GetUtcNow());
+        (view, request) = DeployerPages.Limit(view, request);
         return request.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
             [] => new PageContent("Swarm", typeof(SwarmPage), new() { ["Overview"] = Overview.Of(view, leader, now) }),
@@ -42,7 +43,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             ["routes", var host] => await OfRouteAsync(view, host, Parameter(request, "path")),
             ["volumes"] => new PageContent("Volumes", typeof(Volumes.VolumesPage), new() { ["View"] = view }),
             ["files"] => new PageContent("Secrets and configs", typeof(FilesPage), new() { ["Files"] = FileList.Of(view) }),
-            ["events"] => new PageContent("Events", typeof(EventsPage), new() { ["Events"] = changes.Events(), ["Max"] = SwarmChanges.MaxEvents }),
+            ["events"] when request.Stacks is null => new PageContent("Events", typeof(EventsPage), new() { ["Events"] = changes.Events(), ["Max"] = SwarmChanges.MaxEvents }),
             _ => NotFound,
         };
     }

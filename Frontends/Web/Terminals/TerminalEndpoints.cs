@@ -24,7 +24,8 @@ internal sealed class TerminalEndpoints(CallInvoker manager, Sessions sessions, 
 
     private Task ShowAsync(HttpContext context)
     {
-        var view = store.Current;
+        var caller = AuthenticationMiddleware.UserOf(context).Caller;
+        var view = caller.May(Operation.Read) ? store.Current : new DeployerScope(store.Current, caller.Stacks).ReadableView();
         if (view.Find<SwarmTask>(TaskIdOf(context)) is not { } task)
         {
             return pages.AnswerAsync(context);

@@ -77,6 +77,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     [Theory]
     [InlineData(CallerRole.None)]
     [InlineData(CallerRole.ReadOnly)]
+    [InlineData(CallerRole.Deployer)]
     [InlineData(CallerRole.Operator)]
     [InlineData(CallerRole.Administrator)]
     public Task User_MayCallOnlyTheRpcsOfTheirRole(CallerRole role) => CallerPropagation.RunAsAsync(new Caller("ana", role) { AllowsExec = true }, async () =>
@@ -87,16 +88,25 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         {
             Assert.True(RpcOperations.Of($"/{method.Service.FullName}/{method.Name}") != Operation.None, $"{method.FullName} has no rule in {nameof(RpcOperations)}");
             Assert.True(
-                status.Detail.Contains("unimplemented", StringComparison.Ordinal) || (status.StatusCode != StatusCode.PermissionDenied) == (role >= MinimumRole(method)),
+                status.Detail.Contains("unimplemented", StringComparison.Ordinal) || (status.StatusCode != StatusCode.PermissionDenied) == (role == CallerRole.Deployer ? IsForDeployers(method) : role >= MinimumRole(method)),
                 $"{method.FullName}: {status}");
         }
 
         if (role != CallerRole.None)
         {
             var clusters = await new Contracts.Control.ControlClient(invoker).ListClustersAsync(new ListClustersRequest(), cancellationToken: TestContext.Current.CancellationToken);
-            Assert.Equal(role != CallerRole.ReadOnly, clusters.ToString().Contains("SWMTKN", StringComparison.Ordinal));
+            Assert.Equal(role >= CallerRole.Operator, clusters.ToString().Contains("SWMTKN", StringComparison.Ordinal));
         }
     });
+
+    // With an empty request, which names none of the deployer's stacks, volumes or logs.
+    private static bool IsForDeployers(MethodDescriptor method) => (method.Service.Name, method.Name) switch
+    {
+        ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
+        ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
+        ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec", _) => true,
+        (_, var name) => name is "ListGrants" or "ListLocalVolumes" or "LocateDirectory" or "GetNodeUsage" or "ListUsage" or "ListRoutes",
+    };
 
     // Stated independently of the table under test.
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
@@ -107,6 +117,8 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
         ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
         ("Stacks" or "Locking" or "Watch" or "VolumeAttachments" or "ProjectDirectories", _) or (_, "GetUnlockKey" or "Diagnose") => CallerRole.Operator,
+        (_, "ListGrants") => CallerRole.ReadOnly,
+        (_, "ListAuditRecords") => CallerRole.Operator,
         _ => CallerRole.Administrator,
     };
 

@@ -13,7 +13,8 @@ internal sealed class LoopbackInvoker(params object[] services) : CallInvoker
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        var (service, handler) = services.Select(s => (s, s.GetType().GetMethod(method.Name))).First(s => s.Item2 is not null);
+        var (service, handler) = services.Select(s => (s, s.GetType().GetMethod(method.Name))).FirstOrDefault(s => s.Item2 is not null);
+        _ = handler ?? throw new RpcException(new Status(StatusCode.Unimplemented, $"{method.Name} is unimplemented"));
         var answer = CallAsync(method.Name, () => (Task<TResponse>)handler!.Invoke(service, [Copy(request), new Context()])!);
         return new AsyncUnaryCall<TResponse>(answer, Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => [], () => { });
     }

@@ -21,6 +21,7 @@ public abstract class AuthorizationTests : DockerApiTest
 
     [Theory]
     [InlineData(CallerRole.ReadOnly)]
+    [InlineData(CallerRole.Deployer)]
     [InlineData(CallerRole.Operator)]
     [InlineData(CallerRole.Administrator)]
     public async Task EveryRoute_IsAllowedOnlyToItsRoles(CallerRole role)
@@ -35,7 +36,7 @@ public abstract class AuthorizationTests : DockerApiTest
             foreach (var method in route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET", "POST"])
             {
                 // Without an engine, its routes return empty lists or 404.
-                var isAllowed = OfEngine.Any(p => pattern.StartsWith(p, StringComparison.Ordinal))
+                var isAllowed = role == CallerRole.Deployer ? IsForDeployers(method, pattern) : OfEngine.Any(p => pattern.StartsWith(p, StringComparison.Ordinal))
                     ? EngineSocket is null || role == CallerRole.Administrator
                     : role != CallerRole.ReadOnly || (method is "GET" or "HEAD" && Readable.Contains(pattern));
                 foreach (var spelling in (string[])[path, path + "/", "/v1.41" + path.ToUpperInvariant()])
@@ -65,6 +66,13 @@ public abstract class AuthorizationTests : DockerApiTest
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
     }
 
+    private static bool IsForDeployers(string method, string pattern) => pattern.Split('/') switch
+    {
+        [_, "services" or "secrets" or "configs", ..] or [_, "networks", "create" or "{id}"] => true,
+        [_, "events" or "volumes", ..] => false,
+        _ => method is "GET" or "HEAD" && Readable.Contains(pattern),
+    };
+
     private async Task<HttpClient> ConnectAsync(CallerRole role)
     {
         await StoreAsync(new Cluster { Id = "c1", Spec = new ClusterSpec { Annotations = new Annotations { Name = "default" } }, RootCa = new RootCA() });
@@ -73,7 +81,7 @@ public abstract class AuthorizationTests : DockerApiTest
             return new HttpClient(UnixSocketHandler.To(Socket)) { BaseAddress = new Uri("http://docker") };
         }
 
-        var (_, issued) = await new UserLogins(World.Store, TimeProvider.System).CreateAsync("ana", role == CallerRole.ReadOnly, UserLogins.LongestValidity, Stop);
+        var (_, issued) = await new UserLogins(World.Store, TimeProvider.System).CreateAsync("ana", role == CallerRole.ReadOnly, role == CallerRole.Deployer ? ["shop"] : [], UserLogins.LongestValidity, Stop);
         var handler = new SocketsHttpHandler();
         handler.SslOptions.ClientCertificates = [X509Certificate2.CreateFromPem(System.Text.Encoding.ASCII.GetString(issued.CertificatePem), System.Text.Encoding.ASCII.GetString(issued.KeyPem))];
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy

@@ -13,7 +13,9 @@ using SwarmOrleans.Security;
 using SwarmOrleans.Silo;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Hosting;
+using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 
@@ -42,7 +44,7 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
             Security = new SecurityConfig(manager),
             ListenRemoteApi = any,
             AdvertiseRemoteApi = any,
-            ControlSocket = Path.Combine(_directory, "control.sock"),
+            ControlSocket = ControlSocket,
             Hostname = "m1",
             LoggerFactory = NullLoggerFactory.Instance,
         };
@@ -56,10 +58,13 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
             () => throw new NotSupportedException(),
             () => throw new NotSupportedException(),
             new PeerConnections(Test.Store),
-            _peers);
+            _peers,
+            history: new HistoryService(Store, new HistoryCache(), new DecisionJournal(TimeProvider.System, NullLogger<DecisionJournal>.Instance), () => null, TimeProvider.System));
     }
 
     public TestStore Test { get; } = TestStore.Create(managerId: "m1");
+
+    public string ControlSocket => Path.Combine(_directory, "control.sock");
 
     public SwarmStore Store => Test.Store;
 

@@ -79,7 +79,7 @@ public abstract class ConsoleWorld : IAsyncLifetime
     /// <summary>Logs in with a new token.</summary>
     private protected async Task<(HttpClient Browser, CookieContainer Cookies)> LogInAsync(string name = "ana", AccessRole role = AccessRole.Operator)
     {
-        var (_, text) = await Tokens.CreateAsync(new CreateAccessTokenRequest { Name = name, Role = role }, Stop);
+        var (_, text) = await Tokens.CreateAsync(new CreateAccessTokenRequest { Name = name, Role = role, Stacks = { role == AccessRole.Deployer ? (string[])["shop"] : [] } }, Stop);
         var cookies = new CookieContainer();
         var browser = Open(cookies);
         using var answer = await PostAsync(browser, "/login", ("token", text));

@@ -67,7 +67,7 @@ public sealed class StackDeployments(
     public Task<IReadOnlyList<StackChange>> TryAsync(TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(trial);
-        return new StackRun(trial, request, new StackIds(ids), time, requireSupported).DeployAsync(trial.Current, cancellationToken);
+        return new StackRun(new DeployerStore(trial), request, new StackIds(ids), time, requireSupported).DeployAsync(trial.Current, cancellationToken);
     }
 
     // Runs even if the client has disconnected. Leftovers are reused by the next deployment or removed with the stack.

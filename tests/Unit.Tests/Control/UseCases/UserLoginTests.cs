@@ -21,7 +21,7 @@ public sealed class UserLoginTests : IAsyncDisposable
     public async Task Login_AndServer_HaveOneAuthority_WhichNobodyIsShown()
     {
         await CreateClusterAsync();
-        var (login, alice) = await _logins.CreateAsync("alice", isReadOnly: true, TimeSpan.FromDays(1), Stop);
+        var (login, alice) = await _logins.CreateAsync("alice", isReadOnly: true, [], TimeSpan.FromDays(1), Stop);
         var server = await _logins.IssueServerAsync(["node-1", "10.0.0.1"], Stop);
 
         Assert.Equal(alice.RootPem, server.RootPem);
@@ -41,8 +41,8 @@ public sealed class UserLoginTests : IAsyncDisposable
     public async Task Logins_EndByRevocation_AndExpiredOnesAreForgotten()
     {
         await CreateClusterAsync();
-        await _logins.CreateAsync("alice", isReadOnly: false, TimeSpan.FromDays(1), Stop);
-        var (second, _) = await _logins.CreateAsync("alice", isReadOnly: false, TimeSpan.FromDays(9), Stop);
+        await _logins.CreateAsync("alice", isReadOnly: false, [], TimeSpan.FromDays(1), Stop);
+        var (second, _) = await _logins.CreateAsync("alice", isReadOnly: false, [], TimeSpan.FromDays(9), Stop);
 
         Assert.Equal(2, (await _logins.RevokeAsync("alice", Stop)).Count);
         Assert.All(await _logins.ListAsync(Stop), l => Assert.NotNull(l.RevokedAt));
@@ -56,8 +56,8 @@ public sealed class UserLoginTests : IAsyncDisposable
     public async Task BadFields_AreRefused()
     {
         await CreateClusterAsync();
-        await InvalidAsync("name: must have 1 to 64", () => _logins.CreateAsync("a b", isReadOnly: false, TimeSpan.FromDays(1), Stop));
-        await InvalidAsync("valid_seconds: must be more than 0", () => _logins.CreateAsync("a", isReadOnly: false, TimeSpan.Zero, Stop));
+        await InvalidAsync("name: must have 1 to 64", () => _logins.CreateAsync("a b", isReadOnly: false, [], TimeSpan.FromDays(1), Stop));
+        await InvalidAsync("valid_seconds: must be more than 0", () => _logins.CreateAsync("a", isReadOnly: false, [], TimeSpan.Zero, Stop));
         await InvalidAsync("names: must be 1 to 100", () => _logins.IssueServerAsync([], Stop));
     }
 

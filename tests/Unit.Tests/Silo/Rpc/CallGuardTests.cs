@@ -20,7 +20,8 @@ public sealed class CallGuardTests
         using var root = RootCa.Create(TimeProvider.System.GetUtcNow());
         await test.CreateAsync(new Node { Id = "n1", Role = role });
         var identity = Issue(root, "n1");
-        var guard = new CallGuard(new Authorization(new SecurityConfig(identity), test.Store), NullLogger<CallGuard>.Instance);
+        await using var audit = new TestAudit();
+        var guard = new CallGuard(new Authorization(new SecurityConfig(identity), test.Store), new UserGuard(test.Store, audit.Log), NullLogger<CallGuard>.Instance);
         var end = new TaskCompletionSource<string>();
         Task<string> CallAsync() => guard.UnaryServerHandler(
             "", new CallFrom(identity.Certificate, TestContext.Current.CancellationToken, "/docker.swarmkit.v1.Dispatcher/Heartbeat"), (_, _) => end.Task);

@@ -11,6 +11,7 @@ namespace SwarmOrleans.Tests.Unit.Silo;
 /// <summary>A manager's API as its own process calls it.</summary>
 public sealed class LocalApiTests : IAsyncDisposable
 {
+    private readonly TestAudit _audit = new();
     private readonly ControlWorld _world = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly LocalApi _api;
@@ -22,7 +23,7 @@ public sealed class LocalApiTests : IAsyncDisposable
         var control = new ControlService(
             _world.Services, _world.Rollouts, _world.Tasks, _world.Nodes, _world.Clusters, _world.Networks, _world.Secrets, _world.Configs, _world.Volumes,
             _world.Extensions, _world.Resources);
-        var guard = new CallGuard(new Authorization(new SecurityConfig(identity), _world.Store), NullLogger<CallGuard>.Instance);
+        var guard = new CallGuard(new Authorization(new SecurityConfig(identity), _world.Store), new UserGuard(_world.Store, _audit.Log), NullLogger<CallGuard>.Instance);
         _api = new LocalApi(control, new WatchService(_world.Watches), guard, _stopped.Token);
     }
 
@@ -58,6 +59,7 @@ public sealed class LocalApiTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _stopped.Dispose();
+        await _audit.DisposeAsync();
         await _world.DisposeAsync();
     }
 

@@ -14,6 +14,7 @@ public sealed class EveryRouteTests : ConsoleWorld
     [Theory]
     [InlineData(null)]
     [InlineData(AccessRole.ReadOnly)]
+    [InlineData(AccessRole.Deployer)]
     [InlineData(AccessRole.Operator)]
     public async Task EveryRoute_IsAllowedOnlyToItsRoles(AccessRole? role)
     {
@@ -33,7 +34,7 @@ public sealed class EveryRouteTests : ConsoleWorld
 
             var isDenied = response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Found || await response.Content.ReadAsStringAsync(Stop) == "Log in first.";
             var isAllowed = Public.Contains(pattern) || (role == AccessRole.Operator && !pattern.StartsWith("/terminal/", StringComparison.Ordinal))
-                || (role == AccessRole.ReadOnly && Readable.Contains(pattern));
+                || (role is not null && Readable.Contains(pattern)) || (role == AccessRole.Deployer && pattern == "/services/{id}/change");
             Assert.True(isAllowed != isDenied, $"{request.Method} {pattern} {action}: {response.StatusCode}");
         }
     }

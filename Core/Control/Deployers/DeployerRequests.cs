@@ -1,0 +1,84 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The RPCs that a deployer may call, and on which objects. Every other RPC is denied.</summary>
+public static class DeployerRequests
+{
+    /// <summary>Authorizes a call.</summary>
+    /// <param name="scope">The deployer's scope in a linearizable view.</param>
+    /// <param name="action">The method's name without its service.</param>
+    /// <param name="request">Null if the client streams.</param>
+    /// <exception cref="UseCaseException">It is denied.</exception>
+    public static void Require(DeployerScope scope, string action, object? request)
+    {
+        ArgumentNullException.ThrowIfNull(scope);
+        if (Denial(scope, action, request) is { } denial)
+        {
+            throw denial;
+        }
+    }
+
+    private static UseCaseException? Denial(DeployerScope scope, string action, object? request) => request switch
+    {
+        HealthCheckRequest or GetNodeRequest or ListNodesRequest or GetNodeUsageRequest or GetClusterRequest or ListClustersRequest => null,
+
+        // DeployerResponses filters these.
+        ListServicesRequest or ListServiceStatusesRequest or ListTasksRequest or ListNetworksRequest or ListSecretsRequest or ListConfigsRequest => null,
+        ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest => null,
+
+        // UserCall.BeginSessionAsync checks the target.
+        null when action is "Exec" or "Run" or "Copy" or "PortForward" => null,
+
+        // No node is asked on behalf of a deployer.
+        LocateDirectoryRequest => null,
+
+        // DeployerWrites checks the specs of these, and of the updates below.
+        CreateServiceRequest or CreateNetworkRequest or CreateSecretRequest or CreateConfigRequest => null,
+        GetServiceRequest r => scope.Read(ObjectKind.Service, r.ServiceId),
+        ExplainServiceRequest r => scope.Read(ObjectKind.Service, r.ServiceId),
+        ListServiceEventsRequest r => scope.ReadExisting(ObjectKind.Service, r.ServiceId),
+        GetTaskRequest r => scope.Read(ObjectKind.Task, r.TaskId),
+        ExplainTaskRequest r => scope.Read(ObjectKind.Task, r.TaskId),
+        GetNetworkRequest r => scope.Read(ObjectKind.Network, r.NetworkId),
+        GetSecretRequest r => scope.Read(ObjectKind.Secret, r.SecretId),
+        GetConfigRequest r => scope.Read(ObjectKind.Config, r.ConfigId),
+        GetVolumeRequest r => scope.Read(ObjectKind.Volume, r.VolumeId),
+        UpdateServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        RemoveServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        PlanServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        PlanRemovalRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        NoteServiceEventRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        RemoveTaskRequest r => scope.Write(ObjectKind.Task, r.TaskId),
+        RemoveNetworkRequest r => scope.Write(ObjectKind.Network, r.NetworkId),
+        UpdateSecretRequest r => scope.Write(ObjectKind.Secret, r.SecretId),
+        RemoveSecretRequest r => scope.Write(ObjectKind.Secret, r.SecretId),
+        UpdateConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
+        RemoveConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
+        DeployStackRequest r => scope.WriteStack(r.Name),
+        RemoveStackRequest r => scope.WriteStack(r.Name),
+        LocalVolumeRequest r when action == "RemoveLocalVolume" => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
+        SubscribeLogsRequest { Selector: { NodeIds.Count: 0 } selector } =>
+            scope.ReadExisting(ObjectKind.Service, selector.ServiceIds) ?? scope.ReadExisting(ObjectKind.Task, selector.TaskIds),
+        _ => UseCaseException.Denied(AccessPolicy.NotForDeployers),
+    };
+
+    // The use case reports an id that does not exist.
+    private static UseCaseException? Read(this DeployerScope scope, ObjectKind kind, string id) =>
+        scope.View.Find(kind, id) is { } item && !scope.MayRead(item) ? scope.NotOwned(item.KindAndName()) : null;
+
+    private static UseCaseException? Write(this DeployerScope scope, ObjectKind kind, string id) =>
+        scope.View.Find(kind, id) is { } item && !scope.Owns(item) ? scope.NotOwned(item.KindAndName()) : null;
+
+    // Logs and histories can outlive the object that names their owner.
+    private static UseCaseException? ReadExisting(this DeployerScope scope, ObjectKind kind, params IEnumerable<string> ids) => ids
+        .Select(id => scope.View.Find(kind, id) is null ? UseCaseException.NotFound(kind.ToString().ToLowerInvariant(), id) : scope.Read(kind, id))
+        .FirstOrDefault(denial => denial is not null);
+
+    // Even a plan shows the specs of the objects with the stack's label.
+    private static UseCaseException? WriteStack(this DeployerScope scope, string stack) =>
+        !scope.Stacks.Contains(stack) ? scope.NotOwned($"stack {stack}")
+        : scope.View.LabelledWith(stack).FirstOrDefault(item => !scope.Owns(item)) is { } foreign
+            ? UseCaseException.Denied($"stack {stack} does not own {foreign.KindAndName()}; an administrator can run \"swarmctl grant adopt {stack}\"")
+            : null;
+}

@@ -1,0 +1,50 @@
+using Google.Protobuf;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Removes from responses what a deployer may not read.</summary>
+public static class DeployerResponses
+{
+    /// <summary>The response as the deployer gets it. The argument is not modified.</summary>
+    public static object Filter(DeployerScope scope, object response)
+    {
+        ArgumentNullException.ThrowIfNull(scope);
+        return response switch
+        {
+            GetServiceResponse r when !scope.Owns(r.Service) => new GetServiceResponse { Service = scope.Shown(r.Service) },
+            GetTaskResponse r => new GetTaskResponse { Task = scope.Shown(r.Task) },
+            ListServicesResponse r => new ListServicesResponse { Services = { r.Services.Where(scope.MayRead).Select(scope.Shown) } },
+            ListServiceStatusesResponse r => new ListServiceStatusesResponse { Statuses = { r.Statuses.Select(s => scope.MayRead(scope.View.Find<Service>(s.ServiceId)) ? s : new() { ServiceId = s.ServiceId }) } },
+            ListTasksResponse r => new ListTasksResponse { Tasks = { r.Tasks.Where(scope.MayRead).Select(scope.Shown) } },
+            ListNetworksResponse r => new ListNetworksResponse { Networks = { r.Networks.Where(scope.MayRead) } },
+            ListSecretsResponse r => new ListSecretsResponse { Secrets = { r.Secrets.Where(scope.MayRead) } },
+            ListConfigsResponse r => new ListConfigsResponse { Configs = { r.Configs.Where(scope.MayRead) } },
+            ListVolumesResponse r => new ListVolumesResponse { Volumes = { r.Volumes.Where(scope.MayRead) } },
+            ListLocalVolumesResponse r => new ListLocalVolumesResponse { Volumes = { r.Volumes.Where(v => scope.MayMount(v.Name)) }, Warnings = { r.Warnings } },
+            ListGrantsResponse r => new ListGrantsResponse { Stacks = { r.Stacks.Where(g => scope.Stacks.Contains(g.Stack)) } },
+            ListRoutesResponse r => new ListRoutesResponse { Routes = { r.Routes.Where(s => scope.MayRead(scope.View.Find<Service>(s.ServiceId))) }, IngressEnabled = r.IngressEnabled },
+            ListUsageResponse r => new ListUsageResponse { Rows = { r.Rows.Where(row => scope.MayReadUsage(row.Id)) } },
+            _ => response,
+        };
+    }
+
+    private static bool MayReadUsage(this DeployerScope scope, string id) =>
+        scope.View.Find<Node>(id) is not null || scope.MayRead(scope.View.Find(ObjectKind.Service, id) ?? scope.View.Find(ObjectKind.Task, id));
+
+    // A grant of logs does not include the service's registry credentials.
+    private static T Shown<T>(this DeployerScope scope, T item)
+        where T : IStoreObject, IDeepCloneable<T>
+    {
+        if (scope.Owns(item))
+        {
+            return item;
+        }
+
+        var shown = item.Clone();
+        (shown as SwarmTask)?.Spec.Container?.PullOptions = null;
+        (shown as Service)?.Spec.Task.Container?.PullOptions = null;
+        (shown as Service)?.PreviousSpec = null;
+        return shown;
+    }
+}

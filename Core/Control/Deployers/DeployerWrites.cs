@@ -1,0 +1,84 @@
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Authorizes a deployer's transaction. It sees specs as they would be stored, so labels, rollbacks and stack files need no rules of their own.</summary>
+internal static class DeployerWrites
+{
+    /// <summary>Checks each write, and sets the owner of new objects.</summary>
+    /// <returns>The services that get a new spec.</returns>
+    /// <exception cref="UseCaseException">A write is denied.</exception>
+    public static List<Service> Admit(DeployerScope scope, StoreTransaction transaction)
+    {
+        var changed = new List<Service>();
+        foreach (var (kind, id, item) in transaction.Objects)
+        {
+            var stored = scope.View.Find(kind, id);
+            if ((stored ?? item) is null || OnlyResetsWait(stored, item))
+            {
+                continue;
+            }
+
+            var owner = stored is null ? AssignOwner(scope, item!) : scope.RequireOwned(stored);
+            if (item is not (null or Service { PendingDelete: true } or Network { PendingDelete: true }))
+            {
+                StackObjects.Check(kind.ToString().ToLowerInvariant(), Ownership.AnnotationsOf(item), () => Check(scope.View, owner, item));
+                changed.AddRange(item is Service service ? [service] : []);
+            }
+        }
+
+        return changed;
+    }
+
+    // The request chooses among the deployer's stacks once. Afterwards only the stored owner counts.
+    private static string AssignOwner(DeployerScope scope, IStoreObject item)
+    {
+        var annotations = Ownership.AnnotationsOf(item) ?? throw scope.NotOwned(item.KindAndName());
+        var owner = scope.Stacks.Where(stack => annotations.Name.StartsWith(StackNames.Scoped(stack, ""), StringComparison.Ordinal))
+            .MaxBy(stack => (StackLabels.IsManagedBy(stack, annotations), stack.Length))
+            ?? throw UseCaseException.Denied($"the name of {item.KindAndName()} must begin with {string.Join(" or ", scope.Stacks.Select(s => StackNames.Scoped(s, "")))}");
+        Ownership.Assign(item, owner);
+        return owner;
+    }
+
+    private static void Check(StoreView view, string owner, IStoreObject item)
+    {
+        if (Ownership.AnnotationsOf(item)?.Labels.Any(l => l.Key is StackNames.StackLabel or StackNames.RetainedLabel && l.Value != owner) == true)
+        {
+            throw UseCaseException.Denied($"its stack label must be {owner}");
+        }
+
+        switch (item)
+        {
+            case Service service:
+                new DeployerSpecs(view, owner).Check(service.Spec);
+                break;
+            case Network network:
+                DeployerSpecs.Check(network.Spec);
+                break;
+            case Secret secret:
+                DeployerFields.Require(secret.Spec);
+                break;
+            case Config config:
+                DeployerFields.Require(config.Spec);
+                break;
+            default:
+                throw UseCaseException.Denied("a deployer cannot change it");
+        }
+    }
+
+    // Updating a service also resets the services that wait for it, whoever owns them.
+    private static bool OnlyResetsWait(IStoreObject? stored, IStoreObject? item)
+    {
+        if (stored is not Service { DependencyWait: not null } before || item is not Service { DependencyWait: not null } after)
+        {
+            return false;
+        }
+
+        var rest = after.Clone();
+        (rest.DependencyWait, rest.Meta) = (before.DependencyWait, before.Meta);
+        return rest.Equals(before);
+    }
+}
