@@ -49,7 +49,7 @@ public sealed class Telemetry : IAsyncDisposable
 
             // A refusal is the caller's to read.
             logging.AddFilter("Grpc", level > LogLevel.Warning ? level : LogLevel.Warning);
-            logging.AddFilter("Polly", level > LogLevel.Warning ? level : LogLevel.Warning);
+            logging.AddFilter("Polly", level < LogLevel.Information ? level : LogLevel.Critical);
             logging.AddFilter("Orleans.Runtime.Watchdog", LogLevel.Error);
             logging.AddFilter("DotNext", level < LogLevel.Information ? level : LogLevel.Error);
 
@@ -58,6 +58,7 @@ public sealed class Telemetry : IAsyncDisposable
             logging.AddFilter("Orleans.Runtime.Messaging", LogLevel.Error);
             logging.AddFilter("Orleans.Runtime.GrainCallCancellationManager", LogLevel.Critical);
             logging.AddFilter("Orleans.Runtime.MembershipService.SiloHealthMonitor", LogLevel.Error);
+            logging.AddFilter("Orleans.Runtime.MembershipService.MembershipSystemTarget", LogLevel.Error);
 
             // Audit records are exported at every log level. They have their own files, so the console gets only write errors.
             logging.AddFilter<ConsoleLoggerProvider>("SwarmOrleans.Silo.Auditing", LogLevel.Error);
