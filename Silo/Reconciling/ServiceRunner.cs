@@ -22,9 +22,9 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         {
             var (view, begin) = (store.Current, time.GetUtcNow());
             var decision = ServiceReconciler.Reconcile(InputOf(view, serviceId));
-            _awaitedStops.Set(serviceId, decision.AwaitedStops);
             if (decision.IsEmpty)
             {
+                _awaitedStops.Set(serviceId, decision.AwaitedStops);
                 return new ReconcileResult(view.Version, decision.WakeAt);
             }
 
@@ -32,6 +32,8 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
             var result = await store.CommitAsync(Transaction(view, serviceId, decision), cancellationToken);
             if (result.IsCommitted)
             {
+                // No agent knows of a stop before it is committed, so its timeout starts only now.
+                _awaitedStops.Set(serviceId, decision.AwaitedStops);
                 ManagerInstruments.Restarted(view.Find<Service>(serviceId), decision.Restarts);
             }
 
