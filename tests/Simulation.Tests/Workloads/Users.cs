@@ -64,7 +64,7 @@ internal sealed class Users(SimWorld world, Random random, int maxServices)
     private bool HasGivenUp(Service service) => world.Observer.Current.Tasks.OfService(service.Id)
         .Where(t => service.Spec.Global is null || world.Commits.State.Nodes[t.NodeId].Spec.Availability == NodeSpec.Types.Availability.Active)
         .GroupBy(t => (t.Slot, service.Spec.Global is null ? "" : t.NodeId))
-        .Any(slot => slot.All(t => t.Status.State > TaskState.Running && t.DesiredState < TaskState.Remove));
+        .Any(slot => slot.All(t => (t.Status.State > TaskState.Running || (t.NodeId.Length == 0 && !t.IsWanted())) && t.DesiredState < TaskState.Remove));
 
     private void Scale(ServiceSpec spec)
     {
