@@ -35,7 +35,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         using var state = StateDirectory.Open(options.StateDirectory);
         state.RollBackBootstrap();
 
-        // Calls into Silo are conditional, so that a worker does not load it.
+        // Calls into Silo are conditional, so that a worker does not load Orleans or Raft.
         var isRestored = Directory.Exists(Path.Combine(state.Path, RestoredCluster.Folder)) && RestoredCluster.Adopt(state.Path);
         options = options with { ForceNewCluster = isRestored || options.ForceNewCluster };
         await OverlayNetworking.ResumeAsync(state.Path, TimeProvider.System, _logger).WaitAsync(cancellationToken);

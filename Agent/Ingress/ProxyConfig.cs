@@ -9,7 +9,7 @@ internal sealed class ProxyConfig
     private readonly Dictionary<string, ProxyItem> _items = [];
     private readonly HashSet<string> _unsent = [];
     private readonly Lock _lock = new();
-    private IReadOnlySet<string> _open = new HashSet<string>();
+    private HashSet<string> _open = [];
     private bool _hasRouter;
 
     /// <summary>False until a manager has sent the state. A running proxy keeps its own until then.</summary>
@@ -59,7 +59,7 @@ internal sealed class ProxyConfig
         lock (_lock)
         {
             var changed = _items.Values.Where(i => i.Backend is { IsOverlay: true } && IsOpen(i) != open.Contains(i.Id)).Select(i => i.Id).ToList();
-            (_open, _hasRouter) = (open, true);
+            (_open, _hasRouter) = ([.. open], true);
             _unsent.UnionWith(changed);
             return changed.Count > 0;
         }

@@ -9,8 +9,8 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
 using SwarmOrleans.Web.Actions;
-using SwarmOrleans.Web.Charts;
 using SwarmOrleans.Web.Auditing;
+using SwarmOrleans.Web.Charts;
 using SwarmOrleans.Web.Live;
 using SwarmOrleans.Web.Pages;
 

@@ -42,8 +42,8 @@ public sealed class UsageGrainTests(OneSilo silo) : IClassFixture<OneSilo>
             silo.Time.Advance(UsageSampling.Period);
         }
 
-        await grain.Cast<IGrainManagementExtension>().DeactivateOnIdle();
-        await Grains.GetGrain<INodeUsageGrain>("n3").Cast<IGrainManagementExtension>().DeactivateOnIdle();
+        await grain.Cast<IGrainManagementExtension>().DeactivateOnIdle(TestContext.Current.CancellationToken);
+        await Grains.GetGrain<INodeUsageGrain>("n3").Cast<IGrainManagementExtension>().DeactivateOnIdle(TestContext.Current.CancellationToken);
         var (service, task) = ((await grain.GetUsageAsync()).Points, (await Grains.GetGrain<ITaskUsageGrain>("c").GetUsageAsync()).Points);
         Assert.Equal((180, 960L, 60, 960L), (service.Length, service[^1].NanoCpus, task.Length, task[^1].NanoCpus));
     }

@@ -80,7 +80,7 @@ public sealed class LoginListenerTests(RealManager manager) : IClassFixture<Real
     private static async Task<string> ReadAsync(CallInvoker invoker) =>
         $"{await new ControlRpc.ControlClient(invoker).ListServicesAsync(new(), cancellationToken: Stop)}{await new ControlRpc.ControlClient(invoker).ListClustersAsync(new(), cancellationToken: Stop)}";
 
-    private async Task<IssuedCertificate> IssueAsync(string name, bool isReadOnly = false) => (await Logins.CreateAsync(name, isReadOnly, TimeSpan.FromDays(1), Stop)).Certificate;
+    private async Task<IssuedCertificate> IssueAsync(string name, bool isReadOnly = false) => (await Logins.CreateAsync(name, isReadOnly, [], TimeSpan.FromDays(1), Stop)).Certificate;
 
     private GrpcChannel Open(IssuedCertificate login, params string[] preferred)
     {

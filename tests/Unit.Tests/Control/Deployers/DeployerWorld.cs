@@ -107,7 +107,7 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
         var (socket, anyPort) = (Path.Combine(StateDirectory, "docker.sock"), new IPEndPoint(IPAddress.Loopback, 0));
         var options = new EngineApiOptions { Sockets = [socket], Addresses = [anyPort], Names = [Address], Random = new Random(1) };
         _servers.Add(EngineApiServer.Build(options, Admin, this, membership: null!, NullLoggerFactory.Instance));
-        _servers.Add(WebConsole.Build(new WebConsoleOptions(anyPort, null), _api.Store, Admin, TimeProvider.System, NullLoggerFactory.Instance));
+        _servers.Add(WebConsole.Build(new WebConsoleOptions(anyPort, null), _api.Store, Admin, () => null, TimeProvider.System, NullLoggerFactory.Instance));
         await Task.WhenAll(_servers.Select(s => s.StartAsync(Stop)));
         AdminDocker = Client(UnixSocketHandler.To(socket), "http://docker");
         Docker = Client(TlsHandler(), _servers[0].Urls.Single(u => u.StartsWith("https:", StringComparison.Ordinal)));
