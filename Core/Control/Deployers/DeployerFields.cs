@@ -22,7 +22,7 @@ internal static class DeployerFields
         (RebalancePolicy.Descriptor, "max_moving cool_down"),
         (ServiceDependency.Descriptor, "service condition optional"),
         (JobSchedule.Descriptor, "cron time_zone overlap deadline history_limit"),
-        (EndpointSpec.Descriptor, "mode ports"),
+        (EndpointSpec.Descriptor, "mode ports route_transport"),
         (PortConfig.Descriptor, "name protocol target_port published_port publish_mode host_ip"),
         (TaskSpec.Descriptor, "container resources restart placement log_driver networks force_update"),
         (ResourceRequirements.Descriptor, "limits reservations swap_bytes memory_swappiness"),
