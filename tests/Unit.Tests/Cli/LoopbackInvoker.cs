@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.Rpc;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
@@ -15,7 +16,7 @@ internal sealed class LoopbackInvoker(params object[] services) : CallInvoker
     {
         var (service, handler) = services.Select(s => (s, s.GetType().GetMethod(method.Name))).FirstOrDefault(s => s.Item2 is not null);
         _ = handler ?? throw new RpcException(new Status(StatusCode.Unimplemented, $"{method.Name} is unimplemented"));
-        var answer = CallAsync(method.Name, () => (Task<TResponse>)handler!.Invoke(service, [Copy(request), new Context()])!);
+        var answer = CallAsync(method.Name, () => (Task<TResponse>)handler!.Invoke(service, [Copy(request), ContextOf(method)])!);
         return new AsyncUnaryCall<TResponse>(answer, Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => [], () => { });
     }
 
@@ -28,7 +29,7 @@ internal sealed class LoopbackInvoker(params object[] services) : CallInvoker
     {
         var (service, handler) = services.Select(s => (s, s.GetType().GetMethod(method.Name))).First(s => s.Item2 is not null);
         var stream = new MessageStream<TResponse>();
-        stream.Ended = (Task)handler!.Invoke(service, [Copy(request), stream, new Context()])!;
+        stream.Ended = (Task)handler!.Invoke(service, [Copy(request), stream, ContextOf(method)])!;
         return new AsyncServerStreamingCall<TResponse>(stream, Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => [], () => { });
     }
 
@@ -43,6 +44,8 @@ internal sealed class LoopbackInvoker(params object[] services) : CallInvoker
         await Before(method);
         return Copy(await call());
     }
+
+    private static LocalCallContext ContextOf(IMethod method) => new(method.FullName, default, TestContext.Current.CancellationToken);
 
     private static T Copy<T>(T message) => (T)((IMessage)message!).Descriptor.Parser.ParseFrom(((IMessage)message).ToByteArray());
 
@@ -73,32 +76,5 @@ internal sealed class LoopbackInvoker(params object[] services) : CallInvoker
             Current = message;
             return true;
         }
-    }
-
-    private sealed class Context : ServerCallContext
-    {
-        protected override string MethodCore => "";
-
-        protected override string HostCore => "";
-
-        protected override string PeerCore => "";
-
-        protected override DateTime DeadlineCore => DateTime.MaxValue;
-
-        protected override Metadata RequestHeadersCore => [];
-
-        protected override CancellationToken CancellationTokenCore => TestContext.Current.CancellationToken;
-
-        protected override Metadata ResponseTrailersCore => [];
-
-        protected override Status StatusCore { get; set; }
-
-        protected override WriteOptions? WriteOptionsCore { get; set; }
-
-        protected override AuthContext AuthContextCore => new("", []);
-
-        protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) => throw new NotSupportedException();
-
-        protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
     }
 }

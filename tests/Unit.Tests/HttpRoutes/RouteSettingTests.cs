@@ -71,7 +71,7 @@ public sealed class RouteSettingTests : CommandLineTest
         await StoreAsync(File("x.test", "y.test"), deploy);
         await StoreAsync(File("y.test", "x.test"), deploy);
         Assert.Equal(["s_b", "s_a"], RouteQueries.List(World.Store.Current).Routes.Select(r => r.ServiceName));
-        Assert.Contains("in use by service s_a", await RunAsync(File("z.test", "z.test"), 1, deploy), StringComparison.Ordinal);
+        Assert.Contains("in use by service s_a", await RunAsync(File("z.test", "z.test"), 255, deploy), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -162,7 +162,7 @@ public sealed class DeployerScopeTests : IAsyncLifetime
     [Fact]
     public async Task OlderManager_AndDeployers_ExcludeEachOther()
     {
-        Assert.Matches("login ci", SwarmOrleans.Control.ManagerCapabilities.AdmissionError(_world.View, [NodeCapabilities.LocalVolumes.Name]));
+        Assert.Matches("login ci", SwarmOrleans.Control.ManagerCapabilities.AdmissionError(_world.View, [NodeCapabilities.LocalVolumes.Name, NodeCapabilities.Routes.Name]));
 
         await _world.CommitAsync(new StoreTransaction().Update(new SwarmOrleans.Contracts.Node(_world.View.Find<SwarmOrleans.Contracts.Node>("n1")) { Role = NodeRole.Manager }));
         var create = new Logins.LoginsClient(_world.Admin).CreateLoginAsync(new() { Name = "cd", Stacks = { "shop" }, ValidSeconds = 60 }, cancellationToken: Stop);
