@@ -13,8 +13,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(8);
 
-    // A manager that is lost loses thousands of sessions at once, and the others have a leader to elect first.
-    private static readonly TimeSpan LostSpread = TimeSpan.FromSeconds(1);
+    // A dead manager loses thousands of sessions at once. Their handshakes must not compete with the election and the first writes.
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(750), ReconnectJitter = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RootSpread = TimeSpan.FromSeconds(10);
 
@@ -63,7 +63,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             {
                 await RunOnceAsync(worker, cancellationToken);
                 _backoff = FirstBackoff + (2 * _backoff) < MaxBackoff ? FirstBackoff + (2 * _backoff) : MaxBackoff;
-                var pause = (_hadSession ? LostSpread : _backoff) * options.Random.NextDouble();
+                var pause = _hadSession ? ReconnectDelay + (ReconnectJitter * options.Random.NextDouble()) : _backoff * options.Random.NextDouble();
                 _hadSession = false;
                 await Task.Delay(pause, options.TimeProvider, cancellationToken);
             }

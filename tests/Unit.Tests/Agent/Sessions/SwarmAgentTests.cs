@@ -72,7 +72,7 @@ public sealed class SwarmAgentTests : IDisposable
         var died = _thread.Time.GetUtcNow();
         _thread.Advance(Second);
         Assert.Equal(before + 1, _managers.Picks.Count);
-        Assert.Equal(500, (_managers.Picks[^1] - died).TotalMilliseconds);
+        Assert.Equal(875, (_managers.Picks[^1] - died).TotalMilliseconds);
     }
 
     [Fact]
