@@ -15,8 +15,8 @@ internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time
     /// <summary>Agents give up after five seconds, and need the rest to register.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
-    /// <summary>A handshake that takes longer is waiting for its client, and continues without a slot.</summary>
-    public static readonly TimeSpan MaxHold = TimeSpan.FromMilliseconds(250);
+    /// <summary>A handshake that takes longer is waiting for its client, and continues without a slot. Less would admit more than a busy manager can finish.</summary>
+    public static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = slots, QueueLimit = maxWaiting, QueueProcessingOrder = QueueProcessingOrder.NewestFirst });
 
