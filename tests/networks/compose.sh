@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs examples/visits with Docker Compose on one test host and with swarmctl on three, and checks bind mounts on and off the nodes.
-#   tests/networks/compose.sh [docker|cluster|bound|shipped]...
+#   tests/networks/compose.sh [docker|cluster|bound|shipped|names]...
 # Needs docker-compose 2 or later, and what hosts.sh and real-stack/image.sh need.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
@@ -134,7 +134,18 @@ part_shipped() {
   done
 }
 
-[ $# -gt 0 ] || set -- docker cluster bound shipped
+part_names() {
+  use_project "$user" names
+  echo "{services: {job: {image: '$image', command: touch /d/f, volumes: ['d:/d']}}, volumes: {d: {name: \"\${VOLUME:-names_d}\"}}}" > "$files/compose.yaml"
+  compose up -q
+  compose down
+  VOLUME=other_d compose -p other up -q
+  compose -p other down -v
+  is "down -v with -p deletes that project's volumes, not those of the file" "$(volumes other)/$(volumes names)" /names_d
+  compose down -v
+}
+
+[ $# -gt 0 ] || set -- docker cluster bound shipped names
 use_lab
 for each; do
   echo "== $each"

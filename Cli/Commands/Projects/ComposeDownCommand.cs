@@ -24,7 +24,7 @@ internal static class ComposeDownCommand
             await StackCommands.WaitForRemovalAsync(globals.Client(result), name, cancellationToken);
             if (result.GetValue(volumes))
             {
-                response.Changes.AddRange(await RemoveVolumesAsync(globals.Connect(result), name, project?.Stack, cancellationToken));
+                response.Changes.AddRange(await RemoveVolumesAsync(globals.Connect(result), name, input.IsNamedOnly(result) ? null : project?.Stack, project?.Stack.ExternalVolumes ?? [], cancellationToken));
             }
 
             var kept = response.Changes.Where(c => c.Reason.Length > 0).Select(c => $"{c.Kind} {c.Name}").ToList();
@@ -52,7 +52,8 @@ internal static class ComposeDownCommand
         }
     }
 
-    private static async Task<IReadOnlyList<StackChange>> RemoveVolumesAsync(CallInvoker invoker, string project, Stack? stack, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<StackChange>> RemoveVolumesAsync(
+        CallInvoker invoker, string project, Stack? stack, IEnumerable<string> external, CancellationToken cancellationToken)
     {
         var client = new LocalVolumeControl.LocalVolumeControlClient(invoker);
         var listed = await client.ListLocalVolumesAsync(new ListLocalVolumesRequest { Details = true }, cancellationToken: cancellationToken);
@@ -61,7 +62,7 @@ internal static class ComposeDownCommand
         // Without its node's answer, a volume has no labels, and only its name suggests that it is the project's.
         var changes = listed.Volumes.Where(v => listed.Warnings.Count > 0 && v.Mountpoint.Length == 0 && v.Name.StartsWith($"{project}_", StringComparison.Ordinal) && !declared.Contains(v.Name))
             .Select(v => new StackChange { Action = StackChange.Types.Action.Keep, Kind = "volume", Name = $"{v.Name} on {v.NodeName}", Reason = "its node cannot be asked for its labels" }).ToList();
-        foreach (var volume in listed.Volumes.Where(v => stack?.ExternalVolumes.Contains(v.Name) != true && (declared.Contains(v.Name) || IsLabelled(v))))
+        foreach (var volume in listed.Volumes.Where(v => !external.Contains(v.Name) && (declared.Contains(v.Name) || IsLabelled(v))))
         {
             changes.Add(new StackChange { Action = StackChange.Types.Action.Remove, Kind = "volume", Name = $"{volume.Name} on {volume.NodeName}" });
             try

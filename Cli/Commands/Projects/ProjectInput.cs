@@ -27,8 +27,10 @@ internal sealed class ProjectInput(GlobalOptions globals)
         (result.GetValue(_name) ?? Environment.GetEnvironmentVariable(ProjectReader.NameVariable)) is { Length: > 0 } name ? name
         : (await OpenAsync(result, [], cancellationToken)).ReadName();
 
-    /// <summary>False if the project is known by its name only.</summary>
-    public bool HasFiles(ParseResult result) => result.GetValue(_files) is { Length: > 0 } || result.GetValue(_name) is null || Discover(DirectoryOf(result.GetValue(_directory), [])) is not null;
+    /// <summary>With <c>-p</c> and no <c>-f</c>, a discovered file may be another project's.</summary>
+    public bool IsNamedOnly(ParseResult result) => result.GetValue(_files) is not { Length: > 0 } && result.GetValue(_name) is not null;
+
+    public bool HasFiles(ParseResult result) => !IsNamedOnly(result) || Discover(DirectoryOf(result.GetValue(_directory), [])) is not null;
 
     public async Task<ProjectReader> OpenAsync(ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
     {

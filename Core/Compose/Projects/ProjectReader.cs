@@ -42,6 +42,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         model = model with { Entries = [new StackEntry(model.Location, "name", model.NewText(name)), .. model.With("name", null).Entries] };
         var stack = new StackReader(name, files, ValueOf) { ReadsContent = readsContent }.Read(MapReader.ForProject(model, warnings), StackDirectory.At(files, source.Directory));
         ProjectLinks.Resolve(name, model, stack.Services);
+        CloseInternalPorts(stack, warnings);
         warnings.MissingVariables.UnionWith(source.MissingVariables);
         var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys);
         return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported);
@@ -50,6 +51,17 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
     }
 
     public static StackMap Only(StackValue services, HashSet<string> names) => new(services.Location, [.. services.Children().Where(s => names.Contains(s.Key))]);
+
+    // Docker publishes no port of a container without a gateway. The routing mesh would.
+    private static void CloseInternalPorts(Stack stack, Warnings warnings)
+    {
+        var closed = stack.Networks.Where(n => n.Spec is { Internal: true }).Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
+        foreach (var spec in stack.Services.Where(s => s is { Endpoint.Ports.Count: > 0, Task.Networks.Count: > 0 } && s.Task.Networks.All(n => closed.Contains(n.Target))))
+        {
+            warnings.Note(stack.Locations[$"service {spec.Annotations.Name}"], "ports: not published, since all networks of the service are internal, as in Compose");
+            spec.Endpoint.Ports.Clear();
+        }
+    }
 
     private static string Normalize(string name) => string.Concat(name.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')).TrimStart('-', '_');
 

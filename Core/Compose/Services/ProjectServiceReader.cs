@@ -46,6 +46,11 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
             container.Command.Add("");
         }
 
+        foreach (var mount in container.Mounts.Where(m => m is { Type: Mount.Types.Type.Volume, Source.Length: 0 }))
+        {
+            service.Warnings.Note(service.Value("volumes")!.Location, $"volumes: unlike with Compose, {mount.Target} is emptied whenever a task is replaced; name the volume to keep its data");
+        }
+
         if (service.Text("network_mode") is "host" or "none" && spec.Endpoint.Ports.Count > 0)
         {
             service.Warnings.Note(service.Value("ports")!.Location, "ports: not published with this network_mode, as in Compose");

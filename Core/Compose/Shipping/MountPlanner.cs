@@ -47,6 +47,11 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
             throw mount.Refusal($"the running service binds {old.Source} of its node there; deploy from that node and directory, or {Relocate}");
         }
 
+        if (stored == MountKind.Volume && VolumeOf(mount) is var (outer, _) && record[outer] != MountKind.Volume)
+        {
+            throw mount.Refusal($"its data is in a volume, and it would become part of a new one for {outer}; separate the directories, or {Relocate}");
+        }
+
         var kind = stored is null && _bindsNew ? MountKind.Bound : VolumeOf(mount) is null ? MountKind.Shipped : MountKind.Volume;
         return stored is null || stored == kind ? kind : throw mount.Refusal($"it was shipped read-only and would become a volume; to change that, {Relocate}");
     }
@@ -116,7 +121,7 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
         }
 
         // A job runs again when its spec changes, so a new migration script has to change the spec.
-        if (mount is { IsOfProject: true, Mount.Readonly: true } && !mounts.Any(m => !m.Mount.Readonly && m.Overlaps(mount))
+        if (mount.IsOfProject && !mounts.Any(m => !ReferenceEquals(m.Service, mount.Service) && !m.Mount.Readonly && m.Overlaps(mount))
             && project.Stack.Services.SelectMany(s => s.DependsOn).Any(d => d.Service == mount.Service.Annotations.Name && d.Condition == ServiceDependency.Types.Condition.Completed))
         {
             mount.Service.Task.Container.Labels[$"{ChangedLabel}:{mount.Name}"] = $"{files.LastChangeOf(mount.Source):O}";

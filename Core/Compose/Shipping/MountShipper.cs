@@ -53,7 +53,7 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
         if (deployed.Select(s => s.Task.Container).FirstOrDefault(c => c?.Mounts.Any(m => m.Source == seed.Destination) == true) is { } user)
         {
             Attach(mount, seed, user.Secrets.Where(s => ShippedArchive.Of(s) == seed).OrderBy(s => s.File.Name, StringComparer.Ordinal).Select(s => s.SecretName));
-            return $"{volume}; local changes are not copied, unlike with :ro";
+            return subpath.Length > 0 ? $"{volume}; the path must exist in the volume, since local changes are not copied" : $"{volume}; local changes are not copied, unlike with :ro";
         }
 
         Attach(mount, seed, Pack(mount, name, () => files.Pack(source, missing.Select(m => Path.GetRelativePath(source, m.Source)), keepsTimes: true)));

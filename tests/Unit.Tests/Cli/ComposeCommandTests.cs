@@ -58,6 +58,31 @@ public sealed class ComposeCommandTests : ComposeTest
         Assert.Equal((1ul, 0ul), (TaskOf("a").ForceUpdate, TaskOf("b").ForceUpdate));
     }
 
+    [Fact]
+    public async Task Recreation_DoesNotRunAScheduledJob()
+    {
+        Services("db: {image: x}, dump: {image: x, depends_on: {db: {condition: service_started, restart: true}}, deploy: {mode: replicated-job, labels: {swarmorleans.schedule: '0 3 * * *'}}}");
+        await DoAsync(Up);
+
+        await DoAsync([.. Up, "--force-recreate"]);
+
+        Assert.Equal((1ul, 0ul), (TaskOf("db").ForceUpdate, TaskOf("dump").ForceUpdate));
+    }
+
+    [Fact]
+    public async Task PortOnInternalNetworks_StaysClosed_AndAnAnonymousVolumeIsReported()
+    {
+        await World.CreateIngressAsync();
+        Services(
+            "db: {image: x, networks: [back], ports: ['5432:5432'], volumes: [/data]}, web: {image: x, networks: [back, default], ports: ['80:80']}",
+            "networks: {back: {internal: true}}");
+
+        await DoAsync(Up);
+
+        Assert.Equal((0, 1), (Stored("db").Spec.Endpoint.Ports.Count, Stored("web").Spec.Endpoint.Ports.Count));
+        Assert.All(["ports: not published", "/data is emptied"], w => Says(w, LastError));
+    }
+
     [Theory]
     [InlineData(TaskState.Failed, 1ul)]
     [InlineData(TaskState.Complete, 0ul)]

@@ -73,6 +73,35 @@ public sealed class ComposeMountTests : ComposeTest
         Assert.True(Directory.Exists($"{Unpack("a")}/in/new"));
     }
 
+    [Fact]
+    public async Task LaterMountOfAParent_DoesNotReplaceAVolume_AndOneOfAChildIsNotSeeded()
+    {
+        const string db = "db: {image: x, restart: always, volumes: ['./data/db:/db']}";
+        Services(db);
+        await DoAsync(Up);
+
+        Services($"{db}, backup: {{image: x, volumes: ['./data:/data']}}");
+        await FailsAsync("it would become part of a new one for ./data;", Up);
+        Services($"{db}, backup: {{image: x, volumes: ['./data/db/wal:/wal']}}");
+        Says("the path must exist in the volume", await DoAsync(Up));
+    }
+
+    [Theory]
+    [InlineData("./sql:/sql")]
+    [InlineData("./sql:/sql:ro")]
+    public async Task NewScriptInABoundDirectory_RunsTheMigrationAgain(string mount)
+    {
+        Directories.Root = "";
+        Services($"migrate: {{image: x, volumes: ['{mount}']}}, app: {{image: x, restart: always, depends_on: {{migrate: {{condition: service_completed_successfully}}}}}}");
+        File.SetLastWriteTimeUtc(Files.Write("sql/1.sql", ""), DateTime.UnixEpoch.AddDays(1));
+        await DoAsync(Up);
+        Says("Nothing has changed.", await DoAsync(Up));
+
+        Files.Write("sql/2.sql", "");
+
+        Says("Changed service shop_migrate", await DoAsync(Up));
+    }
+
     [Theory]
     [InlineData("/var/run/docker.sock:/s:ro", "node.id==node1", "mounts docker.sock")]
     [InlineData("/srv/shared:/s", "", "bound on node n1")]

@@ -44,7 +44,10 @@ internal static class StackImages
             catch (Exception e) when (e is UseCaseException || (e is OperationCanceledException && deadline.IsCancellationRequested))
             {
                 var cause = e is UseCaseException ? e.Message : $"the registry did not answer within {timeout.TotalSeconds} s";
-                warnings.Add($"image {services.Key} is not pinned to a digest, so nodes may run different versions: {cause}");
+                foreach (var isPinned in services.Select(s => IsPinned(StoredContainer(view, s), services.Key)).Distinct())
+                {
+                    warnings.Add($"image {services.Key} {(isPinned ? "keeps its digest, and was not checked for a new version" : "is not pinned to a digest, so nodes may run different versions")}: {cause}");
+                }
             }
         });
         return [.. warnings.Order(StringComparer.Ordinal)];
@@ -53,7 +56,7 @@ internal static class StackImages
     /// <summary>Leaves a service the image that it has when that is the wanted one, pinned by an earlier deployment or by another client.</summary>
     public static void Keep(ServiceSpec old, ServiceSpec next)
     {
-        if (next.Task?.Container is not { PullPolicy: not PullPolicy.Never } container || old.Task?.Container is not { } former || !former.Image.StartsWith($"{container.Image}@", StringComparison.Ordinal))
+        if (next.Task?.Container is not { PullPolicy: not PullPolicy.Never } container || old.Task?.Container is not { } former || !IsPinned(former, container.Image))
         {
             return;
         }
@@ -66,11 +69,15 @@ internal static class StackImages
         }
     }
 
+    private static ContainerSpec? StoredContainer(StoreView view, ServiceSpec spec) => view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container;
+
+    private static bool IsPinned(ContainerSpec? container, string image) => container?.Image.StartsWith($"{image}@", StringComparison.Ordinal) == true;
+
     private static bool MustAsk(When when, StoreView view, ServiceSpec spec) => ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && when switch
     {
         _ when spec.Task.Container.PullPolicy == PullPolicy.Never => false,
         When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
-        When.Always or When.Changed => ImageReference.TryParse(view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
+        When.Always or When.Changed => ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
         _ => false,
     };
 }

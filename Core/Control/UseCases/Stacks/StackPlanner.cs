@@ -130,7 +130,9 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         {
             spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
             Keep(stored.Spec, spec);
-            spec.Task.ForceUpdate += _recreated.Contains(name) ? 1u : 0;
+
+            // For a scheduled job, that would be a manual run.
+            spec.Task.ForceUpdate += _recreated.Contains(name) && spec.Schedule is null ? 1u : 0;
             ServiceChange.Check(stored.Spec, spec);
         });
         var isSame = stored.Spec.Equals(spec);

@@ -151,6 +151,8 @@ public sealed class StackDeploymentTests : IAsyncDisposable
         Assert.Equal($"nginx:1@{first}", await DeployAsync(DeployStackRequest.Types.ResolveImage.Changed));
         Assert.Equal(version, Find("s_web").Meta.Version);
         Assert.Equal($"nginx:1@{second}", await DeployAsync(DeployStackRequest.Types.ResolveImage.Always));
+        registry.Clear();
+        Assert.Equal($"nginx:1@{second}", await DeployAsync(DeployStackRequest.Types.ResolveImage.Always, warning: "image nginx:1 keeps its digest, and was not checked for a new version: no answer"));
         Assert.Equal("nginx:2", await DeployAsync(DeployStackRequest.Types.ResolveImage.Changed, "nginx:2", "image nginx:2 is not pinned to a digest, so nodes may run different versions: no answer"));
     }
 
