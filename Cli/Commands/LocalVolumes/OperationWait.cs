@@ -12,6 +12,9 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ManagerTimeout = TimeSpan.FromMinutes(1);
 
+    // Longer than the managers wait for a task that they have placed.
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(6);
+
     private readonly TimeProvider _time = TimeProvider.System;
     private string _shown = "";
 
@@ -28,9 +31,16 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
     public async Task<VolumeOperation> RunAsync(VolumeOperation operation, CancellationToken cancellationToken)
     {
         var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
+        long? starting = null;
         for (var answered = _time.GetTimestamp(); operation.Phase != Phase.Done;)
         {
             Show(Describe(operation));
+            if (operation.Phase == Phase.Starting && _time.GetElapsedTime(starting ??= _time.GetTimestamp()) > StartTimeout)
+            {
+                operation.Note = $"it is still {operation.Note}; see \"swarmctl task explain\", or let the task start without its data with \"swarmctl volume cancel {operation.Volumes[0]}\"";
+                break;
+            }
+
             try
             {
                 await Task.Delay(PollInterval, _time, cancellationToken);
@@ -56,7 +66,7 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
 
     private static string Describe(VolumeOperation operation) => operation switch
     {
-        { Error.Length: > 0 } => $"rolling back: {(operation.Note.Length > 0 ? operation.Note : operation.Error)}",
+        { Error.Length: > 0 } => $"rolling back: {operation.Error}{(operation.Note.Length > 0 ? "; " : "")}{operation.Note}",
         { Phase: Phase.Copying, Note.Length: 0, Type: VolumeOperation.Types.Type.Move } =>
             $"copying {string.Join(", ", operation.Volumes)}: {Text.Size(operation.CopiedBytes)} of about {Text.Size(operation.TotalBytes)}",
         _ => operation.Note,

@@ -42,7 +42,7 @@ public static class ClaimWrites
 
         // The most recent task that has run knows best where the data is.
         return view.All<Service>().Where(s => LocalMounts.Any(s.Spec?.Task) && !s.IsPerNode()).SelectMany(s => view.Tasks.OfService(s.Id))
-            .Where(t => t.IsWanted() && t.IsOnNode()).OrderByDescending(t => t.Observed()).ThenByDescending(t => t.StateTime()).ThenBy(t => t.Id, StringComparer.Ordinal)
+            .Where(t => t.IsWanted() && t.IsOnNode() && !t.IsCanary()).OrderByDescending(t => t.Observed()).ThenByDescending(t => t.StateTime()).ThenBy(t => t.Id, StringComparer.Ordinal)
             .Select(t => VolumeDemand.Of(t, view.Cluster)).SelectMany(demand => demand.Volumes.Select(v => demand.ClaimOn(demand.Task.NodeId, v.Name, v.Role)))
             .Where(c => view.Find<VolumeClaim>(c.Id) is null && view.LocalVolumes.Copy(c.NodeId, c.Volume)?.Mark != Mark.Remote).DistinctBy(c => c.Id);
     }

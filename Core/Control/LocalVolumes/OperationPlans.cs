@@ -133,12 +133,25 @@ internal static class OperationPlans
         }
 
         var claimed = LocalVolumeQueries.List(view, request.Volume).FindAll(v => v.State == LocalVolume.Types.State.Claimed);
-        var hasSource = type == Type.Move || request.FromNodeId.Length > 0 || (claimed.Count > 0 && claimed.TrueForAll(v => v.NodeId != target.Id));
+        var takesOver = claimed.Exists(v => v.NodeId != target.Id) && !(type == Type.Claim && HasUnclaimedWaiter(view, request.Volume));
+        var isClaimed = claimed.Exists(v => v.NodeId == target.Id);
+        if (type == Type.Claim && takesOver && isClaimed && request.FromNodeId.Length == 0)
+        {
+            throw UseCaseException.Precondition(
+                $"volume {request.Volume} is claimed on {string.Join(", ", claimed.Select(v => v.NodeName))}; name the node that gives up its claims with --from");
+        }
+
+        var hasSource = type == Type.Move || request.FromNodeId.Length > 0 || (takesOver && !isClaimed);
         var source = hasSource ? Find(request.FromNodeId, "--from") : "";
         return source != target.Id ? (source, target.Id) : throw UseCaseException.Precondition($"volume {request.Volume} is already on {target.DisplayName()}");
 
         string Find(string nodeId, string flag) => LocalVolumeQueries.Resolve(view, request.Volume, nodeId, flag).NodeId;
     }
+
+    // The operator then chooses that slot's copy, and the other replicas keep theirs.
+    private static bool HasUnclaimedWaiter(StoreView view, string volume) => view.All<SwarmTask>().Any(t => VolumeMessages.IsWaiting(t)
+        && LocalMounts.SourcesOf(t, null).Contains(volume) && view.Find<VolumeClaim>(VolumeClaim.IdOf(t.ServiceAnnotations.Name, t.Slot, volume)) is null
+        && view.LocalVolumes.ClaimsOf(volume).All(c => c.Service == t.ServiceAnnotations.Name) && t.Spec.Placement?.ShareVolumes != true);
 
     // A claim outlives its mount. Those of a removed service are taken as they are.
     private static bool IsMounted(StoreView view, VolumeClaim claim) => claim.Role != VolumeClaim.Types.Role.Unpinned && (view.FindByName<Service>(claim.Service) is { } service
@@ -165,13 +178,25 @@ internal static class OperationPlans
         var claims = operation.NodeIds.SelectMany(view.LocalVolumes.ClaimsOn).Where(c => operation.Volumes.Contains(c.Volume) && IsMounted(view, c));
         var services = claims.Select(c => view.FindByName<Service>(c.Service)).Concat(users.Select(t => view.Find<Service>(t.ServiceId))).OfType<Service>().DistinctBy(s => s.Id).ToList();
         operation.ServiceIds.AddRange(services.Select(s => s.Id));
-        var input = VolumeWarnings.InputOf(view).Without(users.Select(t => t.Id).ToHashSet());
-        foreach (var service in services.Where(s => operation.NodeIds.Count() == 2 && !s.IsPerNode()))
+        if (operation.NodeIds.Count() == 2)
+        {
+            RequireRoom(operation, view, services, users);
+        }
+    }
+
+    // The tasks must fit on the target together. A service without tasks is checked for one.
+    private static void RequireRoom(VolumeOperation operation, StoreView view, List<Service> services, List<SwarmTask> users)
+    {
+        var moving = users.Where(t => view.Find<Service>(t.ServiceId)?.IsPerNode() != true).ToLookup(t => t.ServiceId);
+        var input = VolumeWarnings.InputOf(view).Without(moving.SelectMany(tasks => tasks).Select(t => t.Id).ToHashSet());
+        foreach (var (service, task) in services.Where(s => !s.IsPerNode()).OrderBy(s => moving.Contains(s.Id)).SelectMany(s => moving[s.Id].DefaultIfEmpty(), (s, t) => (s, t)))
         {
             if (new PredictedEligibility(service, input).ProblemOf(operation.TargetNodeId) is { } problem)
             {
                 throw UseCaseException.Precondition($"service {service.Spec.Annotations.Name} cannot run on {operation.TargetNodeName}: {problem}");
             }
+
+            input = task is null ? input : input.With(new SwarmTask(task) { NodeId = operation.TargetNodeId });
         }
     }
 }

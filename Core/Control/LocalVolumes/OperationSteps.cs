@@ -70,10 +70,13 @@ public static class OperationSteps
 
         var failed = view.Tasks.OfService(task.ServiceId).FirstOrDefault(t => t.Slot == task.Slot && t.HasFailed() && t.Meta.CreatedAt >= operation.Meta.CreatedAt);
         var isSplit = view.LocalVolumes.ClaimsBy(task.ServiceAnnotations.Name).Any(c => c.Slot == task.Slot && c.NodeId != home && LocalMounts.SourcesOf(task, null).Contains(c.Volume));
+
+        // Another task may have taken the reservations or host ports that the operation freed.
+        var wouldLeave = task.NodeId.Length == 0 && VolumeDemand.PolicyOf(task.Spec, view.Cluster) == VolumeAffinity.Prefer && view.Find<Node>(home) is { } open && TaskFacts.IsOpen(open);
         var cause = failed is not null ? $"it has ended: {failed.Status.Err}"
             : isSplit ? "it has data on another node"
             : operation.Type != Type.Move && TaskFacts.IsDown(view.Find<Node>(home)) ? $"node {view.NodeName(home)} is down"
-            : waited > StartTimeout ? $"it is still {task.Observed().ToString().ToUpperInvariant()}"
+            : waited > StartTimeout && !wouldLeave ? $"it is still {task.Observed().ToString().ToUpperInvariant()}"
             : null;
         var name = LocalVolumeQueries.NameOf(task);
         return cause is null ? new(operation) { Note = $"waiting for {name} to start" } : new(operation) { Phase = Phase.Done, Note = $"{name} is not running: {cause}" };

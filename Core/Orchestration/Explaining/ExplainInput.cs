@@ -39,12 +39,17 @@ public sealed class ExplainInput
     public required DateTimeOffset Now { get; init; }
 
     /// <summary>The same view as if some tasks were not there, and as if a node had been updated.</summary>
-    internal ExplainInput Without(IReadOnlySet<string> taskIds, Node? updated = null) => new()
+    internal ExplainInput Without(IReadOnlySet<string> taskIds, Node? updated = null) => Changed(taskIds, [], updated);
+
+    /// <summary>The same view with one more task, for what it takes on its node.</summary>
+    internal ExplainInput With(SwarmTask task) => Changed(new HashSet<string>(), [task], null);
+
+    private ExplainInput Changed(IReadOnlySet<string> taskIds, SwarmTask[] added, Node? updated) => new()
     {
         AllNodes = AllNodes,
         FindNode = id => id == updated?.Id ? updated : FindNode(id),
-        TasksOnNode = id => TasksOnNode(id).Where(t => !taskIds.Contains(t.Id)),
-        TasksOfService = id => [.. TasksOfService(id).Where(t => !taskIds.Contains(t.Id))],
+        TasksOnNode = id => TasksOnNode(id).Where(t => !taskIds.Contains(t.Id)).Concat(added.Where(t => t.NodeId == id)),
+        TasksOfService = id => [.. TasksOfService(id).Where(t => !taskIds.Contains(t.Id)), .. added.Where(t => t.ServiceId == id)],
         TasksOnNetwork = id => TasksOnNetwork(id).Where(t => !taskIds.Contains(t.Id)),
         FindService = FindService,
         FindProgress = FindProgress,

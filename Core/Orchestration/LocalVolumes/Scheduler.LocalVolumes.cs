@@ -112,7 +112,7 @@ public sealed partial class Scheduler
             return _unplaceable[group].Text;
         }
 
-        var changes = task.Spec.OneOff is not null ? [] : ClaimChange.For(demand, affinity, node.Id, _claims, nodes);
+        var changes = task.Spec.OneOff is not null || task.IsCanary() ? [] : ClaimChange.For(demand, affinity, node.Id, _claims, nodes);
         decisions.Add(Assign(task, ref entry, node, PlacementOutcome.Assigned) with { VolumeClaims = changes });
         changes.FindAll(c => !ReferenceEquals(c.Old, c.New)).ForEach(c => SetVolumeRow(c.Old, c.New));
         return null;

@@ -44,6 +44,11 @@ internal sealed record VolumeLocation(string Volume, IReadOnlyList<string> NodeI
         {
             yield return (others.Where(c => c.Role == Role.Writer).Select(c => c.NodeId), LocationSource.OtherClaim);
         }
+        else if (own is [var left] && table.MarkOf(left, volume) == Mark.Stale)
+        {
+            // The other writers have moved on while this service was removed.
+            yield return (others.Where(c => c.Role == Role.Writer).Select(c => c.NodeId).Where(HasWriter), LocationSource.OtherClaim);
+        }
 
         yield return (own, LocationSource.OwnClaim);
 

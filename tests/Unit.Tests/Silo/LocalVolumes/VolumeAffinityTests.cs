@@ -40,6 +40,33 @@ public sealed class VolumeAffinityTests
         Assert.Equal(nodes, _world.NodesOf("db"));
     }
 
+    [Fact]
+    public async Task Canary_MakesNoClaim_AndIsWarnedAbout()
+    {
+        await _world.DeployAsync(Spec("db", "data"));
+
+        await _world.UpdateAsync("db", s => (s.Task.Container.Image, s.Update) = ("next", new UpdateConfig { Canary = new() { Percent = 10 } }));
+
+        Assert.Matches("^[abc]{2}$", _world.NodesOf("db"));
+        Assert.Equal(1UL, Assert.Single(_world.View.All<VolumeClaim>()).Slot);
+        Assert.Contains("a canary is an additional task", Assert.Single(_world.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RedeployedService_FollowsTheWriterThatHasLeftItsCopy()
+    {
+        await _world.ReportAsync("a", "uploads");
+        await _world.DeployAsync(Spec("app", "uploads"), Spec("worker", "uploads"));
+        await _world.Services.RemoveAsync(_world.Service("worker").Id, Stop);
+        await _world.SettleAsync();
+        await _world.DrainAsync("a");
+        await _world.ChangeNodeAsync("a", n => n.Spec.Availability = NodeSpec.Types.Availability.Active);
+
+        await _world.DeployAsync(Spec("worker", "uploads"));
+
+        Assert.Matches("^(bb|cc)$", _world.NodesOf("app") + _world.NodesOf("worker"));
+    }
+
     [Theory]
     [InlineData("/var/run/docker.sock", "", "")]
     [InlineData("/srv/app.sock", "", "")]

@@ -67,6 +67,59 @@ public sealed class VolumeOperationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Backup_KeepsItsTaskWaiting_WhileAnotherHasTakenItsRoom()
+    {
+        await _world.UpdateAsync("db", s => s.Task.Resources = Reserving(700));
+        await StartAsync(Type.Backup, "data", "");
+        var other = Spec("other", "");
+        other.Task.Resources = Reserving(700);
+        other.Task.Placement.Constraints.Add("node.hostname==a");
+        await _world.DeployAsync(other);
+        await CompleteAsync();
+
+        await StepAsync(TimeSpan.FromDays(1));
+        await _world.SettleAsync();
+        Assert.Equal("-", _world.NodesOf("db"));
+
+        await _world.UpdateAsync("other", s => s.Replicated.Replicas = 0);
+        await StepAsync(TimeSpan.Zero);
+        Assert.Equal("a", _world.NodesOf("db"));
+        Assert.Empty(_world.View.LocalVolumes.ActiveOperations);
+    }
+
+    [Fact]
+    public async Task Move_NeedsRoomForAllTasksTogether()
+    {
+        var shipper = Spec("shipper", "wal:ro");
+        shipper.Task.Resources = Reserving(400);
+        await _world.UpdateAsync("db", s => s.Task.Resources = Reserving(400));
+        await _world.DeployAsync(shipper);
+        await _world.ChangeNodeAsync("b", n => n.Description.Resources.MemoryBytes = 600 << 20);
+
+        await RefusedAsync("cannot run on b", () => StartAsync(Type.Move, "data", "b"));
+        await StartAsync(Type.Move, "data", "c");
+        await CompleteAsync();
+        Assert.Equal("cc", _world.NodesOf("db") + _world.NodesOf("shipper"));
+    }
+
+    [Fact]
+    public async Task Claim_ForANewReplica_LeavesTheOthersOnTheirData()
+    {
+        await _world.ReportAsync("a", "data", "wal", "shard");
+        await _world.DeployAsync(Spec("kv", "shard", affinity: VolumeAffinity.Require));
+        await _world.ReportAsync("b", "shard");
+        await _world.ReportAsync("c", "shard");
+        await _world.UpdateAsync("kv", s => s.Replicated.Replicas = 2);
+        Assert.Equal("a-", _world.NodesOf("kv"));
+
+        await StartAsync(Type.Claim, "shard", "c");
+        await CompleteAsync();
+
+        Assert.Equal("ac", _world.NodesOf("kv"));
+        await RefusedAsync("name the node that gives up its claims with --from", () => StartAsync(Type.Claim, "shard", "a"));
+    }
+
+    [Fact]
     public async Task RestoringVolumesOneByOne_StartsTheTaskAfterTheLast()
     {
         await StartAsync(Type.Restore, "data", "c");
@@ -117,6 +170,8 @@ public sealed class VolumeOperationTests : IAsyncLifetime
         await _world.Catalog.RemoveAsync(new LocalVolumeRequest(request) { Force = true }, Stop);
         Assert.Equal(("", "a=Claimed"), (_world.Copies("data"), _world.Copies("wal")));
     }
+
+    private static ResourceRequirements Reserving(int mebibytes) => new() { Reservations = new() { MemoryBytes = mebibytes << 20 } };
 
     private static async Task RefusedAsync(string text, Func<Task> call) =>
         Assert.Contains(text, (await Assert.ThrowsAsync<UseCaseException>(call)).Message, StringComparison.Ordinal);
