@@ -17,7 +17,7 @@ internal sealed class VolumeSeeder(DockerClient client) : IDisposable
 
     public async Task SeedAsync(ContainerSpec spec, TaskFiles files, CancellationToken cancellationToken)
     {
-        foreach (var mount in spec.Mounts.Where(m => files.HasSeed(m.Source)))
+        foreach (var mount in spec.Mounts.Where(m => m.Type == Contracts.Mount.Types.Type.Volume && files.HasSeed(m.Source)))
         {
             await _turn.WaitAsync(cancellationToken);
             try

@@ -16,6 +16,7 @@ public sealed class LogsService(LogSubscriptions subscriptions) : LogsRpc.LogsBa
         {
             await foreach (var messages in subscriptions.ReadAsync(request, context.CancellationToken))
             {
+                UserCall.RequireStillAllowed();
                 await responseStream.WriteAsync(new SubscribeLogsMessage { Messages = { messages } }, context.CancellationToken);
             }
         }

@@ -72,7 +72,7 @@ public sealed class UserGuard(ISwarmStore store, AuditLog audit)
         }
 
         DeployerRequests.Require(new DeployerScope(await store.ViewAsync(context.CancellationToken), user.Stacks), call.Record.Action, request);
-        var response = await call.RunAsync(handler);
+        var response = await (call with { Denial = () => DeployerRequests.Denial(new DeployerScope(store.Current, user.Stacks), call.Record.Action, request) }).RunAsync(handler);
         return (T)DeployerResponses.Filter(new DeployerScope(store.Current, user.Stacks), response!);
     }
 

@@ -21,7 +21,14 @@ restart_manager
 swarm node promote h1 > /dev/null
 ci context create ci "$(address 1):4242" --login "$lab/ci" > /dev/null
 until_true 90 "the second manager answers the deployer" remote service ls
-serve bank
+serve bank --command sh --args -c --args 'while echo tick; do sleep 1; done' --stop-grace-period 1s
+
+swarm grant add shop --logs bank > /dev/null
+: > "$lab/followed"
+remote service logs -f bank > "$lab/followed" 2>&1 &
+until_true 60 "a granted log is followed" grep -q tick "$lab/followed"
+swarm grant rm shop --logs bank > /dev/null
+until_true 30 "until the grant is removed" grep -q 'permission denied' "$lab/followed"
 
 mkdir -p "$lab/shop/site"
 echo shipped > "$lab/shop/site/index.html"

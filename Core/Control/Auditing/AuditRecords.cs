@@ -86,7 +86,8 @@ public static class AuditRecords
         (_, CreateLoginResponse r) => Summary(Caller.Of(r.Login, DateTimeOffset.MinValue)!),
         (_, CreateAccessTokenResponse r) => Summary(Caller.Of(r.Token)),
 
-        // Only the program: its arguments can hold passwords.
+        // Only the program: its arguments can hold passwords. The command of a one-off task may be arguments of the image's entrypoint.
+        (ExecRequest { Run.HasEntrypoint: false }, _) => "",
         (ExecRequest r, _) when (r.Exec ?? r.Run) is { } spec => (spec.HasEntrypoint ? spec.Entrypoint : spec.Command.FirstOrDefault() ?? "").Split(' ', '=')[0],
         (ExecRequest { Copy: { } copy }, _) => $"{(copy.Upload ? "upload to" : "download of")} {copy.Path}",
         (ExecRequest r, _) => $"port {r.PortForward}",

@@ -14,6 +14,19 @@ public sealed record UserCall(Caller Caller, AuditRecord Record, Func<AuditRecor
     /// <summary>The user of the current call, if that is a deployer.</summary>
     public static Caller? Deployer => Current.Value?.Caller is { Role: CallerRole.Deployer } deployer ? deployer : null;
 
+    /// <summary>Returns the reason if a deployer's grants no longer allow the call.</summary>
+    public Func<UseCaseException?> Denial { get; init; } = () => null;
+
+    /// <summary>A stream calls this before it sends more.</summary>
+    /// <exception cref="UseCaseException">A grant that the call needs was removed.</exception>
+    public static void RequireStillAllowed()
+    {
+        if (Current.Value?.Denial() is { Error: UseCaseError.PermissionDenied } denial)
+        {
+            throw denial;
+        }
+    }
+
     /// <summary>Authorizes a session in a task, or a one-off task of a service, and records its start.</summary>
     /// <exception cref="UseCaseException">It is denied.</exception>
     public static Task BeginSessionAsync(StoreView view, IStoreObject target, ExecRequest request)

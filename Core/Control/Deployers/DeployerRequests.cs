@@ -19,7 +19,8 @@ public static class DeployerRequests
         }
     }
 
-    private static UseCaseException? Denial(DeployerScope scope, string action, object? request) => request switch
+    /// <summary>What <see cref="Require"/> would throw; null if the call is allowed.</summary>
+    public static UseCaseException? Denial(DeployerScope scope, string action, object? request) => request switch
     {
         HealthCheckRequest or GetNodeRequest or ListNodesRequest or GetNodeUsageRequest or GetClusterRequest or ListClustersRequest => null,
 

@@ -89,6 +89,7 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
     {
         Require(mount.Type is Mount.Types.Type.Volume or Mount.Types.Type.Tmpfs or Mount.Types.Type.Cluster, "use bind mounts");
         Require(mount.VolumeOptions?.DriverConfig is null or { Name: "" or "local", Options.Count: 0 }, "set a volume's driver or driver options");
+        Require(mount is not { Type: Mount.Types.Type.Tmpfs, Source.Length: > 0 }, "give a tmpfs mount a source");
         Require(PlainTmpfsOptions().IsMatch(mount.TmpfsOptions?.Options ?? ""), "set tmpfs options other than exec, noexec, nosuid, nodev, uid, gid, mode and size");
         if (mount.Type == Mount.Types.Type.Cluster)
         {

@@ -24,7 +24,7 @@ internal static class DeployerWrites
             var owner = stored is null ? AssignOwner(scope, item!) : scope.RequireOwned(stored);
             if (item is not (null or Service { PendingDelete: true } or Network { PendingDelete: true }))
             {
-                StackObjects.Check(kind.ToString().ToLowerInvariant(), Ownership.AnnotationsOf(item), () => Check(scope.View, owner, item));
+                StackObjects.Check(kind.ToString().ToLowerInvariant(), Ownership.AnnotationsOf(item), () => Check(scope.View, owner, stored, item));
                 changed.AddRange(item is Service service ? [service] : []);
             }
         }
@@ -43,7 +43,7 @@ internal static class DeployerWrites
         return owner;
     }
 
-    private static void Check(StoreView view, string owner, IStoreObject item)
+    private static void Check(StoreView view, string owner, IStoreObject? stored, IStoreObject item)
     {
         if (Ownership.AnnotationsOf(item)?.Labels.Any(l => l.Key is StackNames.StackLabel or StackNames.RetainedLabel && l.Value != owner) == true)
         {
@@ -53,7 +53,7 @@ internal static class DeployerWrites
         switch (item)
         {
             case Service service:
-                new DeployerSpecs(view, owner).Check(service.Spec);
+                Check(new DeployerSpecs(view, owner), stored as Service, service);
                 break;
             case Network network:
                 DeployerSpecs.Check(network.Spec);
@@ -66,6 +66,17 @@ internal static class DeployerWrites
                 break;
             default:
                 throw UseCaseException.Denied("a deployer cannot change it");
+        }
+    }
+
+    // While an update waits for a dependency or is a canary, added replicas run the previous spec.
+    private static void Check(DeployerSpecs specs, Service? stored, Service service)
+    {
+        specs.Check(service.Spec);
+        if (service.ActiveSpec() is var active && !ReferenceEquals(active, service.Spec) && service.Spec.Replicated?.Replicas > stored?.Spec.Replicated?.Replicas)
+        {
+            specs.Check(active);
+            specs.Check(new SwarmTask { Spec = active.Task });
         }
     }
 

@@ -17,6 +17,7 @@ public sealed class DeployerLimitTests(DeployerWorld world) : IClassFixture<Depl
     [InlineData("TaskTemplate/ContainerSpec/Mounts", "[{'Type':'volume','Source':'shop_v','Target':'/m','VolumeOptions':{'DriverConfig':{'Name':'plugin'}}}]", "driver options")]
     [InlineData("TaskTemplate/ContainerSpec/Mounts", "[{'Type':'tmpfs','Target':'/m','TmpfsOptions':{'Options':[['rbind']]}}]", "tmpfs options")]
     [InlineData("TaskTemplate/ContainerSpec/Mounts", "[{'Type':'volume','Source':'shop_{{.Service.Name}}','Target':'/m'}]", "is not granted")]
+    [InlineData("TaskTemplate/ContainerSpec/Mounts", "[{'Type':'tmpfs','Source':'bank_data','Target':'/m'}]", "a tmpfs mount a source")]
     [InlineData("TaskTemplate/ContainerSpec/CapabilityAdd", "['CAP_SYS_ADMIN']", "capability_add")]
     [InlineData("TaskTemplate/ContainerSpec/Sysctls", "{'net.ipv4.ip_forward':'1'}", "sysctls")]
     [InlineData("TaskTemplate/ContainerSpec/OomScoreAdj", "-1000", "oom_score_adj")]
@@ -90,6 +91,39 @@ public sealed class DeployerLimitTests(DeployerWorld world) : IClassFixture<Depl
     [InlineData("secrets", "{'Name':'shop_s','Data':'eA==','Labels':{'com.docker.stack.namespace':'bank'}}", "stack label must be shop")]
     public async Task OtherObjects_AreLimitedToo(string kind, string json, string reason) =>
         AssertDenied(reason, await SendAsync(world.Docker, "POST", $"/{kind}/create", json.Replace('\'', '"')));
+
+    [Theory]
+    [InlineData("{'annotations':{'name':'shop_n'},'driverConfig':{'name':'macvlan'}}", "overlay networks")]
+    [InlineData("{'annotations':{'name':'shop_n'},'ingress':true}", "ingress")]
+    [InlineData("{'annotations':{'name':'shop_n'},'driverConfig':{'name':'overlay','options':{'com.docker.network.driver.overlay.vxlanid_list':'4097'}}}", "network options")]
+    [InlineData("{'annotations':{'name':'shop_n'},'ipam':{'configs':[{'subnet':'10.9.0.0/24'}]}}", "ipam.configs")]
+    [InlineData("{'annotations':{'name':'shopping_n'}}", "must begin with shop_")]
+    public Task Networks_AreLimitedOverGrpc(string json, string reason) =>
+        AssertDeniedAsync(reason, world.Control.CreateNetworkAsync(new() { Spec = NetworkSpec.Parser.ParseJson(json.Replace('\'', '"')) }, cancellationToken: Stop));
+
+    [Theory]
+    [InlineData("bank_c", "shop", "must begin with shop_")]
+    [InlineData("shop_s", "bank", "stack label must be shop")]
+    public async Task SecretsAndConfigs_AreLimitedOverGrpc(string name, string stack, string reason)
+    {
+        var (annotations, data) = (new Annotations { Name = name, Labels = { ["com.docker.stack.namespace"] = stack } }, Google.Protobuf.ByteString.CopyFromUtf8("x"));
+        await AssertDeniedAsync(reason, world.Control.CreateSecretAsync(new() { Spec = new() { Annotations = annotations, Data = data } }, cancellationToken: Stop));
+        await AssertDeniedAsync(reason, world.Control.CreateConfigAsync(new() { Spec = new() { Annotations = annotations, Data = data } }, cancellationToken: Stop));
+    }
+
+    [Fact]
+    public async Task ReplicasOfAForbiddenSpec_CannotBeAddedBehindACanary()
+    {
+        await RemoveAsync();
+        await RunAsync(world.Grpc, "service create --detach --name shop_app --image app");
+        await RunAsync(world.Admin, "service update shop_app --detach --cap-add SYS_ADMIN");
+        var service = world.View.FindByName<Service>("shop_app")!;
+        var clean = new ServiceSpec(service.PreviousSpec) { Update = new() { Canary = new() { Percent = 10 } }, Replicated = new() { Replicas = 50 } };
+
+        await AssertDeniedAsync("capability_add", world.Control.UpdateServiceAsync(new() { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = clean }, cancellationToken: Stop));
+        clean.Replicated.Replicas = 1;
+        await world.Control.UpdateServiceAsync(new() { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = clean }, cancellationToken: Stop);
+    }
 
     [Fact]
     public async Task Route_NeedsAGrantOfItsHost()

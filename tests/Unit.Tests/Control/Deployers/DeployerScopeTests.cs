@@ -157,6 +157,7 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         var audit = await RunAsync(_world.Admin, "audit --user ci");
         Assert.Matches(@"(?s)Exec .* denied .*Run .* denied .*Copy .* denied .*PortForward .* denied .*Exec +task \S*plain +started +psql\n$", audit);
         Assert.DoesNotMatch("hunter2", audit);
+        Assert.Empty(SwarmOrleans.Control.AuditRecords.DetailOf(new ExecRequest { Run = new() { Command = { "-phunter2" } } }, null));
     }
 
     [Fact]
