@@ -17,6 +17,7 @@ public sealed class ProxyDaemon
     private readonly uint[] _ids;
     private readonly TimeProvider _time;
     private WebApplication? _server;
+    private ProxySettings? _bound;
     private string _problem = "";
 
     private ProxyDaemon(uint[] ids, TimeProvider time) => (_ids, _time, _state) = (ids, time, new ProxyState(time));
@@ -119,10 +120,13 @@ public sealed class ProxyDaemon
             var server = ProxyServer.Create(_state, listeners, _time);
             server.Lifetime.ApplicationStopping.Register(() => _stop.TrySetResult());
             await server.StartAsync();
-            (_server, _problem) = (server, "");
+            (_server, _bound, _problem) = (server, settings, "");
         }
 
-        return new ProxyStatus { Build = ProxyProtocol.Build, Problem = _problem, Settings = _server is null ? null : _state.Settings, Requests = { _state.Routes.TakeCounts() } };
+        // The agent replaces a process that listens on other ports than it should.
+        var served = _bound is null || _state.Settings is null ? null
+            : new ProxySettings(_state.Settings) { HttpPort = _bound.HttpPort, HttpsPort = _bound.HttpsPort, ListenAddress = _bound.ListenAddress };
+        return new ProxyStatus { Build = ProxyProtocol.Build, Problem = _problem, Settings = served, Requests = { _state.Routes.TakeCounts() } };
     }
 
     // The first attempt waits for a predecessor to close the ports.

@@ -94,7 +94,7 @@ internal sealed class AssignedNetworks : IDisposable
     private NetworkItem? ItemOf(StoreView view, NetworkKey key) => key.Kind switch
     {
         ObjectKind.Node => NetworkItems.Of(view.Find<Node>(key.Id), view.Cluster?.VXLANUDPPort ?? 0),
-        ObjectKind.Service => NetworkItems.Of(view.Find<Service>(key.Id), _networks),
+        ObjectKind.Service => NetworkItems.Of(view.Find<Service>(key.Id), view, _networks),
         _ => NetworkItems.Of(view.Find<SwarmTask>(key.Id), view, _networks),
     };
 

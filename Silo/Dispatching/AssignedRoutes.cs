@@ -20,7 +20,7 @@ internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscri
         ObjectKind.HostCertificate => true,
         ObjectKind.Service => ProxyItems.RoutesOf((Service?)change.Old).Count + ProxyItems.RoutesOf((Service?)change.New).Count > 0,
         ObjectKind.Task => (change.New ?? change.Old) is SwarmTask { Endpoint.Spec.RouteTransport: not RouteTransport.None },
-        ObjectKind.Node => !Equals(((Node?)change.Old)?.Status, ((Node?)change.New)?.Status),
+        ObjectKind.Node => ReachOf((Node?)change.Old) != ReachOf((Node?)change.New),
         _ => false,
     };
 
@@ -55,6 +55,9 @@ internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscri
             subscriptions.Leave(reader, Topic);
         }
     }
+
+    // All that backends take from their node's status.
+    private static string? ReachOf(Node? node) => node?.Status is { State: not NodeStatus.Types.State.Down } status ? status.Addr : null;
 
     private static NetworkKey KeyOf(IStoreObject item) => new(item.Kind, item.Id);
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Templates;
+using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
@@ -37,8 +38,9 @@ internal static class NetworkItems
 
     /// <summary>Null for a service that is irrelevant to the agent.</summary>
     /// <param name="service">The service.</param>
+    /// <param name="view">Where its revisions and tasks are looked up.</param>
     /// <param name="networks">Networks of the agent's tasks.</param>
-    public static NetworkItem? Of(Service? service, IReadOnlySet<string> networks)
+    public static NetworkItem? Of(Service? service, StoreView view, IReadOnlySet<string> networks)
     {
         if (service?.Spec is null)
         {
@@ -60,8 +62,7 @@ internal static class NetworkItems
 
         if (service.ActiveSpec().Routes.Count > 0)
         {
-            // Tasks of the previous spec keep their ports during an update.
-            item.RoutedPorts.AddRange(service.Spec.Routes.Concat(service.PreviousSpec?.Routes ?? []).Select(r => r.TargetPort).Distinct());
+            item.RoutedPorts.AddRange(ProxyItems.TargetPortsOf(view, service));
         }
 
         return item.Ports.Count + item.BoundPorts.Count + item.RoutedPorts.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };

@@ -13,10 +13,11 @@ internal sealed partial class CertificateIssuer(
     // So many attempts wait for every proxy; later ones, for any.
     private const int StrictAttempts = 3;
 
-    private static readonly TimeSpan ReadinessLifetime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReadyLifetime = TimeSpan.FromMinutes(1), UnreadyLifetime = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = logger;
-    private Readiness? _ready;
+    private readonly Lock _lock = new();
+    private Survey? _survey;
 
     /// <summary>Ends early if a write fails; the row is then still due.</summary>
     public async Task RunAsync(HostCertificate row, IngressConfig config, CancellationToken cancellationToken)
@@ -30,6 +31,8 @@ internal sealed partial class CertificateIssuer(
     public StoreTransaction Write(HostCertificate row) => store.Current.MetaOf<HostCertificate>(row.Id) is { } meta
         ? new StoreTransaction().UnderTerm(term).Update(new HostCertificate(row) { Meta = meta.Clone() })
         : new StoreTransaction().UnderTerm(term).Create(row.Clone());
+
+    private static bool IsReady(ProxyStatus proxy, IngressConfig config) => proxy.Settings?.HttpPort == config.Spec.HttpPort;
 
     private static string? RenewalIdOf(HostCertificate row) => row.RenewAt is null ? null : ServerCertificate.Parse(row.Chain, row.Key).RenewalId;
 
@@ -80,19 +83,29 @@ internal sealed partial class CertificateIssuer(
     // The CA's request may reach any proxy node, and a failed validation counts against a rate limit.
     private async Task RequireProxiesAsync(IngressConfig config, bool isStrict, CancellationToken cancellationToken)
     {
-        if (_ready is { } known && known.SpecVersion == config.SpecVersion && time.GetElapsedTime(known.At) < ReadinessLifetime)
-        {
-            return;
-        }
-
-        var all = await proxies.CollectAsync(cancellationToken);
-        var unready = all.Where(p => p.Settings?.HttpPort != config.Spec.HttpPort).ToList();
+        var all = await SurveyOf(config, cancellationToken).Statuses.Value;
+        var unready = all.Where(p => !IsReady(p, config)).ToList();
         if (unready.Count == all.Count || (isStrict && unready.Count > 0))
         {
             throw new AcmeException(unready is [var first, ..] ? $"waiting for the ingress proxy on {first.Hostname}: {first.Problem}" : "no node runs the ingress proxy");
         }
+    }
 
-        _ready = new Readiness(config.SpecVersion, time.GetTimestamp());
+    // Asking costs a stream to every proxy node, so orders share the answer: a good one for longer.
+    private Survey SurveyOf(IngressConfig config, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            return _survey is { } known && known.SpecVersion == config.SpecVersion && IsCurrent(known) ? known
+                : _survey = new Survey(config.SpecVersion, time.GetTimestamp(), new(() => proxies.CollectAsync(cancellationToken)));
+        }
+
+        bool IsCurrent(Survey survey) => !survey.Statuses.IsValueCreated || survey.Statuses.Value switch
+        {
+            { IsCompletedSuccessfully: true, Result: var all } =>
+                time.GetElapsedTime(survey.At) < (all.Count > 0 && all.All(p => IsReady(p, config)) ? ReadyLifetime : UnreadyLifetime),
+            var asking => !asking.IsCompleted,
+        };
     }
 
     private async Task<bool> SaveAsync(HostCertificate row, CancellationToken cancellationToken) => (await store.CommitAsync(Write(row), cancellationToken)).Outcome == CommitOutcome.Committed;
@@ -106,5 +119,5 @@ internal sealed partial class CertificateIssuer(
     [LoggerMessage(5953, LogLevel.Warning, "cannot read the renewal window of the certificate for {Host}: {Reason}")]
     private partial void LogCheckFailed(string host, string reason);
 
-    private sealed record Readiness(ulong SpecVersion, long At);
+    private sealed record Survey(ulong SpecVersion, long At, Lazy<Task<IReadOnlyList<ProxyStatus>>> Statuses);
 }

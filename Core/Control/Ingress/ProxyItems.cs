@@ -23,6 +23,16 @@ public static class ProxyItems
     /// <summary>The routes that are served for the service.</summary>
     public static IReadOnlyList<ServiceRoute> RoutesOf(Service? service) => service is { Spec: not null, PendingDelete: false } ? service.ActiveSpec().Routes : [];
 
+    /// <summary>The ports at which proxies reach the service's tasks, including those of earlier versions that still run.</summary>
+    public static IEnumerable<uint> TargetPortsOf(StoreView view, Service service)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(service);
+        var ports = service.Spec.Routes.Concat(service.PreviousSpec?.Routes ?? []).Select(r => r.TargetPort).Distinct().ToList();
+        return EarlierSpecs(view, service).SelectMany(spec => spec.Routes).All(r => ports.Contains(r.TargetPort)) ? ports
+            : ports.Union(view.Tasks.OfService(service.Id).Where(t => !t.HasEnded()).DistinctBy(t => t.SpecVersion?.Index).SelectMany(t => SpecOf(view, service, t).Routes).Select(r => r.TargetPort).Order());
+    }
+
     /// <summary>Null for an object that does not concern proxies.</summary>
     public static ProxyItem? Of(StoreView view, IStoreObject? item)
     {
@@ -56,7 +66,7 @@ public static class ProxyItems
         var isOverlay = transport == RouteTransport.Overlay;
         var isMapped = !isOverlay && !node.Description.RunsProcesses() && !task.Networks.Any(n => n.Network.DriverName() == NetworkFacts.Host);
         var address = isOverlay ? task.Networks.FirstOrDefault(n => n.Network.IsIngress())?.Addresses.FirstOrDefault()?.Split('/')[0] : view.Find<Manager>(node.Id)?.Addr ?? node.Status.Addr;
-        return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(service, task, isMapped) is not { } ports ? null : new ProxyBackend
+        return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(view, service, task, isMapped) is not { } ports ? null : new ProxyBackend
         {
             ServiceId = service.Id,
             Address = endpoint.Address.ToString(),
@@ -67,12 +77,18 @@ public static class ProxyItems
         };
     }
 
+    // An update may change the image and its port together: each task keeps the port of its own version.
+    private static ServiceSpec SpecOf(StoreView view, Service service, SwarmTask task) =>
+        (task.SpecVersion is not null && task.SpecVersion.Equals(service.SpecVersion)) || NormalSpec.Equal(task.Spec, service.Spec.Task) ? service.Spec
+        : EarlierSpecs(view, service).LastOrDefault(spec => NormalSpec.Equal(task.Spec, spec.Task)) ?? service.PreviousSpec ?? service.Spec;
+
+    private static IEnumerable<ServiceSpec> EarlierSpecs(StoreView view, Service service) =>
+        (view.Find<ServiceProgress>(service.Id)?.Revisions.Select(r => r.Spec) ?? []).Append(service.PreviousSpec).OfType<ServiceSpec>();
+
     // Null if a container has not published one of the ports: at its node's address, that is another program's.
-    private static Dictionary<uint, uint>? PortsOf(Service service, SwarmTask task, bool isMapped)
+    private static Dictionary<uint, uint>? PortsOf(StoreView view, Service service, SwarmTask task, bool isMapped)
     {
-        // An update may change the image and its port together: each task keeps the port of its own version.
-        var own = service.PreviousSpec is { } previous && !previous.Routes.Equals(service.Spec.Routes) && !NormalSpec.Equal(task.Spec, service.Spec.Task) ? previous : service.Spec;
-        var ports = new Dictionary<uint, uint>();
+        var (own, ports) = (SpecOf(view, service, task), new Dictionary<uint, uint>());
         foreach (var route in RoutesOf(service).DistinctBy(r => r.TargetPort))
         {
             var target = (own.Routes.FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;

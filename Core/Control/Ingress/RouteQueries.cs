@@ -51,7 +51,8 @@ public static class RouteQueries
         return spec?.Task?.Container?.Labels.ContainsKey(label) == true ? [$"{spec.Annotations.Name}: {label} has no effect as a container label; put it under deploy.labels"]
             : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
-            : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null).OfType<string>();
+            : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null)
+                .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 
     private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service)

@@ -78,7 +78,7 @@ internal static class ServiceChange
     {
         DependencyGate.Apply(stored, service, isRollback);
         CanaryGate.Apply(stored, service, isRollback, now);
-        CanaryValidator.ValidateChange(service);
+        CanaryValidator.ValidateChange(stored, service);
         ScheduledRuns.Apply(stored, service, isRollback, now);
         if (Services.IsJob(service.Spec) && (stored is null || service.Spec.Schedule is null))
         {

@@ -27,10 +27,16 @@ internal static class CanaryValidator
         }
     }
 
-    /// <summary>Both versions serve behind the same addresses.</summary>
-    /// <exception cref="UseCaseException">The canary's spec would change them.</exception>
-    public static void ValidateChange(Service service)
+    /// <summary>Both versions serve behind the same addresses, and the replicas run the spec that a rollback returns to.</summary>
+    /// <exception cref="UseCaseException">The canary would break either rule.</exception>
+    public static void ValidateChange(Service? stored, Service service)
     {
+        if (service.Canary is not null && stored is { Canary: null, UpdateStatus.State: UpdateStatus.Types.UpdateState.Paused })
+        {
+            throw UseCaseException.Precondition(
+                $"canary: the previous update of {service.Spec.Annotations.Name} is paused, and a rollback of the canary would resume it; roll it back or resume it first, or pass --update-canary 0");
+        }
+
         if (service is { Canary: not null, PreviousSpec: var stable, Spec: var next }
             && !(NormalSpec.Equal(stable.Endpoint, next.Endpoint) && stable.Routes.Equals(next.Routes) && stable.Task.Networks.Equals(next.Task.Networks)))
         {

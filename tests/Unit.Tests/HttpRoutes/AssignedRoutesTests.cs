@@ -1,5 +1,7 @@
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Control;
 using SwarmOrleans.Tests.Unit.Silo;
 
@@ -43,6 +45,18 @@ public sealed class AssignedRoutesTests
             stream.Take().ForEach(m => _config.Apply(m));
             return [.. _config.TakeRequest(isComplete: false).Items];
         }
+    }
+
+    [Theory]
+    [InlineData(NodeStatus.Types.State.Unknown, "192.0.2.1", false)]
+    [InlineData(NodeStatus.Types.State.Down, "192.0.2.1", true)]
+    [InlineData(NodeStatus.Types.State.Ready, "192.0.2.2", true)]
+    public void NodeStatus_WakesProxyNodes_OnlyIfBackendsDependOnIt(NodeStatus.Types.State state, string address, bool wakes)
+    {
+        var old = new Node { Id = "other", Status = new NodeStatus { State = state, Addr = address } };
+        var ready = new Node(old) { Status = new NodeStatus { State = NodeStatus.Types.State.Ready, Addr = "192.0.2.1" } };
+
+        Assert.Equal(wakes, AssignedRoutes.IsAffectedBy(new(ChangeAction.Update, ObjectKind.Node, new(old), new(ready), 1)));
     }
 
     [Fact]

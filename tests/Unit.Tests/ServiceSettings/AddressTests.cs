@@ -15,7 +15,7 @@ public sealed class AddressTests : ReconciledTest
     public async Task BoundPort_IsHiddenFromEarlierAgents_AndListensOnItsAddressesOnly()
     {
         await CreateAsync("-p 127.0.0.1:53:53/udp -p 192.0.2.1:53:53/udp -p 0.0.0.0:80:80");
-        var item = NetworkItems.Of(Named("a"), new HashSet<string>())!;
+        var item = NetworkItems.Of(Named("a"), World.Store.Current, new HashSet<string>())!;
         Assert.Equal(80U, Assert.Single(item.Service.Ports).PublishedPort);
         var task = NetworkWorld.TaskItem("t2", "n2", "10.1.0.6");
         item.Service.Id = task.Task.ServiceId;

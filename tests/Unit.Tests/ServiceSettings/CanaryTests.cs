@@ -50,6 +50,21 @@ public sealed class CanaryTests : ReconciledTest
     }
 
     [Fact]
+    public async Task Canary_DoesNotStartOnAPausedUpdate()
+    {
+        await StartAsync();
+        await ServiceAsync("promote app");
+        await ServiceAsync("pause app");
+
+        await RefusedAsync("update app --image v3", "the previous update of app is paused");
+
+        await ServiceAsync("rollback app");
+        await SettleAsync();
+        await ServiceAsync("update app --image v3");
+        Assert.Equal("v1 v1 (v3)", Slots);
+    }
+
+    [Fact]
     public async Task SecretOfTheStableVersion_StaysInUse()
     {
         await DoAsync("secret", "create", "key");
@@ -100,6 +115,7 @@ public sealed class CanaryTests : ReconciledTest
                 await (step switch
                 {
                     0 or 1 when service.Canary is not null => test.ServiceAsync(step == 0 ? "promote app" : "rollback app"),
+                    2 when service is { Canary: null, UpdateStatus.State: UpdateStatus.Types.UpdateState.Paused } => test.RefusedAsync($"update app --image w{i}", "is paused"),
                     2 => test.ServiceAsync($"update app --image w{i}"),
                     3 => test.ServiceAsync($"scale app={1 + (i % 4)}"),
                     _ => test.ReportAsync("app", step == 4 ? TaskState.Failed : TaskState.Running),

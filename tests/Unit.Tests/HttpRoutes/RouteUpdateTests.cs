@@ -1,0 +1,46 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Store;
+using SwarmOrleans.Tests.Unit.ServiceSettings;
+
+namespace SwarmOrleans.Tests.Unit.HttpRoutes;
+
+/// <summary>Updates of a service whose routes lead to process tasks on n1.</summary>
+public sealed class RouteUpdateTests : ReconciledTest
+{
+    [Fact]
+    public async Task OldTasks_KeepTheirPort_ThroughFurtherUpdates()
+    {
+        await StartAsync();
+        await ServiceAsync("update app --image v2 --route a.localhost:9090 --update-order start-first");
+        await ServiceAsync("update app --image v3");
+
+        var view = World.Store.Current;
+        Assert.Equal([8080, 8080], Live("app").Where(t => t.Spec.Container.Image == "v1").Select(t => ProxyItems.Of(view, t)!.Backend.PortFor(9090)));
+        Assert.Equal([9090U, 8080U], ProxyItems.TargetPortsOf(view, Named("app")));
+    }
+
+    [Fact]
+    public async Task DockerNodeThatJoins_ReplacesNoProcessTask()
+    {
+        await StartAsync();
+        var (tasks, docker) = (Live("app").Select(t => t.Id).ToHashSet(), ReadyNode("n2"));
+        docker.Description.Engine = new EngineDescription { EngineVersion = "28" };
+        await World.CreateAsync(docker);
+
+        await ServiceAsync("update app --label-add a=b");
+
+        Assert.Equal(tasks, Live("app").Select(t => t.Id).ToHashSet());
+        Assert.Contains("reach process tasks only, not containers on n2", LastError, StringComparison.Ordinal);
+    }
+
+    private async Task StartAsync()
+    {
+        var node = ReadyNode("n1");
+        (node.Status.Addr, node.Description.Engine) = ("192.0.2.1", new EngineDescription { EngineVersion = ProcessNodes.EngineVersion });
+        await World.CommitAsync(new StoreTransaction().Create(node));
+        await DoAsync("ingress", "enable", "-d");
+        await ServiceAsync("create --name app --replicas 2 --route a.localhost:8080 --command sleep v1");
+        await ReportAsync("app", TaskState.Running);
+    }
+}
