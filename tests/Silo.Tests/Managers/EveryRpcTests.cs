@@ -117,8 +117,8 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
         ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
         ("Stacks" or "Locking" or "Watch" or "VolumeAttachments" or "ProjectDirectories", _) or (_, "GetUnlockKey" or "Diagnose") => CallerRole.Operator,
-        (_, "ListGrants") => CallerRole.ReadOnly,
-        (_, "ListAuditRecords") => CallerRole.Operator,
+        (_, "ListGrants" or "GetIngress" or "ListRoutes" or "ListProxies") => CallerRole.ReadOnly,
+        (_, "ListAuditRecords" or "RetryCertificate") => CallerRole.Operator,
         _ => CallerRole.Administrator,
     };
 
