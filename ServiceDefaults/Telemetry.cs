@@ -58,6 +58,7 @@ public sealed class Telemetry : IAsyncDisposable
             logging.AddFilter("Orleans.Runtime.Messaging", LogLevel.Error);
             logging.AddFilter("Orleans.Runtime.GrainCallCancellationManager", LogLevel.Critical);
             logging.AddFilter("Orleans.Runtime.MembershipService.SiloHealthMonitor", LogLevel.Error);
+            logging.AddFilter("Orleans.Runtime.MembershipService.MembershipAgent", LogLevel.Error);
             logging.AddFilter("Orleans.Runtime.MembershipService.MembershipSystemTarget", LogLevel.Error);
 
             // Audit records are exported at every log level. They have their own files, so the console gets only write errors.
