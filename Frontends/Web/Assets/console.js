@@ -67,6 +67,7 @@
       heard = true;
       tell("");
       ({ ticket = ticket, managers = managers } = message);
+      connection.dataset.managers = managers.length;
       if (message.page) {
         const { from, cut, text } = message.page;
         html = html.slice(0, from) + text + html.slice(from + cut);

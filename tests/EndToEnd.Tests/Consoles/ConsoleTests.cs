@@ -148,6 +148,9 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.FollowAsync("api");
         await visit.ShowsAsync("Service events");
         var path = visit.Path;
+
+        // The page learns of the other managers from its WebSocket.
+        await visit.Page.WaitForSelectorAsync("#connection[data-managers='3']");
         await console.Swarm.KillAsync("m3");
         await visit.Page.WaitForFunctionAsync(
             "own => location.origin !== own && document.querySelector('.visitor')", new PuppeteerSharp.WaitForFunctionOptions { Timeout = 60_000 }, console.AddressOf("m3"));
