@@ -24,7 +24,7 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
             suspects = Orphans(view).ToDictionary(s => s.Session.Id, s => s.After(suspects.GetValueOrDefault(s.Session.Id), elapsed));
             var writes =
                 from suspect in suspects.Values
-                let overdue = suspect.Waited - GraceOf(view, suspect)
+                let overdue = suspect.Waited - (grace ?? NodeStates.ReconnectGrace(view))
                 where overdue > TimeSpan.Zero && elapsed > TimeSpan.Zero
                 select hold.Expire(view, suspect.Session, overdue, "heartbeat failure: the node did not reconnect after its manager failed", suspects.ContainsKey)?.UnderTerm(term);
             await store.CommitAllAsync([.. writes.OfType<StoreTransaction>()], cancellationToken);
@@ -32,19 +32,15 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
         }
     }
 
-    // A dead manager's own agent has died with it, like any agent that misses three heartbeats.
-    private TimeSpan GraceOf(StoreView view, Suspect suspect) =>
-        grace ?? NodeStates.ReconnectGrace(view) / (suspect.Session.Id == suspect.Session.ManagerId && suspect.LiveBootId is null ? 2 : 1);
-
     // Managers that are gone, or are workers now, may have left sessions behind too.
     private IEnumerable<Suspect> Orphans(StoreView view)
     {
         var boots = view.All<Manager>().Where(m => isReachable(m.Addr)).ToDictionary(m => m.Id, m => m.BootId);
         return view.All<NodeSession>().Where(s => boots.GetValueOrDefault(s.ManagerId) != s.ManagerBootId && NodeStates.IsAwaited(view, s.Id))
-            .Select(s => new Suspect(s, boots.GetValueOrDefault(s.ManagerId), TimeSpan.Zero));
+            .Select(s => new Suspect(s, TimeSpan.Zero));
     }
 
-    private sealed record Suspect(NodeSession Session, string? LiveBootId, TimeSpan Waited)
+    private sealed record Suspect(NodeSession Session, TimeSpan Waited)
     {
         public Suspect After(Suspect? previous, TimeSpan elapsed) => previous?.Session.SessionId == Session.SessionId ? this with { Waited = previous.Waited + elapsed } : this;
     }
