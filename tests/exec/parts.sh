@@ -31,19 +31,20 @@ part_postgres() {
     until_true 60 "volume backup and restore" prints '^100000$' sql 'select count(*) from t'
     end "$lab/client.pid"
 
-    claims=$(swarm volume ls --local)
+    claims=$(local_volumes)
     is "compose run has the secret, network and volume" \
       "$(ctl $context compose run db sh -c 'read -r v < /var/lib/postgresql/data/PG_VERSION; PGPASSWORD=$(busybox cat /run/secrets/pw) psql -h db -Atc "select $v, count(*) from t"' 2>&1 < /dev/null)" \
       'Warning: *shares the writable volume shop_data*15|100000'
     is "it is no backend of the service" "$(ctl $context run shop_db sh -c 'busybox sleep 2; busybox nslookup -type=a tasks.shop_db' 2> /dev/null | grep -c '^Name:')" 1
     until_true 60 "its container is removed" one_offs 0
-    is "it made no claim" "$(swarm volume ls --local)" "$claims"
+    is "it made no claim" "$(local_volumes)" "$claims"
     background $context run shop_db sh -c 'trap exit HUP; echo open; busybox sleep 777 & wait'
     until_true 60 "another one runs" client_says open
     ctl $context compose down -v > "$lab/down.log" 2>&1 || { cat "$lab/down.log"; return 1; }
     until_true 30 "compose down ends it" client_says 'the service was removed'
   done
 }
+local_volumes() { swarm volume ls --local | tail -n +3 | sed -E 's/ +[0-9.]+ [A-Za-z]*B +/ /'; }
 sql() { on "$user" psql -h 127.0.0.1 -p 15432 -U postgres -qAtc "$1"; }
 
 gibibyte() { head -c 1G /dev/zero | openssl enc -aes-128-ctr -K "$(printf %032d 1)" -iv "$(printf %032d 2)"; }
