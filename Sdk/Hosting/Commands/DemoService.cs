@@ -9,7 +9,7 @@ internal static class DemoService
     public const string Name = "demo";
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(30), PageTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(30), PageTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Creates it, unless it is there, and waits for its tasks and its page.</summary>
     public static async Task<ExecuteCommandResult> RunAsync(SwarmResource swarm, Swarmctl swarmctl, SwarmClient client, CancellationToken cancellationToken)
