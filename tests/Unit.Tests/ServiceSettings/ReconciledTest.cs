@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Store;
+using SwarmOrleans.Store.Proposing;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Control;
 
@@ -43,7 +44,8 @@ public abstract class ReconciledTest : CommandLineTest
             await World.CommitAsync(new StoreTransaction().Update(task));
         }
 
-        await ReconcileAsync(TimeSpan.FromMilliseconds(1));
+        // After a shorter step the store would take the writes for a burst, and wait for the next on a clock that stands still.
+        await ReconcileAsync(2 * BurstDetector.MaxGap);
     }
 
     private protected async Task ReconcileAsync(TimeSpan after = default)
