@@ -11,8 +11,24 @@ internal static class DemoService
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(30), PageTimeout = TimeSpan.FromSeconds(30);
 
+    // The start of the app host and a user's command may overlap, and would enable the proxy on different ports.
+    private static readonly SemaphoreSlim Turn = new(1);
+
     /// <summary>Creates it, unless it is there, and waits for its tasks and its page.</summary>
     public static async Task<ExecuteCommandResult> RunAsync(SwarmResource swarm, Swarmctl swarmctl, SwarmClient client, CancellationToken cancellationToken)
+    {
+        await Turn.WaitAsync(cancellationToken);
+        try
+        {
+            return await StartAsync(swarm, swarmctl, client, cancellationToken);
+        }
+        finally
+        {
+            Turn.Release();
+        }
+    }
+
+    private static async Task<ExecuteCommandResult> StartAsync(SwarmResource swarm, Swarmctl swarmctl, SwarmClient client, CancellationToken cancellationToken)
     {
         var ports = SwarmBuilderExtensions.FreePorts(3);
         var (hasIngress, ingress) = await swarmctl.RunAsync(["ingress", "inspect", "--output", "json"], cancellationToken);
