@@ -9,7 +9,7 @@ internal static class DemoService
     public const string Name = "demo";
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(30), PageTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(30), PageTimeout = TimeSpan.FromSeconds(15);
 
     // The start of the app host and a user's command may overlap, and would enable the proxy on different ports.
     private static readonly SemaphoreSlim Turn = new(1);
