@@ -21,6 +21,9 @@ public sealed partial class DockerExecutor : IExecutor
     /// <summary>Connects mounts of <c>docker.sock</c> to the node's Docker API.</summary>
     public ApiSockets.ApiSocketMounts ApiMounts => _engine.ApiMounts;
 
+    /// <summary>The Docker API socket to offer to the tasks of the engine's own swarm node; empty for none.</summary>
+    public string MemberEngineSocket { get; set; } = "";
+
     /// <summary>Connects and negotiates the API version: the lower of the engine's and ours, but at least the engine's minimum.</summary>
     /// <param name="endpoint">For example <c>unix:///var/run/docker.sock</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -72,9 +75,10 @@ public sealed partial class DockerExecutor : IExecutor
     /// <inheritdoc />
     public async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        var description = EngineFacts.Describe(
-            await _engine.GetInfoAsync(cancellationToken), await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
+        var info = await _engine.GetInfoAsync(cancellationToken);
+        var description = EngineFacts.Describe(info, await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
         description.HostAccess = _engine.Allowed is { } allowed ? HostDevices.Offer(allowed, HostDevices.HostRoot()) : null;
+        description.MemberEngine = info.Swarm?.NodeID is { Length: > 0 } id ? new MemberEngine { NodeId = id, ApiSocket = MemberEngineSocket } : null;
         return description;
     }
 

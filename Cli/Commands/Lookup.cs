@@ -16,7 +16,8 @@ internal static class Lookup
     public static async Task<Node> NodeAsync(ControlRpc.ControlClient client, string text, CancellationToken cancellationToken)
     {
         var all = (await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes;
-        return One("node", text, all, n => n.Id, NameOf);
+        var named = all.Where(n => NameOf(n) == text).ToList();
+        return One("node", text, [.. all.Where(n => NameOf(n) != text), .. MemberEngines.Disambiguate(named)], n => n.Id, NameOf);
     }
 
     public static Task<Service> ServiceAsync(ControlRpc.ControlClient client, string text, CancellationToken cancellationToken) => FindAsync(

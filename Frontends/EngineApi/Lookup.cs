@@ -38,8 +38,11 @@ internal sealed class Lookup(SwarmClients swarm)
         }
 
         return await FindAsync<Node>("node", term, n => n.Id, async (names, ids) =>
-            (await swarm.Control.ListNodesAsync(
-                new ListNodesRequest { Filters = new() { Names = { names }, IdPrefixes = { ids } } }, cancellationToken: cancellationToken)).Nodes);
+        {
+            var answer = await swarm.Control.ListNodesAsync(
+                new ListNodesRequest { Filters = new() { Names = { names }, IdPrefixes = { ids } } }, cancellationToken: cancellationToken);
+            return names.Count > 0 ? MemberEngines.Disambiguate(answer.Nodes) : answer.Nodes;
+        });
     }
 
     public Task<Secret> SecretAsync(string term, CancellationToken cancellationToken) => FindAsync<Secret>("secret", term, s => s.Id, async (names, ids) =>

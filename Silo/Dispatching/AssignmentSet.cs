@@ -1,5 +1,6 @@
 using System.Globalization;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.AssignmentChange.Types.AssignmentAction;
 
@@ -103,7 +104,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         }
 
         _sent[task.Id] = task;
-        changes.Add(Change(Action.Update, AgentTasks.Of(task)));
+        changes.Add(Change(Action.Update, AgentTasks.Of(FormerManagers.WithApiSocket(view, task))));
     }
 
     private static AssignmentChange Change(Action action, SwarmTask task) => new() { Action = action, Assignment = new Assignment { Task = task } };

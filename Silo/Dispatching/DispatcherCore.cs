@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
@@ -254,6 +255,11 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         else
         {
             transaction.RequireUnchanged(node);
+        }
+
+        if (FormerManagers.Link(store.Current, ready) is { } engine)
+        {
+            transaction.Update(engine);
         }
 
         var stored = store.Current.Find<NodeSession>(node.Id);

@@ -24,7 +24,7 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
             suspects = Orphans(view).ToDictionary(s => s.Session.Id, s => s.After(suspects.GetValueOrDefault(s.Session.Id), elapsed));
             var writes =
                 from suspect in suspects.Values
-                let overdue = suspect.Waited - (grace ?? NodeStates.ReconnectGrace(view))
+                let overdue = suspect.Waited - (suspect.Session.ManagerId == MemberEngines.ImportedSession ? MemberEngines.ImportGrace : grace ?? NodeStates.ReconnectGrace(view))
                 where overdue > TimeSpan.Zero && elapsed > TimeSpan.Zero
                 select hold.Expire(view, suspect.Session, overdue, "heartbeat failure: the node did not reconnect after its manager failed", suspects.ContainsKey)?.UnderTerm(term);
             await store.CommitAllAsync([.. writes.OfType<StoreTransaction>()], cancellationToken);

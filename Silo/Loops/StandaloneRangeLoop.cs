@@ -17,6 +17,7 @@ public sealed class StandaloneRangeLoop(ISwarmStore store, IIdSource ids, TimePr
     private bool IsRelevant(StoreChange change) => change.Kind switch
     {
         ObjectKind.Network => true,
+        ObjectKind.Cluster => !Equals((change.Old as Cluster)?.Conversion, (change.New as Cluster)?.Conversion),
         ObjectKind.Node => Offers((Node?)change.Old) != Offers((Node?)change.New)
             || (change is { Old: Node old, New: Node node } && !IsReady(old) && IsReady(node) && store.Current.Tasks.OfNode(node.Id).Any(t => IsStale(t, node))),
         ObjectKind.Task => (change.New ?? change.Old) is SwarmTask task && task.IsGuestRange() && change.New is null,
@@ -28,7 +29,9 @@ public sealed class StandaloneRangeLoop(ISwarmStore store, IIdSource ids, TimePr
 
     private static bool IsReady(Node? node) => node?.Status?.State == NodeStatus.Types.State.Ready;
 
-    private static bool AcceptsRanges(Node? node) => node is { NetworkNumber: > 0, Description.NetworkOffer.TakesGuests: true };
+    // An agent's copy of a network would take the name that a member engine on its machine needs for its own.
+    private static bool AcceptsRanges(Node? node) => node is { NetworkNumber: > 0, Description.NetworkOffer.TakesGuests: true }
+        && !(node.EngineNodeId() is not null && node.IsDrained());
 
     private static (bool, bool) Offers(Node? node) => (AcceptsRanges(node), node?.CanEncrypt() == true);
 
@@ -37,11 +40,14 @@ public sealed class StandaloneRangeLoop(ISwarmStore store, IIdSource ids, TimePr
     private static bool NeedsRanges(Network network) =>
         network is { PendingDelete: false, Spec.Attachable: true } && network.IsAllocated() && !network.IsNodeLocal() && !network.IsIngress();
 
+    private static bool AwaitsConversion(StoreView view, Network network) =>
+        view.Cluster?.Conversion is { } conversion && view.Services.ReferencingNetwork(network.Id).Select(s => s.Id).Intersect(conversion.WaitingServiceIds).Any();
+
     // Reads the latest state, which includes this loop's own writes, so that no range is reserved twice.
     private async Task ReconcileAsync(long term, CancellationToken cancellationToken)
     {
         var view = store.Current;
-        var networks = view.All<Network>().Where(NeedsRanges).ToDictionary(n => n.Id);
+        var networks = view.All<Network>().Where(NeedsRanges).Where(n => !AwaitsConversion(view, n)).ToDictionary(n => n.Id);
         var present = new HashSet<(string Network, string Node)>();
         var transactions = new List<StoreTransaction>();
         var ranges = view.Tasks.WithoutService().Where(GuestRanges.IsGuestRange).ToLookup(t => t.Spec.Networks[0].Target);

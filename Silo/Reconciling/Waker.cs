@@ -61,6 +61,7 @@ public sealed partial class Waker(
                     AddNode(keys, batch.View, change.Id, (Node?)change.Old, (Node?)change.New);
                     break;
                 case ObjectKind.Cluster when !Equals((change.Old as Cluster)?.Spec, (change.New as Cluster)?.Spec):
+                case ObjectKind.Cluster when !Equals((change.Old as Cluster)?.Conversion, (change.New as Cluster)?.Conversion):
                 case ObjectKind.SiloMember when (change.Old as SiloMember)?.Status != (change.New as SiloMember)?.Status:
                 case ObjectKind.Manager when (change.Old as Manager)?.SiloAddr != (change.New as Manager)?.SiloAddr:
                     keys.UnionWith(AllKeys(batch.View));
@@ -140,7 +141,7 @@ public sealed partial class Waker(
 
     private static bool IsForTasks(Node? old, Node? now) =>
         old is null || now is null || old.Status?.State != now.Status?.State || old.Spec?.Availability != now.Spec?.Availability
-        || old.Spec?.ForceDrain != now.Spec?.ForceDrain;
+        || old.Spec?.ForceDrain != now.Spec?.ForceDrain || !Equals(old.FormerManager, now.FormerManager);
 
     // What constraints, platforms and plugins are compared with.
     private static bool IsForPlacement(Node old, Node now) =>

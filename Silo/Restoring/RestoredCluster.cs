@@ -1,3 +1,4 @@
+using System.Net;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Raft;
@@ -66,7 +67,20 @@ public static class RestoredCluster
             throw new InvalidDataException("the backup has no root CA key, so the cluster's nodes would not trust this manager");
         }
 
-        var part = StagedIn(options.State.Path) + ".part";
+        using var root = RootCa.FromPem(cluster.RootCa.CaCert.ToByteArray(), cluster.RootCa.CaKey.ToByteArray());
+        var request = CertificateSigningRequest.Create();
+        var validity = cluster.Spec.CaConfig?.NodeCertExpiry?.ToTimeSpan() ?? RootCa.DefaultNodeValidity;
+        var nodeId = options.Security.Current.Self.NodeId;
+        var certificate = root.Issue(request.CsrPem, nodeId, NodeRole.Manager, cluster.Id, validity, options.TimeProvider.GetUtcNow());
+        await StageAsync(options.State.Path, options.AdvertiseRemoteApi, restored, certificate, request.KeyPem, cancellationToken);
+    }
+
+    /// <summary>Stages a state and the identity of its only manager, for the next start in <paramref name="stateDirectory"/>.</summary>
+    public static async Task StageAsync(
+        string stateDirectory, IPEndPoint address, SwarmStore restored, byte[] certificatePem, string keyPem, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(restored);
+        var (cluster, part) = (restored.Current.Cluster!, StagedIn(stateDirectory) + ".part");
         if (Directory.Exists(part))
         {
             Directory.Delete(part, recursive: true);
@@ -74,18 +88,14 @@ public static class RestoredCluster
 
         using (var state = StateDirectory.Open(part))
         {
-            using var root = RootCa.FromPem(cluster.RootCa.CaCert.ToByteArray(), cluster.RootCa.CaKey.ToByteArray());
-            var request = CertificateSigningRequest.Create();
-            var validity = cluster.Spec.CaConfig?.NodeCertExpiry?.ToTimeSpan() ?? RootCa.DefaultNodeValidity;
-            var nodeId = options.Security.Current.Self.NodeId;
-            var certificate = root.Issue(request.CsrPem, nodeId, NodeRole.Manager, cluster.Id, validity, options.TimeProvider.GetUtcNow());
             state.Seal(ClusterLocking.UnlockKeyOf(cluster), cluster.Meta.Version.Index);
-            state.SaveIdentity(certificate, request.KeyPem, cluster.RootCa.CaCert.ToByteArray());
+            state.SaveIdentity(certificatePem, keyPem, cluster.RootCa.CaCert.ToByteArray());
             state.SaveKeyring(restored.Keyring.Keys, restored.Keyring.CurrentId);
-            await SeededLog.CreateAsync(state.RaftDirectory, options.AdvertiseRemoteApi, restored.Capture(), cancellationToken);
+            await SeededLog.CreateAsync(state.RaftDirectory, address, restored.Capture(), cancellationToken);
         }
 
-        Directory.Move(part, StagedIn(options.State.Path));
+        Directory.Move(part, StagedIn(stateDirectory));
+        DurableFile.FlushDirectory(stateDirectory);
     }
 
     private static string StagedIn(string stateDirectory) => Path.Combine(stateDirectory, Folder);

@@ -26,7 +26,8 @@ public sealed partial class ControlService
     public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) => AnswerAsync(async () =>
         new UpdateClusterResponse
         {
-            Cluster = await clusters.UpdateAsync(
-                request.ClusterId, request.ClusterVersion, request.Spec, request.Rotation, context.CancellationToken),
+            Cluster = await (request is { Conversion: { } conversion }
+                ? clusters.ConvertAsync(request.ClusterId, request is { Spec: null, Rotation: null } ? conversion : throw UseCaseException.Invalid("conversion: conflicts with spec and rotation"), context.CancellationToken)
+                : clusters.UpdateAsync(request.ClusterId, request.ClusterVersion, request.Spec, request.Rotation, context.CancellationToken)),
         });
 }

@@ -30,6 +30,7 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
         var diagnosis = new Diagnosis { Managers = { reports.OfType<Examination>() } };
         diagnosis.Nodes.AddRange(NodeReports.Of(view, diagnosis.Managers));
         diagnosis.Findings.AddRange(Findings.Of(diagnosis.Managers, diagnosis.Nodes, view.All<Node>(), _time.GetUtcNow()));
+        diagnosis.Findings.AddRange(GossipFault.Findings(view));
         diagnosis.Findings.AddRange(await routes);
         return diagnosis;
     }

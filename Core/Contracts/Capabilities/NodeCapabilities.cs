@@ -61,6 +61,9 @@ public static class NodeCapabilities
     /// <summary>The manager writes backups as the cluster's backup policy says.</summary>
     public static NodeCapability AutomaticBackups { get; } = new("automatic-backups", "automatic backups");
 
+    /// <summary>Managers treat former Docker managers as managers in constraints, and move services from engines to agents.</summary>
+    public static NodeCapability Migration { get; } = new("migration", "nodes taken over from Docker");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -74,6 +77,7 @@ public static class NodeCapabilities
         ExecEnabled,
         Projects,
         AutomaticBackups,
+        Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
         Usage,
         new("autoscale", "autoscaling") { IsUsedByService = spec => spec.Autoscale is not null },

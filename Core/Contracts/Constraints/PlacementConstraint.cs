@@ -98,7 +98,8 @@ public sealed partial class PlacementConstraint
         {
             "node.id" => node.Id,
             "node.hostname" => node.Description?.Hostname ?? "",
-            "node.role" => node.Role == NodeRole.Manager ? "manager" : "worker",
+            "node.role" => node.Role == NodeRole.Manager || node.FormerManager is not null ? "manager" : "worker",
+            ConversionConstraints.Key => ConversionConstraints.ValueOf(node),
             "node.platform.os" => node.Description?.Platform?.Os ?? "",
             "node.platform.arch" => node.Description?.Platform?.Architecture ?? "",
             "node.executor" => node.Description is null ? null : node.Description.RunsProcesses() ? "process" : "docker",

@@ -86,6 +86,14 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
         return Redact(store.Written(next, written));
     }
 
+    /// <summary>Stores the next state of the move from member engines to agents.</summary>
+    /// <exception cref="UseCaseException">An engine has no agent on its machine, or a service would move back.</exception>
+    public async Task<Cluster> ConvertAsync(string id, Conversion next, CancellationToken cancellationToken)
+    {
+        await store.DecideAsync(await store.ViewAsync(cancellationToken), view => Conversions.Step(view, Find(view, id), next), cancellationToken);
+        return Redact(Find(store.Current, id));
+    }
+
     /// <summary>The cluster without its keys, and with what the address settings mean that it does not give.</summary>
     internal static Cluster Redact(Cluster cluster)
     {

@@ -13,7 +13,8 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
     public async Task<Node> GetAsync(string id, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
-        return WithManagerStatus(view, Find(view, id), await managers.ObserveAsync(cancellationToken));
+        var node = Find(view, id);
+        return WithManagerStatus(view, node.IsEngine() && GossipFault.Exists(view) ? WithGossipFault(node) : node, await managers.ObserveAsync(cancellationToken));
     }
 
     /// <summary>The nodes that match, with their states as managers.</summary>
@@ -32,7 +33,8 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
         }
 
         var group = await managers.ObserveAsync(cancellationToken);
-        return [.. CandidatesOf(view, filters).Where(filter.Matches).Select(n => WithManagerStatus(view, n, group))];
+        var nodes = CandidatesOf(view, filters).Where(filter.Matches).Select(n => WithManagerStatus(view, n, group)).ToList();
+        return nodes.Exists(n => n.IsEngine()) && GossipFault.Exists(view) ? nodes.ConvertAll(WithGossipFault) : nodes;
     }
 
     /// <summary>Replaces the spec: availability, labels, desired role (API-29). The role itself follows when the managers have seen to it.</summary>
@@ -88,6 +90,11 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
         if (view.Find<NodeSession>(id) is not null)
         {
             transaction.Remove<NodeSession>(id);
+        }
+
+        if (FormerManagers.Unlink(view, node) is { } engine)
+        {
+            transaction.Update(engine);
         }
 
         Blacklist(view, node, transaction);
@@ -146,6 +153,10 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
 
         return filters?.Memberships.Count > 0 ? filters.Memberships.Distinct().SelectMany(m => view.Nodes.WithMembership(m)) : view.All<Node>();
     }
+
+    private static Node WithGossipFault(Node node) => GossipFault.IsExposed(node) && node.Status.Message.Length == 0
+        ? new Node(node) { Status = new NodeStatus(node.Status) { Message = GossipFault.Message } }
+        : node;
 
     private static Node WithManagerStatus(StoreView view, Node node, GroupHealth group)
     {

@@ -44,7 +44,12 @@ public static class ServiceReconciler
         }
 
         EvictionStep.Run(work, input.UsesLockedVolume);
-        StartStep.Run(work);
+        StaleSocketStep.Run(work);
+        if (ConversionStep.Run(work))
+        {
+            StartStep.Run(work);
+        }
+
         HistoryStep.Run(work);
         return work.Finish();
     }

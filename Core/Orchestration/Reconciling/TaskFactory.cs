@@ -11,7 +11,7 @@ internal static class TaskFactory
         Id = id,
         ServiceId = service.Id,
         ServiceAnnotations = service.Spec.Annotations,
-        Spec = service.Spec.Task,
+        Spec = ConversionStep.SpecOf(service, cluster),
         SpecVersion = service.SpecVersion,
         Slot = slot.Slot,
         NodeId = slot.NodeId,

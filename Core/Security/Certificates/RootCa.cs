@@ -73,9 +73,13 @@ public sealed class RootCa : IDisposable
     /// </param>
     /// <returns>The certificate, PEM.</returns>
     /// <exception cref="CryptographicException">The request cannot be decoded or its signature is wrong.</exception>
-    public byte[] Issue(byte[] csrPem, string nodeId, NodeRole role, string clusterId, TimeSpan validity, DateTimeOffset now)
+    public byte[] Issue(byte[] csrPem, string nodeId, NodeRole role, string clusterId, TimeSpan validity, DateTimeOffset now) =>
+        IssueFor(CertificateSigningRequest.ReadKey(csrPem), nodeId, role, clusterId, validity, now);
+
+    /// <summary>Issues a node certificate for a public key, as <see cref="Issue"/> does for a request.</summary>
+    public byte[] IssueFor(PublicKey key, string nodeId, NodeRole role, string clusterId, TimeSpan validity, DateTimeOffset now)
     {
-        var request = new CertificateRequest(SubjectOf(nodeId, role, clusterId), CertificateSigningRequest.ReadKey(csrPem), HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(SubjectOf(nodeId, role, clusterId), key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(NodeRoleNames.Of(role));
         names.AddDnsName(nodeId);

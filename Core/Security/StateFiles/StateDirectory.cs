@@ -57,6 +57,16 @@ public sealed partial class StateDirectory : IDisposable
     /// <summary>The <see cref="ManagersFile"/> of a state directory, without locking it.</summary>
     public static string ManagersFileOf(string path) => System.IO.Path.Combine(path, "state.json");
 
+    /// <summary>File of the addresses that a node took over from Docker, without locking the directory.</summary>
+    public static string MigratedFileOf(string path) => System.IO.Path.Combine(path, "migrated.json");
+
+    /// <summary>The subject of the certificate in a state directory, without locking it or needing the unlock key; null if it has none.</summary>
+    public static PeerIdentity? PeerIn(string path)
+    {
+        var file = new StateDirectory(path, null).CertificateFile;
+        return File.Exists(file) && RootBundle.Read(File.ReadAllBytes(file)) is [var certificate, ..] ? PeerIdentity.Of(certificate) : null;
+    }
+
     private string RootFile => System.IO.Path.Combine(Path, "certificates", "swarm-root-ca.crt");
 
     private string CertificateFile => System.IO.Path.Combine(Path, "certificates", "swarm-node.crt");
@@ -214,6 +224,7 @@ public sealed partial class StateDirectory : IDisposable
     {
         // The identity last: until then the node can be erased again.
         File.Delete(ManagersFile);
+        File.Delete(MigratedFileOf(Path));
         DeleteLog();
         foreach (var directory in new[] { WorkerDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
         {
