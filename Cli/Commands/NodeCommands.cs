@@ -25,6 +25,7 @@ internal static class NodeCommands
         RoleCommands.Promote(globals),
         RoleCommands.Demote(globals),
         Accept(globals),
+        Converting.ConvertCommand.Create(globals),
         Remove(globals),
     };
 
@@ -146,7 +147,8 @@ internal static class NodeCommands
             summary.Head("Platform").Add("  Operating System", description.Platform?.Os).Add("  Architecture", description.Platform?.Architecture);
             summary.Head("Resources").Add("  CPUs", ((description.Resources?.NanoCpus ?? 0) / 1e9).ToString(CultureInfo.InvariantCulture))
                 .Add("  Memory", $"{(description.Resources?.MemoryBytes ?? 0) >> 20} MiB");
-            summary.Add("Engine Version", description.Engine?.EngineVersion);
+            summary.Add("Engine Version", description.Engine?.EngineVersion).Add("Member engine", node.EngineNodeId())
+                .Add("Former manager", node.FormerManager is null ? null : "yes, matches node.role==manager");
         }
 
         summary.WriteTo(output);
