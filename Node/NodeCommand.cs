@@ -70,6 +70,7 @@ internal static class NodeCommand
         var csi = new ClusterVolumes.CsiFlags(root);
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
         root.Add(LeaveCommand.Create(Console.Out, stateDirectory, executor, engine));
+        root.Add(Migrating.MigrateCommand.Create(stateDirectory, engine));
         NetworkCommands.Create(stateDirectory, engine).ToList().ForEach(root.Add);
         root.SetAction((result, cancellationToken) => run(() => Options(result), result.GetValue(level), cancellationToken));
         return root;

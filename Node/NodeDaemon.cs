@@ -135,6 +135,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, await executor.DescribeAsync(cancellationToken), database);
         if (executor is DockerExecutor containers && options.Engine.Scheme == "unix" && local.ApiSockets is { } sockets)
         {
+            containers.MemberEngineSocket = options.IsMigrated ? await sockets.OpenTaskSocketAsync(cancellationToken) : "";
             await containers.ApiMounts.AttachAsync(sockets, TimeProvider.System, cancellationToken);
         }
 

@@ -70,6 +70,9 @@ internal sealed record NodeOptions
     /// <summary>UDP port there.</summary>
     public uint DataPathPort { get; init; }
 
+    /// <summary>True if swarmd migrate set this node up beside a member engine.</summary>
+    public bool IsMigrated { get; init; }
+
     public bool StopTasksOnExit { get; init; }
 
     /// <summary>Where Prometheus reads metrics; null for nowhere.</summary>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Footprint;
+using SwarmOrleans.Daemon.Migrating;
 using SwarmOrleans.Daemon.Standby;
 
 namespace SwarmOrleans.Daemon;
@@ -12,6 +13,7 @@ internal static class NodeProcess
     public static async Task RunAsync(NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         using var trimmer = new MemoryTrimmer(TimeProvider.System);
+        options = MigratedNode.Apply(options);
         var local = new LocalNode(options);
         if (!options.Standby)
         {

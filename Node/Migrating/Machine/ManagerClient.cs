@@ -1,0 +1,117 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using Grpc.Core;
+using Grpc.Net.Client;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
+using ControlRpc = SwarmOrleans.Contracts.Control;
+
+namespace SwarmOrleans.Daemon.Migrating;
+
+/// <summary>Changes a swarm through a manager's control API, Docker's or swarmd's. Each change is repeated until it holds, across leader elections.</summary>
+internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : IDisposable
+{
+    private readonly ControlRpc.ControlClient _control = new(channel);
+
+    public GrpcChannel Channel => channel;
+
+    /// <summary>Connects to Docker's manager. TLS is done here, because after a certificate renewal it offers no ALPN, which the HTTP client would require.</summary>
+    public static ManagerClient ToDocker(IPEndPoint listen, SecurityConfig security, MigrationHost host)
+    {
+        var address = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, listen.Port) : listen;
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, cancellationToken) => ConnectAsync(address, security, cancellationToken) };
+        return new ManagerClient(GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = null }), host);
+    }
+
+    public async Task<IReadOnlyList<Node>> NodesAsync(CancellationToken cancellationToken) =>
+        (await _control.ListNodesAsync(new ListNodesRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Nodes;
+
+    public async Task<Node> NodeAsync(string id, CancellationToken cancellationToken) =>
+        (await _control.GetNodeAsync(new GetNodeRequest { NodeId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Node;
+
+    public Task ChangeNodeAsync(Node node, Action<NodeSpec> change, CancellationToken cancellationToken) => host.UntilAsync(
+        $"the update of node {MigrationReport.NameOf(node)}",
+        async () =>
+        {
+            var stored = await NodeAsync(node.Id, cancellationToken);
+            var spec = stored.Spec.Clone();
+            change(spec);
+            return spec.Equals(stored.Spec) || await _control.UpdateNodeAsync(
+                new UpdateNodeRequest { NodeId = node.Id, NodeVersion = stored.Meta.Version, Spec = spec }, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
+        },
+        cancellationToken);
+
+    /// <summary>Returns when the node has a certificate for the role, and has joined or left the Raft group.</summary>
+    public async Task SetRoleAsync(Node node, NodeRole role, CancellationToken cancellationToken)
+    {
+        await ChangeNodeAsync(node, spec => spec.DesiredRole = role, cancellationToken);
+        await host.UntilAsync(
+            $"node {MigrationReport.NameOf(node)} to become a {role.ToString().ToLowerInvariant()}",
+            async () => await NodeAsync(node.Id, cancellationToken) is var now && now.Role == role && (role == NodeRole.Manager
+                ? now.ManagerStatus?.Reachability == RaftMemberStatus.Types.Reachability.Reachable
+                : now is { ManagerStatus: null, Certificate: { Role: NodeRole.Worker, Status.State: IssuanceStatus.Types.State.Issued } }),
+            cancellationToken);
+    }
+
+    /// <summary>A service that was removed meanwhile is ignored.</summary>
+    public Task ChangeServiceAsync(Service service, Func<ServiceSpec, ServiceSpec> change, CancellationToken cancellationToken) => host.UntilAsync(
+        $"the update of service {MigrationReport.NameOf(service)}",
+        async () =>
+        {
+            try
+            {
+                var stored = (await _control.GetServiceAsync(new GetServiceRequest { ServiceId = service.Id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Service;
+                var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = stored.Meta.Version, Spec = change(stored.Spec) };
+                return request.Spec.Equals(stored.Spec) || await _control.UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+            {
+                return true;
+            }
+        },
+        cancellationToken);
+
+    /// <returns>The unlock key; null without autolock. Enabling it creates a new key.</returns>
+    public async Task<UnlockKey?> SetAutolockAsync(string clusterId, bool isEnabled, CancellationToken cancellationToken)
+    {
+        UnlockKey? key = null;
+        await host.UntilAsync(
+            "the change of autolock",
+            async () =>
+            {
+                var cluster = (await _control.GetClusterAsync(new GetClusterRequest { ClusterId = clusterId }, deadline: host.Deadline, cancellationToken: cancellationToken)).Cluster;
+                if ((cluster.Spec.EncryptionConfig?.AutoLockManagers == true) != isEnabled)
+                {
+                    cluster.Spec.EncryptionConfig = new EncryptionConfig { AutoLockManagers = isEnabled };
+                    await _control.UpdateClusterAsync(
+                        new UpdateClusterRequest { ClusterId = clusterId, ClusterVersion = cluster.Meta.Version, Spec = cluster.Spec }, deadline: host.Deadline, cancellationToken: cancellationToken);
+                }
+
+                var stored = await new CA.CAClient(channel).GetUnlockKeyAsync(new GetUnlockKeyRequest(), deadline: host.Deadline, cancellationToken: cancellationToken);
+                key = stored.UnlockKey.IsEmpty ? null : new UnlockKey(stored.UnlockKey.Span);
+                return key is not null == isEnabled;
+            },
+            cancellationToken);
+        return key;
+    }
+
+    public void Dispose() => channel.Dispose();
+
+    private static async ValueTask<Stream> ConnectAsync(IPEndPoint address, SecurityConfig security, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(address, cancellationToken);
+            var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            await stream.AuthenticateAsClientAsync(security.ClientOptions(SslApplicationProtocol.Http2), cancellationToken);
+            return stream;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}
