@@ -67,6 +67,9 @@ internal static class NodeCommand
                 given.AddError("--standby: needs --listen-docker-api, and conflicts with --join-addr");
             }
         });
+        var cleanup = ImageCleanupThreshold();
+        root.Add(cleanup);
+        root.Add(Joining.JoinCommand.Create(Console.Out, stateDirectory, TimeProvider.System));
         var csi = new ClusterVolumes.CsiFlags(root);
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
         root.Add(LeaveCommand.Create(Console.Out, stateDirectory, executor, engine));
@@ -102,6 +105,7 @@ internal static class NodeCommand
                 DisablesExec = result.GetValue(access.DisableExec),
                 DataPathAddress = result.GetValue(dataPath)!,
                 DataPathPort = result.GetValue(dataPort),
+                ImageCleanupThreshold = result.GetValue(cleanup),
                 StopTasksOnExit = result.GetValue(stopTasks),
                 ListenMetrics = result.GetValue(metrics) is { Length: > 0 } served ? Addresses.Parse("--listen-metrics", served) : null,
                 CsiPlugins = csi.Read(result, state),
@@ -198,6 +202,23 @@ internal static class NodeCommand
             if (given.Tokens is [var token] && uint.TryParse(token.Value, CultureInfo.InvariantCulture, out var number) && number is < 1024 or > 49151)
             {
                 given.AddError("--data-path-port: must be from 1024 to 49151");
+            }
+        });
+        return option;
+    }
+
+    private static Option<int> ImageCleanupThreshold()
+    {
+        var option = new Option<int>("--image-cleanup-threshold")
+        {
+            Description = "disk usage in percent above which unused images that swarmd has pulled are removed; 100 for never",
+            DefaultValueFactory = _ => Agent.Docker.DockerExecutor.DefaultCleanupThreshold,
+        };
+        option.Validators.Add(given =>
+        {
+            if (given.Tokens is [var token] && int.TryParse(token.Value, CultureInfo.InvariantCulture, out var number) && number is < 0 or > 100)
+            {
+                given.AddError("--image-cleanup-threshold: must be from 0 to 100");
             }
         });
         return option;

@@ -3,6 +3,7 @@ using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Agent.Images;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.Stats;
@@ -122,6 +123,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             _logger,
             cancellationToken);
         (executor as DockerExecutor)?.Allow(options.HostAccess);
+        await using var images = (executor as DockerExecutor)?.ManageImages(
+            new ManagerImages(managers.Each, TimeProvider.System), state.WorkerDirectory, options.Engine.Scheme == "unix" ? options.ImageCleanupThreshold : 100, TimeProvider.System, _logger);
         var docker = options.Engine.Scheme == "unix" ? executor as DockerExecutor : null;
         await using var ingress = new IngressAgent(state.Path, TimeProvider.System, loggers.CreateLogger<IngressAgent>());
         await using var overlay = docker is null ? null : OverlayOf(state, security);

@@ -73,6 +73,9 @@ internal sealed record NodeOptions
     /// <summary>True if swarmd migrate set this node up beside a member engine.</summary>
     public bool IsMigrated { get; init; }
 
+    /// <summary>The disk usage in percent above which unused images are removed.</summary>
+    public int ImageCleanupThreshold { get; init; } = Agent.Docker.DockerExecutor.DefaultCleanupThreshold;
+
     public bool StopTasksOnExit { get; init; }
 
     /// <summary>Where Prometheus reads metrics; null for nowhere.</summary>

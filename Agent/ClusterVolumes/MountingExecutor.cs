@@ -21,6 +21,8 @@ internal sealed class MountingExecutor(IExecutor inner, VolumeMounter volumes) :
 
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => inner.ConfigureAsync(node, cancellationToken);
 
+    public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => inner.PrefetchAsync(spec, cancellationToken);
+
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         if (task.Volumes.Count == 0)

@@ -110,6 +110,22 @@ public sealed class TaskFiles
         }
     }
 
+    /// <summary>The variables that get their values from secrets, as NAME=VALUE. One that the spec also sets, as a one-off task may, is left out.</summary>
+    /// <exception cref="TaskException">A secret is missing, or is not text.</exception>
+    public async Task<IReadOnlyList<string>> ReadVariablesAsync(CancellationToken cancellationToken)
+    {
+        if (_task.Spec?.Container is not { SecretEnv.Count: > 0 } container)
+        {
+            return [];
+        }
+
+        var contents = (await ReadAsync(cancellationToken)).Take(Secrets.Count).ToDictionary(c => c.Target.Name, c => c.Data, StringComparer.Ordinal);
+        return [.. container.SecretEnv.Select(v => v.Split('=', 2)).ExceptBy(container.Env.Select(v => v.Split('=')[0]), v => v[0]).Select(v =>
+            contents.GetValueOrDefault(v[^1]) is { } data && System.Text.Unicode.Utf8.IsValid(data.Span) && !data.Span.Contains((byte)0)
+                ? $"{v[0]}={data.ToStringUtf8()}"
+                : throw new TaskException($"variable {v[0]}: secret {v[^1]} must be UTF-8 text without NUL characters"))];
+    }
+
     /// <summary>Removes the files.</summary>
     public void Remove()
     {

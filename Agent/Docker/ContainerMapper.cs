@@ -35,7 +35,7 @@ internal static class ContainerMapper
         return new CreateContainerParameters
         {
             Name = NameOf(task),
-            Image = spec.Image,
+            Image = SwarmImage.EngineNameOf(spec.Image),
             Entrypoint = spec.Command.Count > 0 ? [.. spec.Command] : null!,
             Cmd = spec.Args.Count > 0 ? [.. spec.Args] : null!,
             Env = [.. spec.Env, .. ResourceVariables.Of(task)],

@@ -57,8 +57,15 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         var traits = await engine.TraitsAsync(cancellationToken);
         await files.WriteAsync(traits.Users, cancellationToken);
         await NetworksReadyAsync(cancellationToken);
+        var secrets = await files.ReadVariablesAsync(cancellationToken);
         await RequestAsync(
-            async () => await engine.Networks.CreateAsync(task, ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits), CreateContainerAsync), cancellationToken);
+            async () =>
+            {
+                var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits);
+                parameters.Env = [.. secrets, .. parameters.Env];
+                await engine.Networks.CreateAsync(task, parameters, CreateContainerAsync);
+            },
+            cancellationToken);
     }
 
     private async Task RunAsync(CancellationToken cancellationToken)

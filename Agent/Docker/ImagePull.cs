@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.Images;
+using SwarmOrleans.Contracts;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
-using ImageReference = SwarmOrleans.Contracts.ImageReference;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
 namespace SwarmOrleans.Agent.Docker;
@@ -13,14 +15,78 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     // Set to 1, nothing is looked up that is here already, as dockerd does it with the same variable.
     private const string OfflineVariable = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";
 
-    private readonly ILogger _logger = logger;
+    private static readonly TimeSpan PrefetchLifetime = TimeSpan.FromMinutes(5);
 
-    /// <exception cref="TaskException">The image is not here and cannot be had.</exception>
-    public async Task RunAsync(ContainerSpec spec, CancellationToken cancellationToken)
+    private readonly ILogger _logger = logger;
+    private readonly DockerImages _images = new(client);
+    private readonly KeyedGate _storePulls = new();
+    private readonly ConcurrentDictionary<string, long> _prefetched = new(StringComparer.Ordinal);
+    private (StorePull Store, PulledImages Pulled, TimeProvider Time)? _node;
+
+    /// <summary>Enables the image store, and records pulls for the clean-up.</summary>
+    public void Use(IImageSource source, PulledImages pulled, TimeProvider time) => _node = (new StorePull(client, source), pulled, time);
+
+    /// <summary>Pulls for a task that is about to start. By default, that task then does not ask the registry again while its predecessor is down.</summary>
+    public async Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
-        var prefersLocal = spec.PullPolicy == PullPolicy.Default ? Environment.GetEnvironmentVariable(OfflineVariable) == "1" : spec.PullPolicy != PullPolicy.Always;
-        if ((IsFixed(spec.Image) || prefersLocal) && await IsHereAsync(spec.Image, cancellationToken))
+        await RunAsync(spec, cancellationToken);
+        if (_node is var (_, _, time) && spec.PullPolicy == PullPolicy.Default && !IsFixed(spec.Image))
         {
+            _prefetched[spec.Image] = time.GetTimestamp();
+        }
+    }
+
+    public Task RunAsync(ContainerSpec spec, CancellationToken cancellationToken) => SwarmImage.IsNamedBy(spec.Image)
+        ? _storePulls.RunAsync(spec.Image, () => EnsureAsync(spec, cancellationToken), cancellationToken)
+        : EnsureAsync(spec, cancellationToken);
+
+    /// <summary>True for an image's id or digest: whatever is here under that name is the right one.</summary>
+    public static bool IsFixed(string image) => ImageReference.TryParse(image)?.IsPinned == true;
+
+    /// <summary>Has the engine pull an image, and returns the error in its progress stream, if any.</summary>
+    public static async Task<string?> PullAsync(DockerClient client, string image, AuthConfig credentials, CancellationToken cancellationToken)
+    {
+        var parameters = new ImagesCreateParameters { FromImage = image };
+        if (ImageReference.TryParse(image) is { Tag: null, Digest: null })
+        {
+            // Without a tag the engine would pull all of them.
+            parameters.Tag = ImageReference.DefaultTag;
+        }
+
+        // The engine has answered with success before it begins: what goes wrong is in the text that follows.
+        var answer = new LastError();
+        await Errors.TranslateAsync(() => client.Images.CreateImageAsync(parameters, credentials, answer, cancellationToken));
+        return answer.Message;
+    }
+
+    private async Task EnsureAsync(ContainerSpec spec, CancellationToken cancellationToken)
+    {
+        var name = SwarmImage.EngineNameOf(spec.Image);
+        var before = await _images.InspectAsync(name, cancellationToken);
+        if (before is not null)
+        {
+            _node?.Pulled.Touch(new PulledImage(before.Id, name));
+            if (IsFixed(spec.Image) || PrefersLocal(spec))
+            {
+                return;
+            }
+        }
+
+        await PullAsync(spec, hasCopy: before is not null, cancellationToken);
+        if (_node is var (_, pulled, _) && await _images.InspectAsync(name, cancellationToken) is { } after && after.Id != before?.Id)
+        {
+            await pulled.AddAsync(new PulledImage(after.Id, name));
+        }
+    }
+
+    private bool PrefersLocal(ContainerSpec spec) => spec.PullPolicy != PullPolicy.Default ? spec.PullPolicy != PullPolicy.Always
+        : Environment.GetEnvironmentVariable(OfflineVariable) == "1" || (_prefetched.TryRemove(spec.Image, out var at) && _node?.Time.GetElapsedTime(at) < PrefetchLifetime);
+
+    private async Task PullAsync(ContainerSpec spec, bool hasCopy, CancellationToken cancellationToken)
+    {
+        if (SwarmImage.Of(spec.Image) is { } stored)
+        {
+            await (_node?.Store ?? throw new TaskException("this agent has no access to the swarm's image store")).RunAsync(stored, cancellationToken);
             return;
         }
 
@@ -31,51 +97,14 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 
         try
         {
-            await PullAsync(spec, cancellationToken);
-        }
-        catch (TaskException e) when (spec.PullPolicy != PullPolicy.Always)
-        {
-            if (!await IsHereAsync(spec.Image, cancellationToken))
+            if (await PullAsync(client, spec.Image, RegistryAuth.Parse(spec.PullOptions?.RegistryAuth), cancellationToken) is { } error)
             {
-                throw;
+                throw new TaskException($"cannot pull image {spec.Image}: {error}");
             }
-
+        }
+        catch (TaskException e) when (hasCopy && spec.PullPolicy != PullPolicy.Always)
+        {
             LogOldImage(spec.Image, e.Message);
-        }
-    }
-
-    /// <summary>True for an image's id or digest: whatever is here under that name is the right one.</summary>
-    public static bool IsFixed(string image) => ImageReference.TryParse(image)?.IsPinned == true;
-
-    private async Task PullAsync(ContainerSpec spec, CancellationToken cancellationToken)
-    {
-        var parameters = new ImagesCreateParameters { FromImage = spec.Image };
-        if (ImageReference.TryParse(spec.Image) is { Tag: null, Digest: null })
-        {
-            // Without a tag the engine would pull all of them.
-            parameters.Tag = ImageReference.DefaultTag;
-        }
-
-        // The engine has answered with success before it begins: what goes wrong is in the text that follows.
-        var answer = new LastError();
-        await Errors.TranslateAsync(() => client.Images.CreateImageAsync(
-            parameters, RegistryAuth.Parse(spec.PullOptions?.RegistryAuth), answer, cancellationToken));
-        if (answer.Message is { } error)
-        {
-            throw new TaskException($"cannot pull image {spec.Image}: {error}");
-        }
-    }
-
-    private async Task<bool> IsHereAsync(string image, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await Errors.TranslateAsync(() => client.Images.InspectImageAsync(image, cancellationToken));
-            return true;
-        }
-        catch (TaskException e) when (e.InnerException is DockerImageNotFoundException)
-        {
-            return false;
         }
     }
 

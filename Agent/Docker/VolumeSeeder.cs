@@ -22,7 +22,7 @@ internal sealed class VolumeSeeder(DockerClient client) : IDisposable
             await _turn.WaitAsync(cancellationToken);
             try
             {
-                await Errors.TranslateAsync(() => SeedAsync(spec.Image, mount, files, cancellationToken));
+                await Errors.TranslateAsync(() => SeedAsync(SwarmImage.EngineNameOf(spec.Image), mount, files, cancellationToken));
             }
             finally
             {

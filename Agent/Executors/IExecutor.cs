@@ -11,6 +11,10 @@ public interface IExecutor : IAsyncDisposable
     /// <summary>The node object as the managers see it has changed.</summary>
     Task ConfigureAsync(Node node, CancellationToken cancellationToken);
 
+    /// <summary>Pulls the image of a task that this node is about to get.</summary>
+    /// <exception cref="TaskException">It cannot be pulled.</exception>
+    Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>A controller for a task, which may be running already from before a restart of the agent.</summary>
     /// <param name="task">The task, its templates expanded.</param>
     /// <param name="files">Its secrets and configs; the controller writes them when it prepares the task, they are removed at its end.</param>

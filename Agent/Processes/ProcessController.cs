@@ -22,6 +22,7 @@ internal sealed class ProcessController(
     private readonly ProcessLimits _limits = new(task);
     private readonly OutputMarks _marks = new(directory, time);
     private readonly ExecRecords _sessions = new(directory);
+    private IReadOnlyList<string> _secretVariables = [];
 
     // Null for the agent's own. Asked for when it is needed: a process goes on although its user has been deleted.
     private UnixUser? User => UserOf(_spec);
@@ -49,6 +50,7 @@ internal sealed class ProcessController(
 
         if (!_files.HasBegun)
         {
+            _secretVariables = await files.ReadVariablesAsync(cancellationToken);
             await starting.WaitAsync(cancellationToken);
             try
             {
@@ -153,8 +155,11 @@ internal sealed class ProcessController(
         new ProcessLogs(directory, _marks, limit, () => _files.ExitCode is not null || (_files.HasBegun && !_files.IsShimAlive), time)
             .ReadAsync(options, cancellationToken);
 
-    public Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) =>
-        new ProcessChannels(_spec, CommandOf, _sessions, time).OpenAsync(request, cancellationToken);
+    public async Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken)
+    {
+        _secretVariables = await files.ReadVariablesAsync(cancellationToken);
+        return await new ProcessChannels(_spec, CommandOf, _sessions, time).OpenAsync(request, cancellationToken);
+    }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
@@ -182,7 +187,7 @@ internal sealed class ProcessController(
 
         AddDirectory(start, "SWARM_SECRETS_DIR", files.SecretsDirectory, files.Secrets);
         AddDirectory(start, "SWARM_CONFIGS_DIR", files.ConfigsDirectory, files.Configs);
-        foreach (var variable in spec.Env)
+        foreach (var variable in _secretVariables.Concat(spec.Env))
         {
             var equals = variable.IndexOf('=', StringComparison.Ordinal);
             start.Environment[equals < 0 ? variable : variable[..equals]] = equals < 0 ? "" : variable[(equals + 1)..];

@@ -113,6 +113,7 @@ public sealed class TaskDatabase : ITaskDatabase
     // They are for pulling the image. A task that still has to when the agent was restarted waits for them.
     private static SwarmTask WithoutCredentials(SwarmTask task)
     {
+        task = task.Prefetch is null ? task : new SwarmTask(task) { Prefetch = null };
         if (task.Spec?.Container?.PullOptions is not { RegistryAuth.Length: > 0 })
         {
             return task;

@@ -17,6 +17,7 @@ internal sealed class TaskRunner
     private readonly Action<string, SwarmTaskStatus> _report;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _resolved = New();
+    private readonly TaskPrefetcher _prefetcher;
     private CancellationTokenSource _step = new();
     private TaskCompletionSource _changed = New();
     private SwarmTask _task;
@@ -30,6 +31,8 @@ internal sealed class TaskRunner
         _task = task;
         _status = task.Status?.Clone() ?? new SwarmTaskStatus { State = TaskState.Assigned };
         (_executor, _inputs, _time, _report) = (executor, inputs, time, report);
+        _prefetcher = new TaskPrefetcher(executor, time);
+        _prefetcher.Request(task.Prefetch);
     }
 
     public SwarmTaskStatus Status => Volatile.Read(ref _status);
@@ -80,6 +83,7 @@ internal sealed class TaskRunner
 
         var isNew = task.DesiredState != _task.DesiredState;
         Interlocked.Exchange(ref _task, task);
+        _prefetcher.Request(task.Prefetch);
         if (!isNew)
         {
             return;
@@ -248,7 +252,8 @@ internal sealed class TaskRunner
     {
         TaskStep.Prepare => _controller!.PrepareAsync(cancellationToken),
         TaskStep.Start => _controller!.StartAsync(cancellationToken),
-        TaskStep.Wait => _controller!.WaitAsync(container => Report(_status.State, _status.Message, "", container), cancellationToken),
+        TaskStep.Wait => _prefetcher.DuringAsync(
+            _controller!.WaitAsync(container => Report(_status.State, _status.Message, "", container), cancellationToken), () => _status.PrefetchedFor, ReportPrefetch),
         TaskStep.Shutdown => _controller!.ShutdownAsync(cancellationToken),
         _ => _controller!.UpdateAsync(task, cancellationToken),
     };
@@ -277,6 +282,8 @@ internal sealed class TaskRunner
             // What has ended publishes nothing any more.
             PortStatus = state > TaskState.Running ? null : ports ?? _status.PortStatus,
             Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()),
+            PrefetchedFor = _status.PrefetchedFor,
+            PrefetchError = _status.PrefetchError,
         };
         Volatile.Write(ref _status, status);
         if (state > TaskState.Running)
@@ -286,6 +293,12 @@ internal sealed class TaskRunner
         }
 
         _report(_task.Id, status);
+    }
+
+    private void ReportPrefetch(ImagePrefetch request, string error)
+    {
+        Volatile.Write(ref _status, new SwarmTaskStatus(_status) { PrefetchedFor = request.RequestedAt, PrefetchError = error });
+        _report(_task.Id, _status);
     }
 
     private async Task ChangedAsync()

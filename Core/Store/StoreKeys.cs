@@ -44,6 +44,15 @@ public static class StoreKeys
         ? operation.NodeIds.SelectMany(node => operation.Volumes.Select(volume => VolumeLock(node, volume))).Distinct()
         : [];
 
+    /// <summary>Held by every stored image with that name.</summary>
+    public static string ImageName(string name) => $"image/{name}";
+
+    /// <summary>Held by the stored image that has the tag.</summary>
+    public static string ImageTag(string name, string tag) => $"image-tag/{name}:{tag}";
+
+    /// <summary>Held by every service whose spec or previous spec names the stored image.</summary>
+    public static string UseOfImage(string imageId) => $"uses-image/{imageId}";
+
     /// <summary>Held by the network one of whose subnets has the id on the wire.</summary>
     public static string Vxlan(string id) => $"vxlan/{id}";
 

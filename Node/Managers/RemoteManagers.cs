@@ -51,6 +51,26 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
 
     public IManagerLink? Pick() => Pick(remoteOnly: false);
 
+    /// <summary>A new link to each manager in turn: this node's own first, then the others in random order.</summary>
+    public IEnumerable<IManagerLink> Each()
+    {
+        var (local, addresses) = (Local, Addresses.ToArray());
+        if (local is not null)
+        {
+            yield return LinkTo(local);
+        }
+
+        lock (_lock)
+        {
+            _random.Shuffle(addresses);
+        }
+
+        foreach (var address in addresses.Where(a => a != local?.Address))
+        {
+            yield return LinkTo(address);
+        }
+    }
+
     public IAuthorityLink? PickAuthority(bool remoteOnly) => Pick(remoteOnly);
 
     private ManagerLink? Pick(bool remoteOnly)
@@ -58,7 +78,7 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
         var local = Local;
         if (!remoteOnly && local is not null && (local.IsServing() || Addresses.All(a => a == local.Address)))
         {
-            return new ManagerLink("this node", local.StreamAddress, _security, UnixSocketChannel.Open(local.Socket));
+            return LinkTo(local);
         }
 
         string address;
@@ -73,10 +93,14 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
             (address, _failed) = (picked, null);
         }
 
-        return new ManagerLink(address, address, _security, GrpcChannel.ForAddress(
-            $"https://{address}",
-            new GrpcChannelOptions { HttpHandler = _security.CreateHandler(), DisposeHttpClient = true, MaxReceiveMessageSize = null }));
+        return LinkTo(address);
     }
+
+    private ManagerLink LinkTo(LocalManager local) => new("this node", local.StreamAddress, _security, UnixSocketChannel.Open(local.Socket));
+
+    private ManagerLink LinkTo(string address) => new(address, address, _security, GrpcChannel.ForAddress(
+        $"https://{address}",
+        new GrpcChannelOptions { HttpHandler = _security.CreateHandler(), DisposeHttpClient = true, MaxReceiveMessageSize = null }));
 
     public void Observe(IReadOnlyList<WeightedPeer> managers)
     {

@@ -88,6 +88,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         !_sent.TryGetValue(task.Id, out var sent)
         || task.Status.State <= TaskState.Assigned
         || sent.DesiredState != task.DesiredState
+        || !Equals(sent.Prefetch, task.Prefetch)
         || !Equals(sent.SpecVersion, task.SpecVersion)
         || !Equals(sent.Spec, task.Spec)
         || !Equals(sent.ServiceAnnotations, task.ServiceAnnotations)
@@ -104,7 +105,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         }
 
         _sent[task.Id] = task;
-        changes.Add(Change(Action.Update, AgentTasks.Of(FormerManagers.WithApiSocket(view, task))));
+        changes.Add(Change(Action.Update, AssignedPrefetch.Of(view, AgentTasks.Of(FormerManagers.WithApiSocket(view, task)))));
     }
 
     private static AssignmentChange Change(Action action, SwarmTask task) => new() { Action = action, Assignment = new Assignment { Task = task } };

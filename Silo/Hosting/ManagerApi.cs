@@ -54,7 +54,8 @@ internal static class ManagerApi
         SiloLink? silos = null,
         HistoryService? history = null,
         Func<Orleans.IGrainFactory?>? grains = null,
-        UsageCollector? collector = null)
+        UsageCollector? collector = null,
+        ImageServices? images = null)
     {
         var store = new DeployerStore(replica);
 
@@ -133,6 +134,7 @@ internal static class ManagerApi
         builder.Services.AddSingleton(_ => history ?? throw new InvalidOperationException("service history is not available on this API"));
         builder.Services.AddTaskLogs(options, store, ids);
         builder.Services.AddLocalVolumes(options, store, streams, ids);
+        images?.AddTo(builder.Services, store);
 
         // A session is authorized once, at its start: its cleanup must not depend on the user's permissions.
         builder.Services.AddExec(replica, streams, grains, options.TimeProvider);
@@ -177,6 +179,8 @@ internal static class ManagerApi
         app.MapGrpcService<HistoryService>();
         app.MapTaskLogs();
         app.MapGrpcService<LocalVolumeService>();
+        app.MapGrpcService<ImageService>();
+        app.MapGrpcService<ImageTransferService>();
         app.MapGrpcService<TaskExecService>();
         app.MapGrpcService<LockingService>();
         app.MapGrpcService<LoginService>();

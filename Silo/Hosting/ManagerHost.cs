@@ -39,6 +39,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     private GroupMembers? _members;
     private WebApplication? _api;
     private SiloHost? _silo;
+    private ImageServices? _images;
 
     private ManagerHost(ManagerOptions options)
     {
@@ -117,6 +118,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
             await _api.DisposeAsync();
         }
 
+        _images?.Dispose();
         _peers.Dispose();
         _stop.Dispose();
     }
@@ -148,7 +150,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var usage = new UsageCollector(_store, () => UsageClient, time);
         _api = ManagerApi.Build(
             _options, serving, dispatcher, health, listener, () => GroupService(backups), () => _members ?? throw Starting(), connections, _peers, silos, new HistoryService(serving, cache, journal, () => _silo?.Grains, time),
-            () => _silo?.Grains, usage);
+            () => _silo?.Grains, usage, _images = new ImageServices(_options, serving, _stop.Token));
         Api = new LocalApi(
             _api.Services.GetRequiredService<ControlService>(), _api.Services.GetRequiredService<WatchService>(), _api.Services.GetRequiredService<CallGuard>(), _stop.Token);
         await _api.StartAsync(cancellationToken);
@@ -189,12 +191,13 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new RouteCertificateLoop(_store, _api.Services.GetRequiredService<IProxyStatuses>(), AcmeClient.HandlerFor, time, _options.LoggerFactory.CreateLogger<RouteCertificateLoop>()),
                 new CertificateSigningLoop(
                     _store, new CfsslClient(_options.Security, time), time, _options.LoggerFactory.CreateLogger<CertificateSigningLoop>()),
-                new RoleManagerLoop(_store, _members!, _log!.HandOverAsync, time, _options.LoggerFactory.CreateLogger<RoleManagerLoop>()),
+                new RoleManagerLoop(_store, _members!, _log!.HandOverAsync, time, _options.LoggerFactory.CreateLogger<RoleManagerLoop>()) { BeforeLeaving = _images.Replica.RequireCopiesBesidesAsync },
             ],
             time,
             _options.LoggerFactory.CreateLogger<LeaderLoops>());
         _running.Add(dispatcher.RunAsync(_stop.Token));
         _running.Add(backups.RunAsync(_stop.Token));
+        _running.Add(_images.Upkeep.RunAsync(_stop.Token));
         _running.Add(usage.RunAsync(_stop.Token));
         _running.Add(loops.RunAsync(_stop.Token));
         _running.Add(_silo.RunAsync(_stop.Token));

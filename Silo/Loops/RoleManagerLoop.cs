@@ -24,6 +24,9 @@ public sealed partial class RoleManagerLoop(
 
     private readonly ILogger _logger = logger;
 
+    /// <summary>Delays the demotion of the manager with that id by throwing <see cref="MembershipChangeException"/>.</summary>
+    public Func<string, CancellationToken, Task> BeforeLeaving { get; init; } = (_, _) => Task.CompletedTask;
+
     /// <inheritdoc />
     public async Task RunAsync(long term, CancellationToken cancellationToken)
     {
@@ -109,6 +112,7 @@ public sealed partial class RoleManagerLoop(
 
     private async Task<bool> StepAsync(Node node, RoleStep step, long term, CancellationToken cancellationToken)
     {
+        await (step == RoleStep.Promote ? Task.CompletedTask : BeforeLeaving(node.Id, cancellationToken));
         if (step == RoleStep.TransferLeadership)
         {
             LogHandOver(node.Id);

@@ -130,14 +130,14 @@ internal sealed class PlanRun : IAsyncDisposable
             > TaskState.Complete => TaskState.Shutdown,
             var desired => desired,
         };
-        if (goal <= state)
+        if (goal <= state && (task.Prefetch is null || task.Prefetch.RequestedAt.Equals(task.Status.PrefetchedFor)))
         {
             return null;
         }
 
         var next = task.Clone();
         var now = Timestamp.FromDateTimeOffset(_clock.GetUtcNow());
-        next.Status = new SwarmTaskStatus { State = goal, Timestamp = now, AppliedAt = now };
+        next.Status = new SwarmTaskStatus { State = goal, Timestamp = now, AppliedAt = now, PrefetchedFor = task.Prefetch?.RequestedAt };
         return new StoreTransaction().Update(next);
     }
 }

@@ -67,6 +67,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         FindRouteConflict = spec => RouteOwnership.ConflictOf(view, serviceId, spec),
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
         UsesLockedVolume = LocalVolumeQueries.LockTest(view),
+        ManagersPrefetch = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.ImagePrefetch),
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),
         Now = time.GetUtcNow(),
         Ids = ids,

@@ -131,7 +131,7 @@ public sealed partial class Waker(
         (now ?? old)!.ServiceId.Length > 0
         && (old is null || now is null || Stage(old) != Stage(now) || old.DesiredState != now.DesiredState || old.NodeId != now.NodeId
             || old.Slot != now.Slot || !Same(old.SpecVersion, now.SpecVersion) || !Same(old.JobIteration, now.JobIteration)
-            || !Same(old.Spec, now.Spec) || !Same(old.Endpoint, now.Endpoint));
+            || !Same(old.Spec, now.Spec) || !Same(old.Endpoint, now.Endpoint) || !Same(old.Status?.PrefetchedFor, now.Status?.PrefetchedFor));
 
     // A task that has its addresses is still one without a node: no decision about a service tells them apart.
     private static TaskState Stage(SwarmTask task) => task.Status?.State is null or TaskState.Pending ? TaskState.New : task.Status.State;

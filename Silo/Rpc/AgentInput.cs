@@ -47,6 +47,8 @@ internal static class AgentInput
             Require(System.Enum.IsDefined(status.State) && status.State <= TaskState.Rejected, $"updates.status.state: agents do not report {status.State}");
             status.Message = Cut(status.Message);
             status.Err = Cut(status.Err);
+            status.PrefetchError = Cut(status.PrefetchError);
+            status.PrefetchedFor = IsTime(status.PrefetchedFor) ? status.PrefetchedFor : null;
             status.Timestamp = IsTime(status.Timestamp) ? status.Timestamp : null;
             CheckSize("updates.status", status, LargestStatus);
             last[update.TaskId] = update;

@@ -64,6 +64,12 @@ public static class NodeCapabilities
     /// <summary>Managers treat former Docker managers as managers in constraints, and move services from engines to agents.</summary>
     public static NodeCapability Migration { get; } = new("migration", "nodes taken over from Docker");
 
+    /// <summary>Managers store images, and the agent serves them to its engine.</summary>
+    public static NodeCapability ImageStore { get; } = new("image-store", "images from the swarm's image store") { IsUsedByTask = task => SwarmImage.IsNamedBy(task.Container?.Image) };
+
+    /// <summary>Managers ask for the image of an update to be pulled in advance, and the agent does so.</summary>
+    public static NodeCapability ImagePrefetch { get; } = new("image-prefetch", "image prefetch");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -77,6 +83,9 @@ public static class NodeCapabilities
         ExecEnabled,
         Projects,
         AutomaticBackups,
+        ImageStore,
+        ImagePrefetch,
+        new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
         Usage,

@@ -68,4 +68,7 @@ public enum ObjectKind
 
     /// <summary>The TLS certificate of a route's host.</summary>
     HostCertificate = 41,
+
+    /// <summary>An image in the image store.</summary>
+    StoredImage = 42,
 }

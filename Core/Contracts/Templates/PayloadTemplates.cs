@@ -71,6 +71,7 @@ public sealed class PayloadTemplates(NodeDescription? node, SwarmTask task, Func
         var isSensitive = false;
         var functions = TemplateFunctions.Common
             .With("env", Variable)
+            .With("uriescape", Uri.EscapeDataString)
             .With("config", target => ConfigText(target))
             .With("secret", target =>
             {

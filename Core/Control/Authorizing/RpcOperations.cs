@@ -19,6 +19,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
         (Operation.Read, Ours + "Grants", "ListGrants"),
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
+        (Operation.Read, Ours + "Images", "ListImages"),
         (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
@@ -30,6 +31,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "Doctor", "Diagnose"),
         (Operation.Write, Ours + "Explainer", "PlanService PlanRemoval PlanDrain"),
         (Operation.Write, Ours + "Histories", "NoteServiceEvent"),
+        (Operation.Write, Ours + "Images", "PreparePush WriteBlob FinishBlob PushImage RemoveImage PruneImages"),
         (Operation.Write, Ours + "IngressControl", "RetryCertificate"),
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
@@ -60,6 +62,7 @@ public static class RpcOperations
         (Operation.Administer, SwarmKit + "RaftMembership", "Join Leave"),
         (Operation.Administer, SwarmKit + "ResourceAllocator", "AttachNetwork DetachNetwork"),
         (Operation.Administer, Ours + "Doctor", "Examine Probe Report"),
+        (Operation.Administer, Ours + "ImageTransfers", "GetImage ReadBlob FindUsedImages ListBlobs ReplicateBlobs"),
         (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
@@ -70,7 +73,7 @@ public static class RpcOperations
     private static readonly string[] Routine =
     [
         ".Dispatcher/", ".LogBroker/", ".NodeCA/", ".Raft/", ".RaftMembership/", ".ResourceAllocator/", ".Doctor/", ".ManagerGroup/", ".NodeLogs/", ".Watch/", ".Audit/",
-        ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn",
+        ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn", ".ImageTransfers/", "/PreparePush", "/WriteBlob", "/FinishBlob",
     ];
 
     private static readonly FrozenSet<string> Audited =

@@ -26,10 +26,13 @@ public static class DeployerRequests
 
         // DeployerResponses filters these.
         ListServicesRequest or ListServiceStatusesRequest or ListTasksRequest or ListNetworksRequest or ListSecretsRequest or ListConfigsRequest => null,
-        ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest => null,
+        ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest or ListImagesRequest => null,
 
         // UserCall.BeginSessionAsync checks the target.
         null when action is "Exec" or "Run" or "Copy" or "PortForward" => null,
+
+        // Only an upload that PreparePush has admitted can be written.
+        WriteBlobRequest or FinishBlobRequest => null,
 
         // No node is asked on behalf of a deployer.
         LocateDirectoryRequest => null,
@@ -56,6 +59,8 @@ public static class DeployerRequests
         RemoveSecretRequest r => scope.Write(ObjectKind.Secret, r.SecretId),
         UpdateConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
         RemoveConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
+        PushImageRequest r => DeployerImages.WriteDenial(scope.Stacks, r.Name),
+        RemoveImageRequest r => DeployerImages.WriteDenial(scope.Stacks, ImageCatalog.NameIn(r.Reference)),
         DeployStackRequest r => scope.WriteStack(r.Name),
         RemoveStackRequest r => scope.WriteStack(r.Name),
         LocalVolumeRequest r when action == "RemoveLocalVolume" => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),

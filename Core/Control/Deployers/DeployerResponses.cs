@@ -24,6 +24,12 @@ public static class DeployerResponses
             ListLocalVolumesResponse r => new ListLocalVolumesResponse { Volumes = { r.Volumes.Where(v => scope.MayMount(v.Name)) }, Warnings = { r.Warnings } },
             ListGrantsResponse r => new ListGrantsResponse { Stacks = { r.Stacks.Where(g => scope.Stacks.Contains(g.Stack)) } },
             ListRoutesResponse r => new ListRoutesResponse { Routes = { r.Routes.Where(s => scope.MayRead(scope.View.Find<Service>(s.ServiceId))) }, IngressEnabled = r.IngressEnabled },
+            ListImagesResponse r => new ListImagesResponse
+            {
+                Images = { r.Images.Where(i => DeployerImages.MayUse(scope.Stacks, i.Image.Name)).Select(scope.Shown) },
+                Managers = r.Managers,
+                Warnings = { r.Warnings },
+            },
             ListUsageResponse r => new ListUsageResponse { Rows = { r.Rows.Where(row => scope.MayReadUsage(row.Id)) } },
             _ => response,
         };
@@ -31,6 +37,9 @@ public static class DeployerResponses
 
     private static bool MayReadUsage(this DeployerScope scope, string id) =>
         scope.View.Find<Node>(id) is not null || scope.MayRead(scope.View.Find(ObjectKind.Service, id) ?? scope.View.Find(ObjectKind.Task, id));
+
+    private static ImageStatus Shown(this DeployerScope scope, ImageStatus status) =>
+        new() { Image = status.Image, Copies = status.Copies, Services = { status.Services.Where(name => scope.MayRead(scope.View.FindByName<Service>(name))) } };
 
     // A grant of logs does not include the service's registry credentials.
     private static T Shown<T>(this DeployerScope scope, T item)

@@ -79,6 +79,7 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
         // Other drivers connect from the host's network.
         Require(task.LogDriver?.Name is null or "json-file" or "local" or "none" || task.LogDriver is { Name: "", Options.Count: 0 }, "use log drivers other than json-file, local and none");
         CheckLabels(task.Container!.Labels.Keys);
+        Require(SwarmImage.Of(task.Container.Image) is not { } image || DeployerImages.MayUse([stack], image.Name), "use another stack's image");
         task.Container.Mounts.ToList().ForEach(Check);
         task.Networks.ToList().ForEach(n => CheckNetwork(n.Target));
         task.Container.Secrets.ToList().ForEach(s => RequireUsable(GrantKind.Secret, view.Find<Secret>(s.SecretId)));

@@ -21,6 +21,12 @@ internal static class DeployerWrites
                 continue;
             }
 
+            if ((stored ?? item) is StoredImage image)
+            {
+                DeployerImages.RequireOwned(scope.Stacks, image.Name);
+                continue;
+            }
+
             var owner = stored is null ? AssignOwner(scope, item!) : scope.RequireOwned(stored);
             if (item is not (null or Service { PendingDelete: true } or Network { PendingDelete: true }))
             {

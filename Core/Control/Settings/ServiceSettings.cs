@@ -24,6 +24,7 @@ internal static class ServiceSettings
             RefuseUnknownLabels(spec, stored);
             ApplyLabels(spec, stored, keepSettings);
             SettingValues.RemoveEmpty(spec);
+            ImagePins.Apply(view, spec, stored);
             DeployerSpecs.KeepOffProcessNodes(UserCall.Deployer, spec.Task);
             if (spec.Schedule is not null)
             {

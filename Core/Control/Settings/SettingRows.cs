@@ -36,6 +36,9 @@ internal static class SettingRows
 
     public static ServiceSetting Route { get; } = List("route", s => s.Routes, s => s.Routes, Routes.Parse);
 
+    public static ServiceSetting SecretEnv { get; } =
+        List("secret-env", s => s.Task?.Container?.SecretEnv, s => ContainerOf(s).SecretEnv, (k, v) => CsvFields.Parse(k, v).Select(e => SecretVariables.Parse(k, e.Trim())));
+
     public static IEnumerable<ServiceSetting> WithComposeKey { get; } =
     [
         List("depends-on", s => s.DependsOn, s => s.DependsOn, (k, v) => CsvFields.Parse(k, v).Select(d => Dependencies.Parse(k, d.Trim()))),

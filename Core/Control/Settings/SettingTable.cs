@@ -38,6 +38,7 @@ internal static class SettingTable
             (s, v) => Placement(s).Strategy = (Strategy?)v ?? Strategy.Default,
             new SettingLabel("placement-strategy", (s, k, v) => Placement(s).Strategy = PlacementStrategies.Parse(k, v))),
         SettingRows.Route,
+        SettingRows.SecretEnv,
         .. SettingRows.Autoscale,
         .. SettingRows.Canary,
         .. SettingRows.Schedule,

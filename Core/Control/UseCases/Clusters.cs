@@ -60,6 +60,11 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.AutomaticBackups);
         }
 
+        if (spec.ImageQuotaBytes != next.Spec.ImageQuotaBytes)
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.ImageStore);
+        }
+
         var before = next.Spec.CaConfig;
         CertificateBlacklist.DropExpired(next, time.GetUtcNow());
         next.Meta.Version = version;

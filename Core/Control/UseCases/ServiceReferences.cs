@@ -16,6 +16,7 @@ internal static class ServiceReferences
         || Networks(spec).Any()
         || spec.DependsOn.Count > 0
         || spec.Routes.Count > 0
+        || SwarmImage.IsNamedBy(spec.Task.Container?.Image)
         || spec.Task.Container is { Secrets.Count: > 0 } or { Configs.Count: > 0 };
 
     /// <summary>Adds the conditions to the transaction.</summary>
@@ -24,6 +25,7 @@ internal static class ServiceReferences
     {
         RequireNetworks(transaction, view, spec);
         RequireIngress(transaction, view, spec);
+        ImagePins.Require(transaction, view, spec);
         var container = spec.Task.Container;
         RequireFiles<Secret>(transaction, view, "secret", (container?.Secrets ?? []).Select(s => (s.SecretId, s.SecretName)));
         RequireFiles<Config>(transaction, view, "config", (container?.Configs ?? []).Select(c => (c.ConfigId, c.ConfigName)));

@@ -39,6 +39,11 @@ internal static class ClusterSpecValidator
             throw UseCaseException.Invalid($"spec.data_limit_bytes: {spec.DataLimitBytes} must not be negative; 0 is no limit");
         }
 
+        if (spec.ImageQuotaBytes < 0)
+        {
+            throw UseCaseException.Invalid($"spec.image_quota_bytes: {spec.ImageQuotaBytes} must not be negative; 0 is the default");
+        }
+
         if (spec.DynamicPorts is { } ports && (ports.First == 0 || ports.Last > PortRange.All.Last || ports.First >= ports.Last))
         {
             throw UseCaseException.Invalid($"spec.dynamic_ports: {ports.First}-{ports.Last} must be a range of at least two ports within {PortRange.All}");

@@ -26,6 +26,7 @@ internal static class TaskSpecValidator
         {
             case TaskSpec.RuntimeOneofCase.Container:
                 FileReferences.Validate(task.Container);
+                SecretVariablesValidator.Validate(task.Container);
                 ContainerSpecValidator.Validate(task, service);
                 break;
             case TaskSpec.RuntimeOneofCase.Generic:

@@ -73,6 +73,12 @@ internal static class ServiceHolds
             s => s.TaskId,
             s => deadline > TimeSpan.Zero ? s.StartedAt?.ToDateTimeOffset() + deadline : null,
             string.Create(CultureInfo.InvariantCulture, $"the new tasks are not running yet; {behind} slots are still to be updated")));
+        holds.Add(Of(
+            Kind.ImagePrefetch,
+            [.. work.Tasks.Where(t => t.Prefetch is not null && t.IsWanted())],
+            t => t.Id,
+            t => deadline > TimeSpan.Zero ? t.Prefetch.RequestedAt.ToDateTimeOffset() + deadline : null,
+            "nodes are pulling the new image; the old tasks keep running"));
         var resting = run.Slots.Where(s => s.SettledAt is not null && s.SettledAt.ToDateTimeOffset() + delay > work.Now).ToList();
         if (behind > 0)
         {

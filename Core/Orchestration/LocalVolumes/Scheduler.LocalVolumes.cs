@@ -106,7 +106,7 @@ public sealed partial class Scheduler
             return reason;
         }
 
-        if ((affinity.NodeId is { } id ? _nodesById[id] : PickAny(group)) is not { } node)
+        if ((affinity.NodeId is { } id ? _nodesById[id] : PreferredNode(task, group) ?? PickAny(group)) is not { } node)
         {
             _volumeWaiters.Park(task, [group, .. demand.Volumes.Select(v => v.Name)]);
             return _unplaceable[group].Text;

@@ -25,6 +25,7 @@ public sealed partial class Scheduler
 
         PlanWithVolumes(decisions, max);
         PlanPreassigned(decisions, max);
+        PlanPreferring(decisions, max);
         ForEachWaiting(group => PlaceAll(group, decisions, max), decisions, max);
 
         // Only now is it known what the placements have left.

@@ -66,6 +66,13 @@ public sealed partial class Scheduler
             return;
         }
 
+        if (task.PreferredNodeId.Length > 0)
+        {
+            entry.IsPreferring = true;
+            _preferring.Add(task);
+            return;
+        }
+
         entry.Group.Waiting.Add(task);
         _waitingGroups.Add(entry.Group);
     }
@@ -181,12 +188,12 @@ public sealed partial class Scheduler
         {
             _volumeWaiters.Unpark(entry.Waiting.Id);
         }
-        else if (!entry.IsPreassigned && --entry.Group.Waiting.Count == 0)
+        else if (entry is { IsPreassigned: false, IsPreferring: false } && --entry.Group.Waiting.Count == 0)
         {
             _waitingGroups.NoteEmpty(entry.Group);
         }
 
-        entry.Waiting = null;
+        (entry.Waiting, entry.IsPreferring) = (null, false);
         Waiting--;
     }
 

@@ -24,6 +24,8 @@ internal static class TaskCopy
             Endpoint = task.Endpoint,
             LogDriver = task.LogDriver,
             JobIteration = task.JobIteration,
+            Prefetch = task.Prefetch,
+            PreferredNodeId = task.PreferredNodeId,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

@@ -23,6 +23,9 @@ internal struct TaskEntry
 
     /// <summary>It was made for its node: its failures say nothing about where others should go (SCH-5).</summary>
     public bool IsPreassigned;
+
+    /// <summary>It waits for its preferred node, and not yet with its group.</summary>
+    public bool IsPreferring;
 }
 
 /// <summary>Generic resources and volumes of one task.</summary>

@@ -44,6 +44,9 @@ public sealed class ServiceInput
     /// <summary>Whether an operation has locked one of a task's local volumes; null while nothing is locked.</summary>
     public Func<SwarmTask, bool>? UsesLockedVolume { get; init; }
 
+    /// <summary>Whether every manager passes prefetch requests on to agents. Called only while an update changes the image.</summary>
+    public Func<bool> ManagersPrefetch { get; init; } = () => false;
+
     /// <summary>The time that the decision is made for.</summary>
     public required DateTimeOffset Now { get; init; }
 

@@ -10,18 +10,19 @@ internal static class UpdateFailure
 {
     public static void Act(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config, Slot failed)
     {
-        var isRollback = work.Service.UpdateStatus?.State == State.RollbackStarted;
-        var wantsRollback = !isRollback && config.FailureAction == Action.Rollback;
-        var cause = failed.Overdue
-            ? $"since task {failed.TaskId} did not run within the progress deadline"
-            : $"due to failure or early termination of task {failed.TaskId}";
-        var obstacle = wantsRollback ? TryRollBack(work, cause) : "";
-        if (obstacle is null)
+        var wantsRollback = work.Service.UpdateStatus?.State != State.RollbackStarted && config.FailureAction == Action.Rollback;
+        if ((wantsRollback ? TryRollBack(work, CauseOf(failed)) : "") is { } obstacle)
         {
-            return;
+            Pause(work, slots, failed, obstacle);
         }
+    }
 
-        // A resumed update does not count these failures again.
+    public static void Pause(Workspace work, ProgressIndex<SlotKey, Slot> slots, Slot failed, string obstacle = "")
+    {
+        var isRollback = work.Service.UpdateStatus?.State == State.RollbackStarted;
+        slots.RemoveWhere(s => s.PullError.Length > 0);
+
+        // A resumed update does not count these failures again, and retries the pulls.
         foreach (var slot in slots.All.Where(s => s.Failed))
         {
             slot.Failed = slot.Created = false;
@@ -29,8 +30,12 @@ internal static class UpdateFailure
 
         var status = work.EditService().UpdateStatus;
         status.State = isRollback ? State.RollbackPaused : State.Paused;
-        status.Message = $"{(isRollback ? "rollback" : "update")} paused {cause}{obstacle}";
+        status.Message = $"{(isRollback ? "rollback" : "update")} paused {CauseOf(failed)}{obstacle}";
     }
+
+    private static string CauseOf(Slot failed) => failed.PullError.Length > 0 ? $"before stopping task {failed.TaskId}: {failed.PullError}"
+        : failed.Overdue ? $"since task {failed.TaskId} did not run within the progress deadline"
+        : $"due to failure or early termination of task {failed.TaskId}";
 
     // Null when it goes back, else why not.
     private static string? TryRollBack(Workspace work, string cause)

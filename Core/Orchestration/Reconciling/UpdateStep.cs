@@ -26,6 +26,7 @@ internal sealed class UpdateStep
 
     public static void Run(Workspace work, List<SlotView> slots)
     {
+        PrefetchStep.DropStale(work);
         if (work.Service is { DependencyWait: not null } or { Canary: not null })
         {
             work.Progress.Update = null;
@@ -82,7 +83,15 @@ internal sealed class UpdateStep
         var present = slots.Select(s => s.Key).ToHashSet();
         _slots.RemoveWhere(s => !present.Contains(KeyOf(s)) && !OverlapStep.HasStaying(_work, KeyOf(s)));
         FreeCapacity();
-        Advance(dirty);
+        while (Advance(dirty) is { } pull)
+        {
+            if ((pull.IsFinal ? pull.Slot : UpdateWatch.FailureToActOn(_run, _slots, _config)) is { } unpulled)
+            {
+                UpdateFailure.Act(_work, _slots, _config, unpulled);
+                return;
+            }
+        }
+
         FinishIfDone(dirty);
     }
 
@@ -102,8 +111,8 @@ internal sealed class UpdateStep
         return true;
     }
 
-    // Parallelism counts slots on their way, and those whose delay has not passed (UPD-6).
-    private void Advance(List<SlotView> dirty)
+    // Parallelism counts slots on their way, and those whose delay has not passed (UPD-6). Returns a slot whose image could not be pulled, if any.
+    private (Slot Slot, bool IsFinal)? Advance(List<SlotView> dirty)
     {
         var delay = _config.Delay.Or(TimeSpan.Zero);
         var waiting = dirty.FindAll(s => !_slots.Contains(s.Key));
@@ -121,6 +130,9 @@ internal sealed class UpdateStep
             }
         }
 
+        var prefetch = new PrefetchStep(_work, _config);
+        (Slot, bool)? failure = null;
+
         // Slots that are down come first: an update that takes the place of another would else have two updates' worth of slots down.
         foreach (var slot in waiting.OrderBy(IsUp))
         {
@@ -129,9 +141,20 @@ internal sealed class UpdateStep
                 break;
             }
 
-            UpdateSlot(slot);
             busy++;
+            var pull = prefetch.Advance(slot);
+            if (pull.State == PrefetchState.Done)
+            {
+                UpdateSlot(slot, pull.NodeId);
+            }
+            else if (pull.State != PrefetchState.Pulling)
+            {
+                var failed = new Slot { Slot_ = slot.Key.Slot, NodeId = slot.Key.NodeId, TaskId = pull.TaskId, SettledAt = _work.Timestamp, Failed = true, PullError = pull.Error };
+                failure = (_slots.Put(failed), pull.State == PrefetchState.Unrunnable);
+            }
         }
+
+        return failure;
     }
 
     // The order changed to stop-first while new tasks lacked capacity: stop the old ones, up to the update's parallelism.
@@ -156,7 +179,7 @@ internal sealed class UpdateStep
         }
     }
 
-    private void UpdateSlot(SlotView slot)
+    private void UpdateSlot(SlotView slot, string? preferredNodeId)
     {
         var isStartFirst = _config.Order == Order.StartFirst;
         var upToDate = OverlapStep.Best(_work, slot.Updatable);
@@ -169,6 +192,11 @@ internal sealed class UpdateStep
         }
 
         var next = upToDate ?? (isStartFirst ? _work.Create(slot.Key, _work.Goal) : StartStep.Create(_work, slot.Key));
+        if (preferredNodeId is { Length: > 0 } && next.NodeId.Length == 0)
+        {
+            _work.Edit(next).PreferredNodeId = preferredNodeId;
+        }
+
         _slots.Put(new Slot
         {
             Slot_ = slot.Key.Slot,
@@ -198,7 +226,14 @@ internal sealed class UpdateStep
             return;
         }
 
+        // A slot whose pull failed still runs the old image, so the update is not complete even if it tolerates failures.
         var behind = dirty.Select(s => s.Key).ToHashSet();
+        if (_slots.All.FirstOrDefault(s => s.PullError.Length > 0 && behind.Contains(KeyOf(s))) is { } unpulled)
+        {
+            UpdateFailure.Pause(_work, _slots, unpulled);
+            return;
+        }
+
         _slots.RemoveWhere(s => !behind.Contains(KeyOf(s)));
         _run.Done = true;
         UpdateStates.Complete(_work);

@@ -24,6 +24,7 @@ internal sealed class Workspace
     private bool _usesPreviousSpec;
     private DirtyCheck? _dirty;
     private Service? _stable;
+    private bool? _managersPrefetch;
 
     public Workspace(ServiceInput input)
     {
@@ -89,6 +90,8 @@ internal sealed class Workspace
     public IEnumerable<Node> Nodes => _input.AllNodes();
 
     public Func<string, IEnumerable<SwarmTask>> TasksOnNode => _input.TasksOnNode;
+
+    public bool ManagersPrefetch => _managersPrefetch ??= _input.ManagersPrefetch();
 
     public Func<string, Network?> FindNetwork => _input.FindNetwork;
 

@@ -45,6 +45,11 @@ public static class RoleTable
 
         // How a manager that was demoted while it was down finds out.
         ["swarmorleans.v1.ManagerGroup/GetLeader"] = Callers.Manager | Callers.FormerManager,
+        ["swarmorleans.v1.Images/"] = Callers.Manager,
+        ["swarmorleans.v1.ImageTransfers/"] = Callers.Manager,
+        ["swarmorleans.v1.ImageTransfers/GetImage"] = Callers.Node,
+        ["swarmorleans.v1.ImageTransfers/ReadBlob"] = Callers.Node,
+        ["swarmorleans.v1.ImageTransfers/FindUsedImages"] = Callers.Node,
         ["swarmorleans.v1.NodeLogs/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/ReportLocalVolumes"] = Callers.Node,

@@ -36,6 +36,9 @@ public sealed partial class StateDirectory : IDisposable
     /// <summary>Directory of automatic backups. They outlive a demotion and leaving the cluster.</summary>
     public string BackupDirectory => System.IO.Path.Combine(Path, "backups");
 
+    /// <summary>Directory of the image store's blobs. They outlive a demotion, since they may be the last copies.</summary>
+    public string ImageDirectory => System.IO.Path.Combine(Path, "images");
+
     /// <summary>Directory of the worker's task database and its processes.</summary>
     public string WorkerDirectory => System.IO.Path.Combine(Path, "worker");
 
@@ -226,7 +229,7 @@ public sealed partial class StateDirectory : IDisposable
         File.Delete(ManagersFile);
         File.Delete(MigratedFileOf(Path));
         DeleteLog();
-        foreach (var directory in new[] { WorkerDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
+        foreach (var directory in new[] { WorkerDirectory, ImageDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
         {
             Directory.Delete(directory, recursive: true);
         }

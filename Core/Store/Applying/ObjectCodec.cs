@@ -40,6 +40,7 @@ internal static class ObjectCodec
         ObjectKind.VolumeOperation => VolumeOperation.Parser.ParseFrom(content),
         ObjectKind.IngressConfig => IngressConfig.Parser.ParseFrom(content),
         ObjectKind.HostCertificate => HostCertificate.Parser.ParseFrom(content),
+        ObjectKind.StoredImage => StoredImage.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
 
@@ -76,6 +77,8 @@ internal static class ObjectCodec
         to.DesiredState = from.DesiredState;
         to.LogDriver = from.LogDriver;
         to.JobIteration = from.JobIteration;
+        to.Prefetch = from.Prefetch;
+        to.PreferredNodeId = from.PreferredNodeId;
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);

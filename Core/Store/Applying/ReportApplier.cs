@@ -42,6 +42,6 @@ internal static class ReportApplier
 
         // A repeated report of what is known must not wake anyone.
         return task.Status is null || status.State != task.Status.State || status.Message != task.Status.Message || status.Err != task.Status.Err
-            || !Equals(status.Container, task.Status.Container) || !Equals(status.PortStatus, task.Status.PortStatus);
+            || !Equals(status.Container, task.Status.Container) || !Equals(status.PortStatus, task.Status.PortStatus) || !Equals(status.PrefetchedFor, task.Status.PrefetchedFor);
     }
 }

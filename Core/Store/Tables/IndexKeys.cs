@@ -22,6 +22,8 @@ internal static class IndexKeys
                 CollectPorts(service, keys);
                 CollectRoutes(service, keys);
                 CollectHeldRollout(service, keys);
+                CollectImage(service.Spec, keys);
+                CollectImage(service.PreviousSpec, keys);
                 CollectAddresses(service, keys);
                 if (service.Spec?.ModeCase is ServiceSpec.ModeOneofCase.Global or ServiceSpec.ModeOneofCase.GlobalJob)
                 {
@@ -59,6 +61,9 @@ internal static class IndexKeys
             case VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation:
                 keys.Add((IndexName.OperationActive, All));
                 keys.AddRange(StoreKeys.VolumeLocks(operation).Select(key => (IndexName.HolderOfKey, key)));
+                break;
+            case StoredImage image:
+                keys.AddRange(image.Tags.Select(tag => StoreKeys.ImageTag(image.Name, tag)).Append(StoreKeys.ImageName(image.Name)).Select(key => (IndexName.HolderOfKey, key)));
                 break;
             case NodeSession session:
                 keys.Add((IndexName.SessionByManager, session.ManagerId));
@@ -133,6 +138,9 @@ internal static class IndexKeys
             AddOnce(keys, IndexName.HolderOfKey, StoreKeys.WaitsFor(dependency.Service));
         }
     }
+
+    private static void CollectImage(ServiceSpec? spec, List<(IndexName Index, string Key)> keys) =>
+        AddOnce(keys, IndexName.HolderOfKey, SwarmImage.Of(spec?.Task?.Container?.Image) is { } image ? StoreKeys.UseOfImage(image.Id) : null);
 
     private static void CollectPorts(Service service, List<(IndexName Index, string Key)> keys)
     {

@@ -75,7 +75,7 @@ internal static class StackImages
 
     private static bool MustAsk(When when, StoreView view, ServiceSpec spec) => ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && when switch
     {
-        _ when spec.Task.Container.PullPolicy == PullPolicy.Never => false,
+        _ when spec.Task.Container.PullPolicy == PullPolicy.Never || ImagePins.MeantBy(view, spec.Task.Container) is not null => false,
         When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
         When.Always or When.Changed => ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
         _ => false,

@@ -129,6 +129,10 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         StackObjects.Check("service", spec.Annotations, () =>
         {
             spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
+
+            // A deployment also finds an image that was pushed under the name that the service already has.
+            ImagePins.Apply(view, spec, stored: null);
+            ManagerCapabilities.Require(view, stored.Spec, spec);
             Keep(stored.Spec, spec);
 
             // For a scheduled job, that would be a manual run.

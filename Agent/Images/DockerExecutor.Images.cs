@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.Images;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Docker;
+
+/// <content>Connects the engine with the swarm's image store, and cleans up its images.</content>
+public sealed partial class DockerExecutor
+{
+    /// <summary>The disk usage, in percent, above which unused images are removed.</summary>
+    public const int DefaultCleanupThreshold = 85;
+
+    /// <inheritdoc />
+    public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => _engine.Images.PrefetchAsync(spec, cancellationToken);
+
+    /// <summary>Enables pulls from the image store at once, and cleans up until the result is disposed.</summary>
+    /// <param name="source">The managers.</param>
+    /// <param name="directory">Where the list of pulled images is kept.</param>
+    /// <param name="threshold">The disk usage in percent that starts a clean-up; 100 for never.</param>
+    /// <param name="time">Clock.</param>
+    /// <param name="logger">Log.</param>
+    public IAsyncDisposable ManageImages(IImageSource source, string directory, int threshold, TimeProvider time, ILogger logger)
+    {
+        var pulled = new PulledImages(Path.Combine(directory, "pulled-images"), time);
+        _engine.Images.Use(source, pulled, time);
+        return new ImageCleanup(new DockerImages(_engine.Client), pulled, source, threshold, time, logger).Start();
+    }
+}

@@ -1,0 +1,53 @@
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Images;
+
+/// <summary>Pulls an image from the managers into the engine, which checks every digest, and names it as <see cref="SwarmImage.EngineNameOf"/> says.</summary>
+internal sealed class StorePull(DockerClient client, IImageSource source)
+{
+    public async Task RunAsync(SwarmImage reference, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var image = await source.GetAsync(reference.Id, cancellationToken);
+            if (await TryAsync(reference, image, verifies: false, cancellationToken) is not null && await TryAsync(reference, image, verifies: true, cancellationToken) is { } error)
+            {
+                throw error;
+            }
+        }
+        catch (TaskException e)
+        {
+            throw new TaskException($"cannot pull image {reference}: {e.Message}", e.IsTemporary, inner: e);
+        }
+    }
+
+    // Returns the engine's error, which may come from a corrupt file on a manager.
+    private async Task<TaskException?> TryAsync(SwarmImage reference, StoredImage image, bool verifies, CancellationToken cancellationToken)
+    {
+        await using var registry = await LoopbackRegistry.StartAsync(source, image, verifies, cancellationToken);
+        var pulled = $"{registry.Address}/{reference.Id}";
+        try
+        {
+            var login = new AuthConfig { Username = LoopbackRegistry.User, Password = registry.Password, ServerAddress = registry.Address };
+            if (await ImagePull.PullAsync(client, pulled, login, cancellationToken) is { } error)
+            {
+                throw new TaskException(error);
+            }
+        }
+        catch (TaskException e) when (!e.IsTemporary)
+        {
+            return registry.Failure is { } failure ? throw failure
+                : registry.WasAsked ? e
+                : throw new TaskException($"the engine must share the loopback interface with swarmd: {e.Message}", inner: e);
+        }
+
+        // Not cancelled: an image that kept its temporary name would never be cleaned up.
+        var name = ImageReference.TryParse(SwarmImage.EngineNameOf(reference.ToString()))!;
+        await Errors.TranslateAsync(() => client.Images.TagImageAsync(pulled, new ImageTagParameters { RepositoryName = name.Name, Tag = name.Tag }, CancellationToken.None));
+        await Errors.TranslateAsync(() => client.Images.DeleteImageAsync(pulled, new ImageDeleteParameters(), CancellationToken.None));
+        return null;
+    }
+}

@@ -1,0 +1,83 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent;
+
+/// <summary>Pulls the image of a running task's replacement when the managers ask for it (UPD-20).</summary>
+internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
+{
+    private const int MaxError = 2048;
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
+
+    private readonly AsyncSignal _changed = new();
+    private volatile ImagePrefetch? _request;
+
+    /// <summary>The request in the task's latest assignment.</summary>
+    public void Request(ImagePrefetch? request)
+    {
+        if (!Equals(_request, request))
+        {
+            _request = request;
+            _changed.Set();
+        }
+    }
+
+    /// <summary>Serves requests until <paramref name="running"/> ends, so that no report of a pull comes after that of the task's end.</summary>
+    /// <param name="running">The wait for the task's exit.</param>
+    /// <param name="answered">The request that was reported last.</param>
+    /// <param name="report">Gets a request and its error, which is empty after a success.</param>
+    public async Task DuringAsync(Task running, Func<Timestamp?> answered, Action<ImagePrefetch, string> report)
+    {
+        using var ended = new CancellationTokenSource();
+        var changed = Task.CompletedTask;
+        while (!running.IsCompleted)
+        {
+            changed = changed.IsCompleted ? _changed.WaitAsync(ended.Token) : changed;
+            if (_request is not { Pull: not null } request || request.RequestedAt.Equals(answered()))
+            {
+                await Task.WhenAny(running, changed);
+                continue;
+            }
+
+            using var superseded = new CancellationTokenSource();
+            var pull = PullAsync(request.Pull, superseded.Token);
+            await Task.WhenAny(running, changed, pull);
+            superseded.Cancel();
+            if (await pull is { } error && !running.IsCompleted)
+            {
+                report(request, error);
+            }
+        }
+
+        ended.Cancel();
+        await running;
+    }
+
+    // Null if it was cancelled.
+    private async Task<string?> PullAsync(ContainerSpec spec, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                await executor.PrefetchAsync(spec, cancellationToken);
+                return "";
+            }
+#pragma warning disable CA1031 // No failure of a pull may end the running task.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                if (!cancellationToken.IsCancellationRequested && e is not TaskException { IsTemporary: true })
+                {
+                    return e.Message.Length > MaxError ? e.Message[..MaxError] : e.Message;
+                }
+            }
+
+            await Task.WhenAny(Task.Delay(RetryPause, time, cancellationToken));
+            if (cancellationToken.IsCancellationRequested)
+            {
+                return null;
+            }
+        }
+    }
+}

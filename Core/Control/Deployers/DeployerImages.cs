@@ -1,0 +1,22 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>A stack owns the images whose names begin with <c>STACK/</c>.</summary>
+internal static class DeployerImages
+{
+    public static bool MayUse(IReadOnlyList<string> stacks, string name) => SwarmImage.StackOf(name) is not { } stack || stacks.Contains(stack);
+
+    public static UseCaseException? WriteDenial(IReadOnlyList<string> stacks, string name) => SwarmImage.StackOf(name) is { } stack && stacks.Contains(stack) ? null : NotOwned(stacks, name);
+
+    public static void RequireOwned(IReadOnlyList<string> stacks, string name)
+    {
+        if (WriteDenial(stacks, name) is { } denial)
+        {
+            throw denial;
+        }
+    }
+
+    public static UseCaseException NotOwned(IReadOnlyList<string> stacks, string name) =>
+        UseCaseException.Denied($"the name of image {name} must begin with {string.Join(" or ", stacks.Select(stack => $"{stack}/"))}");
+}

@@ -1,0 +1,161 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Records and removes images and their tags. The blobs are not its concern.</summary>
+public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
+{
+    /// <summary>How long an image without a tag or user, or a blob without an image, is kept.</summary>
+    public static readonly TimeSpan GracePeriod = TimeSpan.FromHours(1);
+
+    /// <summary>The most layers of an image. Docker's limit is lower.</summary>
+    public const int MaxLayers = 256;
+
+    /// <summary>The most tags of an image.</summary>
+    public const int MaxTags = 1000;
+
+    private const int MaxPlatformLength = 32;
+
+    /// <summary>Refuses an invalid push, and any while a manager could not read its row.</summary>
+    public static void Validate(StoreView view, PushImageRequest request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (SwarmImage.Of($"{SwarmImage.Prefix}{request.Name}:{request.Tag}") != new SwarmImage(request.Name, request.Tag, null))
+        {
+            throw UseCaseException.Invalid($"name: \"{request.Name}:{request.Tag}\" is not a valid repository and tag");
+        }
+
+        if (request.Layers.Count > MaxLayers)
+        {
+            throw UseCaseException.Invalid($"layers: an image can have at most {MaxLayers}");
+        }
+
+        if (request.Platform is not { Os.Length: > 0 and <= MaxPlatformLength, Architecture.Length: > 0 and <= MaxPlatformLength })
+        {
+            throw UseCaseException.Invalid($"platform: needs an operating system and an architecture of at most {MaxPlatformLength} characters each");
+        }
+
+        request.Layers.Prepend(request.Config).ToList().ForEach(Validate);
+        ManagerCapabilities.Require(view, NodeCapabilities.ImageStore);
+    }
+
+    /// <summary>Refuses a blob whose digest is no file name, or whose size is out of range.</summary>
+    public static void Validate(ImageBlob? blob)
+    {
+        if (blob is not { Size: > 0 and <= ImageQuota.MaxBlobBytes } || !ImageManifest.IsDigest(blob.Digest) || !System.Enum.IsDefined(blob.Compression))
+        {
+            throw UseCaseException.Invalid($"blob: needs a sha256 digest, a known compression and a size from 1 byte to {ImageQuota.MaxBlobBytes >> 30} GiB");
+        }
+    }
+
+    /// <summary>Records a valid image and moves the tag to it.</summary>
+    public async Task<SwarmImage> RecordAsync(PushImageRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var (reference, current) = (request.Reference, await store.ViewAsync(cancellationToken));
+        if (current.FindImage(reference)?.Tags.Contains(request.Tag) != true)
+        {
+            await store.DecideAsync(current, view => Record(view, request, reference), cancellationToken);
+        }
+
+        return reference;
+    }
+
+    /// <summary>Removes a tag, and the image with its last tag or when it is named by its digest.</summary>
+    public async Task<RemoveImagesResponse> RemoveAsync(string reference, CancellationToken cancellationToken)
+    {
+        var response = new RemoveImagesResponse();
+        await store.DecideAsync(await store.ViewAsync(cancellationToken), view =>
+        {
+            var (image, tag) = Find(view, reference);
+            response = new RemoveImagesResponse { Untagged = { image.Tags.Where(t => tag is null || t == tag).Select(t => $"{image.Name}:{t}") } };
+            if (tag is not null && image.Tags.Count > 1)
+            {
+                return new StoreTransaction().Update(Without(image, tag));
+            }
+
+            response.Removed.Add(image.Id);
+            return new ImageUses(view).ServicesOf(image) is { Count: > 0 } services
+                ? throw UseCaseException.Precondition($"image {reference} is in use by a spec or revision of {string.Join(", ", services)}")
+                : Removal(image);
+        }, cancellationToken);
+        return response;
+    }
+
+    /// <summary>Removes the images that no spec or revision names.</summary>
+    /// <param name="all">Also those with a tag.</param>
+    /// <param name="minimumAge">Spares images that were pushed, or lost a tag, more recently.</param>
+    /// <param name="cancellationToken">Cancels.</param>
+    public async Task<RemoveImagesResponse> PruneAsync(bool all, TimeSpan minimumAge, CancellationToken cancellationToken)
+    {
+        var (view, response) = (await store.ViewAsync(cancellationToken), new RemoveImagesResponse());
+        var uses = new ImageUses(view);
+        foreach (var image in view.All<StoredImage>().Where(i => (all || i.Tags.Count == 0) && uses.ServicesOf(i).Count == 0))
+        {
+            var isOld = minimumAge <= TimeSpan.Zero || time.GetUtcNow() - image.Meta.UpdatedAt.ToDateTimeOffset() >= minimumAge;
+            if (isOld && await store.TryAsync(Removal(image), cancellationToken) is null)
+            {
+                response.Removed.Add(image.Id);
+            }
+        }
+
+        return response;
+    }
+
+    /// <summary>The name in a reference of <see cref="RemoveAsync"/>.</summary>
+    internal static string NameIn(string reference) => SwarmImage.For(reference.Split('@')[0])?.Name ?? "";
+
+    private static StoreTransaction Removal(StoredImage image) => new StoreTransaction().Remove(image).RequireKeyFree(ObjectKind.Service, StoreKeys.UseOfImage(image.Id));
+
+    private static (StoredImage Image, string? Tag) Find(StoreView view, string reference)
+    {
+        var parts = reference.Split('@', 2);
+        var named = SwarmImage.For(parts[0]) ?? throw UseCaseException.Invalid($"reference: \"{reference}\" is not NAME[:TAG] or NAME@DIGEST");
+        if (parts is not [_, var digest])
+        {
+            return (view.FindImage(named) ?? throw UseCaseException.NotFound("image", reference), named.Tag ?? ImageReference.DefaultTag);
+        }
+
+        var prefix = digest.StartsWith(ImageManifest.Sha256, StringComparison.Ordinal) ? digest : ImageManifest.Sha256 + digest;
+        return view.ImagesNamed(named.Name).Where(i => prefix != ImageManifest.Sha256 && i.Digest.StartsWith(prefix, StringComparison.Ordinal)).ToList() switch
+        {
+            [] => throw UseCaseException.NotFound("image", reference),
+            [var only] => (only, null),
+            _ => throw UseCaseException.Invalid($"reference: \"{reference}\" is ambiguous; give more of the digest"),
+        };
+    }
+
+    private static StoredImage Without(StoredImage image, string tag)
+    {
+        var untagged = image.Clone();
+        untagged.Tags.Remove(tag);
+        return untagged;
+    }
+
+    private StoreTransaction Record(StoreView view, PushImageRequest request, SwarmImage reference)
+    {
+        var (stored, holder) = (view.FindImage(reference), view.FindImage(reference with { Digest = null }));
+        var image = stored?.Clone() ?? new StoredImage
+        {
+            Id = reference.Id,
+            Name = request.Name,
+            Digest = reference.Digest,
+            Config = request.Config,
+            Layers = { request.Layers },
+            Platform = request.Platform,
+        };
+        image.PushedAt = Timestamp.FromDateTimeOffset(time.GetUtcNow());
+        image.Tags.AddRange(image.Tags.Contains(request.Tag) ? [] : [request.Tag]);
+        if (image.Tags.Count > MaxTags)
+        {
+            throw UseCaseException.Invalid($"tag: an image can have at most {MaxTags} tags");
+        }
+
+        var transaction = stored is null ? new StoreTransaction().Create(image) : new StoreTransaction().Update(image);
+        return holder is null ? transaction.RequireKeyFree(ObjectKind.StoredImage, StoreKeys.ImageTag(request.Name, request.Tag), image.Id)
+            : holder.Id == image.Id ? transaction
+            : transaction.Update(Without(holder, request.Tag));
+    }
+}

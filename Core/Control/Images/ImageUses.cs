@@ -1,0 +1,35 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The images that specs and revisions name, in one view. Building it reads all services.</summary>
+public sealed class ImageUses(StoreView view)
+{
+    private readonly ILookup<string, string> _services = (
+        from service in view.All<Service>()
+        from spec in (view.Find<ServiceProgress>(service.Id)?.Revisions.Select(r => r.Spec) ?? []).Append(service.Spec).Append(service.PreviousSpec)
+        where spec?.Task?.Container is not null
+        select (Key: KeyOf(spec.Task.Container.Image), service.Spec.Annotations.Name)).Distinct().ToLookup(use => use.Key, use => use.Name, StringComparer.Ordinal);
+
+    /// <summary>Whether a service names the image, in any spelling.</summary>
+    public bool Includes(string reference) => _services.Contains(KeyOf(reference));
+
+    /// <summary>The names of the services that use a stored image.</summary>
+    public IReadOnlyList<string> ServicesOf(StoredImage image)
+    {
+        ArgumentNullException.ThrowIfNull(image);
+        return [.. _services[KeyOf(SwarmImage.Prefix + image.Id)].Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Whether a task that has not ended on the node runs or prefetches the stored image.</summary>
+    public static bool IsAssigned(StoreView view, string nodeId, string imageId)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return view.Tasks.OfNode(nodeId).Any(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running
+            && (SwarmImage.Of(task.Spec?.Container?.Image)?.Id == imageId || SwarmImage.Of(task.Prefetch?.Image)?.Id == imageId));
+    }
+
+    private static string KeyOf(string image) =>
+        ImageReference.TryParse(SwarmImage.EngineNameOf(image)) is { } reference ? $"{reference.Registry}/{reference.Repository} {reference.Manifest}" : image;
+}

@@ -1,0 +1,96 @@
+using System.CommandLine;
+using System.ComponentModel;
+using System.Diagnostics;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
+
+namespace SwarmOrleans.Daemon.Joining;
+
+/// <summary><c>swarmd join</c>: obtains the node's certificate and starts the installed service, which then needs no options. The token is not stored.</summary>
+internal static class JoinCommand
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    public static Command Create(TextWriter output, Option<string> stateDirectory, TimeProvider time)
+    {
+        var token = new Option<string>("--token") { Description = "worker or manager join token", Required = true };
+        var managers = new Argument<string[]>("MANAGER") { Description = "address of a manager, HOST:PORT", Arity = ArgumentArity.OneOrMore };
+        var command = new Command("join", "Join a cluster and start the swarmd service; swarmctl cluster join-command prints the whole command") { managers, token, stateDirectory };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            try
+            {
+                var directory = Path.GetFullPath(result.GetValue(stateDirectory)!);
+                var self = await JoinAsync(directory, result.GetValue(managers)!, result.GetValue(token)!, output, time, cancellationToken);
+                var joined = $"This node joined cluster {self.ClusterId} as a {(self.Role == NodeRole.Manager ? "manager" : "worker")}";
+                if (result.GetResult(stateDirectory) is { Implicit: false })
+                {
+                    await output.WriteLineAsync($"{joined}. Start it with: swarmd --state-dir {directory}");
+                    return 0;
+                }
+
+                await StartServiceAsync(cancellationToken);
+                await WaitUntilConnectedAsync(directory, self, time, cancellationToken);
+                await output.WriteLineAsync($"{joined}.");
+                return 0;
+            }
+            catch (Exception e) when (OperatorErrors.Includes(e))
+            {
+                await Console.Error.WriteLineAsync($"swarmd: {e.Message}");
+                return 1;
+            }
+        });
+        return command;
+    }
+
+    private static async Task<PeerIdentity> JoinAsync(string directory, string[] managers, string token, TextWriter output, TimeProvider time, CancellationToken cancellationToken)
+    {
+        Array.ForEach(managers, address => Addresses.Parse("MANAGER", address));
+        try
+        {
+            using var state = StateDirectory.Open(directory);
+            state.RollBackBootstrap();
+            var client = new JoinClient(time) { OnApprovalNeeded = id => output.WriteLine($"Waiting for approval; on a manager, run: swarmctl node accept {id}") };
+            await client.EnsureIdentityAsync(state, managers, token, NodeSpec.Types.Availability.Active, cancellationToken);
+            return state.LoadIdentity().Self;
+        }
+        catch (IOException e) when (e.InnerException is IOException)
+        {
+            throw new IOException($"{e.Message}; to move this node to another cluster, run systemctl stop swarmd and swarmd leave first", e);
+        }
+    }
+
+    private static async Task StartServiceAsync(CancellationToken cancellationToken)
+    {
+        const string Failure = "the node has its certificate, but the swarmd service could not be started";
+        try
+        {
+            using var systemctl = Process.Start("systemctl", ["enable", "--now", "swarmd"]);
+            await systemctl.WaitForExitAsync(cancellationToken);
+            if (systemctl.ExitCode != 0)
+            {
+                throw new IOException($"{Failure}; run swarmd without join options");
+            }
+        }
+        catch (Win32Exception e)
+        {
+            throw new IOException($"{Failure}, since there is no systemctl; run swarmd without join options", e);
+        }
+    }
+
+    // The first session adds the managers' ids to the file. A manager is among them once it has caught up.
+    private static async Task WaitUntilConnectedAsync(string directory, PeerIdentity self, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var begin = time.GetTimestamp();
+        while (!RemoteManagers.Load(StateDirectory.ManagersFileOf(directory)).Any(m => self.Role == NodeRole.Manager ? m.NodeId == self.NodeId : m.NodeId.Length > 0))
+        {
+            if (time.GetElapsedTime(begin) > StartTimeout)
+            {
+                throw new IOException($"the swarmd service has not connected within {StartTimeout.TotalMinutes} minutes and keeps trying; see journalctl -u swarmd");
+            }
+
+            await time.DelayAsync(PollInterval, cancellationToken);
+        }
+    }
+}
