@@ -30,6 +30,7 @@ public sealed class SwarmctlCommand
         _root.Add(StackCommands.Create(globals));
         _root.Add(ComposeCommands.Create(globals));
         _root.Add(TaskCommands.Create(globals));
+        _root.Add(Images.ImageCommands.Create(globals));
         _root.Add(new ExecCommand(globals, isRun: false));
         _root.Add(new ExecCommand(globals, isRun: true));
         _root.Add(CopyCommand.Create(globals));

@@ -11,7 +11,7 @@ internal static class ClusterCommands
 {
     public static Command Create(GlobalOptions globals) => new("cluster", "Manage the cluster")
     {
-        List(globals), Inspect(globals), Update(globals), LockingCommands.UnlockKey(globals), LockingCommands.Unlock(globals),
+        List(globals), Inspect(globals), Update(globals), JoinCommandLine.Create(globals), LockingCommands.UnlockKey(globals), LockingCommands.Unlock(globals),
         BackupCommands.Backup(globals), BackupCommands.Restore(globals), ClusterStatusCommand.Create(globals),
     };
 
@@ -74,6 +74,7 @@ internal static class ClusterCommands
             .Add("  Placement strategy", spec.PlacementStrategy == Placement.Types.Strategy.Binpack ? "binpack" : "spread")
             .Add("  Volume affinity", spec.VolumeAffinity == VolumeAffinity.Default ? "prefer" : spec.VolumeAffinity.ToString().ToLowerInvariant())
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
+            .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
@@ -116,10 +117,11 @@ internal static class ClusterCommands
         var rotate = new Option<string?>("--rotate-join-token") { Description = "rotate a join token: worker or manager" };
         var approval = new Option<bool?>("--join-approval") { Description = "require approval of new nodes with node accept; =false to disable" };
         var limit = new Option<string?>("--data-limit") { Description = "maximum size of the cluster state, such as 512m; 0 for no limit" };
+        var quota = new Option<string?>("--image-quota") { Description = "maximum size of the image store on each manager, such as 50g; 0 for the default of 20g" };
         var strategy = new Option<string?>("--placement-strategy") { Description = "default placement strategy of services: spread or binpack" };
         var affinity = new Option<string?>("--volume-affinity") { Description = "default volume affinity of services: prefer, require or none" };
         var revisions = new Option<uint?>("--revision-history") { Description = "number of revisions to keep per service; 0 for the default of 10" };
-        var command = new Command("update", "Update cluster settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, strategy, affinity, revisions };
+        var command = new Command("update", "Update cluster settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, quota, strategy, affinity, revisions };
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -156,6 +158,12 @@ internal static class ClusterCommands
             {
                 spec.VolumeAffinity = VolumeAffinities.Parse(affinity.Name, policy);
                 await CapabilityCheck.RequireAsync(client, [NodeCapabilities.LocalVolumes], cancellationToken);
+            }
+
+            if (result.GetValue(quota) is { } bytes)
+            {
+                spec.ImageQuotaBytes = Sizes.Parse(quota.Name, bytes);
+                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.ImageStore], cancellationToken);
             }
 
             spec.PlacementStrategy = result.GetValue(strategy) is { } word ? PlacementStrategies.Parse(strategy.Name, word) : spec.PlacementStrategy;

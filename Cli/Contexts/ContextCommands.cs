@@ -20,7 +20,8 @@ internal static class ContextCommands
         var name = new Argument<string>("NAME");
         var endpoints = new Argument<string[]>("ENDPOINT") { Description = "ssh://[USER@]HOST[:PORT][/SOCKET], or manager addresses as HOST[:PORT]", Arity = ArgumentArity.OneOrMore };
         var login = new Option<string?>("--login") { Description = "directory from swarmctl login create, for manager addresses; its files are copied", HelpName = "DIRECTORY" };
-        var command = new Command("create", "Create a context that connects by ssh or mTLS") { name, endpoints, login };
+        var use = new Option<bool>("--use") { Description = "also make it the current context" };
+        var command = new Command("create", "Create a context that connects by ssh or mTLS") { name, endpoints, login, use };
         command.SetAction(result =>
         {
             var addresses = result.GetValue(endpoints)!.SelectMany(e => e.Split(',', StringSplitOptions.TrimEntries));
@@ -31,6 +32,11 @@ internal static class ContextCommands
             }
 
             ContextStore.OfUser().Create(context);
+            if (result.GetValue(use))
+            {
+                MakeCurrent(globals, result, context.Name);
+            }
+
             globals.Output.WriteLine(context.Name);
         });
         return command;
@@ -42,14 +48,19 @@ internal static class ContextCommands
         var command = new Command("use", "Set the current context") { name };
         command.SetAction(result =>
         {
-            ContextStore.OfUser().Use(result.GetValue(name)!);
+            MakeCurrent(globals, result, result.GetValue(name)!);
             globals.Output.WriteLine(result.GetValue(name));
-            if (globals.Manager.HasSocket(result) || globals.Manager.NamedContext(result) is not null)
-            {
-                globals.Error.WriteLine("Warning: SWARM_SOCKET or SWARM_CONTEXT is set, and takes precedence over the current context");
-            }
         });
         return command;
+    }
+
+    private static void MakeCurrent(GlobalOptions globals, ParseResult result, string name)
+    {
+        ContextStore.OfUser().Use(name);
+        if (globals.Manager.HasSocket(result) || globals.Manager.NamedContext(result) is not null)
+        {
+            globals.Error.WriteLine("Warning: SWARM_SOCKET or SWARM_CONTEXT is set, and takes precedence over the current context");
+        }
     }
 
     private static Command List(GlobalOptions globals) => ListCommand.Create<Struct>(

@@ -20,11 +20,12 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
     private readonly Option<bool> _recreate = new("--force-recreate") { Description = "replace the tasks of the named services, or of all, even if nothing has changed" };
     private readonly Option<bool> _ship = new("--ship") { Description = "copy the sources of relative bind mounts to the cluster even if a node has the project directory" };
     private readonly Option<bool> _relocate = new("--relocate-mounts") { Description = "let bind mounts change their kind or node; their data is not moved" };
+    private readonly Option<bool> _build = new("--build") { Description = "build images even if the local engine has them" };
     private readonly StackDeployment _deployment = new(globals, resolveImage: "always");
 
     public Command Create()
     {
-        var command = new Command("up", "Deploy or update the project, and wait until it has converged") { _services, _orphans, _recreate, _ship, _relocate };
+        var command = new Command("up", "Deploy or update the project, and wait until it has converged") { _services, _build, _orphans, _recreate, _ship, _relocate };
         _deployment.AddTo(command);
         command.SetAction(RunAsync);
         return command;
@@ -48,6 +49,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         stack = stack with { Services = [.. stack.Services.Where(s => selected.Contains(s.Annotations.Name))] };
 
         var request = await _deployment.RequestAsync(result, project.Name, stack, cancellationToken);
+        await new ProjectImages(globals, result) { Rebuilds = result.GetValue(_build) }.PinAsync(project.Builds, request, cancellationToken);
         request.Prune = result.GetValue(_orphans);
         request.ResolveTimeout = Duration.FromTimeSpan(RegistryTimeout);
         request.RetainedServices.AddRange(project.Services.All.Select(s => StackNames.Scoped(project.Name, s)));

@@ -17,6 +17,9 @@ internal static class HostFlags
             SpecFlags.Replace(Of(s).Gpus, v.Where(text => text != "none").Select(text => Gpus.Parse(f, text))));
         flags.Text("--shm-size", "size of /dev/shm; 0 for the engine's default", (s, f, v) => ContainerFlags.Of(s).ShmSize = Sizes.Parse(f, v));
         flags.Text("--pull-policy", "when nodes pull the image: always, missing, never or default", (s, f, v) => ContainerFlags.Of(s).PullPolicy = PullPolicies.Parse(f, v));
+        flags.List(
+            "--secret-env", "environment variable with the content of one of the service's secrets, NAME[=TARGET]", s => ContainerFlags.Of(s).SecretEnv,
+            (f, v) => [SecretVariables.Parse(f, v)], variable => variable.Split('=')[0]);
     }
 
     private static HostAccess Of(ServiceSpec spec) => ContainerFlags.Of(spec).HostAccess ??= new HostAccess();

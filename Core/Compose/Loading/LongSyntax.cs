@@ -8,14 +8,16 @@ namespace SwarmOrleans.Compose.Loading;
 /// <summary>Rewrites an interpolated Compose file so that each setting has one form and each path is absolute. Files from different directories can then be merged.</summary>
 internal sealed class LongSyntax(StackDirectory directory, LoadLimits limits, Warnings warnings)
 {
-    private static readonly string[] Pairs = ["services.*.environment", "services.*.sysctls", "services.*.deploy.labels", "*.*.labels", "*.*.driver_opts", "services.*.logging.options"];
+    private static readonly string[] Pairs = ["services.*.environment", "services.*.sysctls", "services.*.deploy.labels", "*.*.labels", "*.*.driver_opts", "services.*.logging.options",
+        "services.*.build.args", "services.*.build.labels", "services.*.build.additional_contexts"];
     private static readonly string[] Lists = ["dns", "dns_search", "tmpfs", "env_file", "label_file"];
     private static readonly string[] Paths = ["services.*.env_file.*.path", "services.*.label_file.*", "services.*.extends.file", "secrets.*.file", "configs.*.file"];
     private static readonly string[] Keyed = ["ports", "volumes", "devices", "secrets", "configs", "env_file"];
 
     public StackMap Apply(StackMap file)
     {
-        file = Pairs.Aggregate(file, (map, path) => map.Rewrite(path, ToPairs));
+        file = Pairs.Aggregate(file.Rewrite("services.*.build", v => v is StackScalar ? v.NewMap(("context", v)) : v), (map, path) => map.Rewrite(path, ToPairs))
+            .Rewrite("services.*.build.context", ToContext).Rewrite("services.*.build.additional_contexts.*", ToContext);
         file = Lists.Aggregate(file, (map, key) => map.Rewrite($"services.*.{key}", v => v is StackScalar ? v.NewList([v]) : v))
             .Rewrite("services.*.env_file.*", v => v is StackScalar ? v.NewMap(("path", v)) : v)
             .Rewrite("services.*.extends", v => v is StackScalar ? v.NewMap(("service", v)) : v)
@@ -37,6 +39,8 @@ internal sealed class LongSyntax(StackDirectory directory, LoadLimits limits, Wa
         value is StackList list ? list.NewMap(list.WithoutTags().Items.Select(i => (TextOf(i), valueOf(i)))) : value;
 
     private static string TextOf(StackValue item) => item.AsText() ?? throw new StackFileException(item.Location, "the list item must be a string; put it in quotes");
+
+    private StackValue ToContext(StackValue value) => value.AsText() is { } text && !Building.BuildReader.IsRemote(text) ? value.NewText(directory.PathOf(text)) : value;
 
     private StackValue ToPairs(StackValue value) => value switch
     {

@@ -23,7 +23,7 @@ internal sealed class ProjectLoader(IStackFiles files, Func<string, string?> val
             var included = MapReader.ForProject(own, warnings).List("include").Select(entry => Include(entry, home, includers));
             var file = included.Append(own.With("include", null)).Aggregate(ProjectMerge.Files);
             return limits.Count(ProjectMerge.Files(merged, file.Rewrite("services.*", service => Extend(service, file, [])))).WithoutTags();
-        });
+        }).Rewrite("services.*.build", build => build is StackMap map && map["context"] is null ? map.With("context", map.NewText(home.PathOf("."))) : build);
     }
 
     // Extension fields have served as anchors by now.
@@ -50,7 +50,8 @@ internal sealed class ProjectLoader(IStackFiles files, Func<string, string?> val
         entry.End();
         var chain = LoadLimits.Follow("include", includers, paths[0], value.Location);
         return new ProjectLoader(files, variables.ValueOf, limits, warnings).Load([.. paths.SelectMany(p => Read("include", p, value.Location))], directory, chain)
-            .Rewrite("services.*.environment", environment => ServiceFiles.Inherit(environment, variables.ValueOf));
+            .Rewrite("services.*.environment", environment => ServiceFiles.Inherit(environment, variables.ValueOf))
+            .Rewrite("services.*.build.args", arguments => ServiceFiles.Inherit(arguments, variables.ValueOf));
     }
 
     private StackValue Extend(StackValue value, StackMap file, string[] chain)

@@ -13,6 +13,9 @@ namespace SwarmOrleans.Compose.Projects;
 /// <param name="Unsupported">An error for each key that would change behaviour and cannot be honoured.</param>
 internal sealed record Project(string Name, string Directory, StackMap Model, Stack Stack, ServiceGraph Services, IReadOnlyList<string> Unsupported)
 {
+    /// <summary>The images that the enabled services build.</summary>
+    public IReadOnlyList<Building.ImageBuild> Builds { get; init; } = [];
+
     /// <summary>The sources of the bind mounts that were written as relative paths.</summary>
     public IEnumerable<string> RelativeSources => Model["services"].Children().SelectMany(s => s.Value.Child("volumes").AsItems())
         .Where(m => m.Child(Loading.LongMounts.RelativeKey) is not null).Select(m => m.Child("source").AsText()).OfType<string>();

@@ -1,3 +1,4 @@
+using SwarmOrleans.Compose.Building;
 using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Compose.Loading;
 using SwarmOrleans.Compose.Stacks;
@@ -43,9 +44,10 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         var stack = new StackReader(name, files, ValueOf) { ReadsContent = readsContent }.Read(MapReader.ForProject(model, warnings), StackDirectory.At(files, source.Directory));
         ProjectLinks.Resolve(name, model, stack.Services);
         CloseInternalPorts(stack, warnings);
+        var builds = new BuildReader(name, model, ValueOf, warnings).Read(stack.Services, isIgnored: source.IgnoredKeys.Contains("build"));
         warnings.MissingVariables.UnionWith(source.MissingVariables);
         var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys);
-        return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported);
+        return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported) { Builds = builds };
 
         string? ValueOf(string variable) => variable == NameVariable ? name : source.ValueOf(variable);
     }

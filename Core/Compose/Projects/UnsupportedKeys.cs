@@ -11,8 +11,8 @@ internal static class UnsupportedKeys
 
     private static readonly Dictionary<string, string> Reasons = new(StringComparer.Ordinal)
     {
-        ["build"] = "images are not built; push the image to a registry and name it under image",
-        ["pull_policy"] = "only always, missing and never are supported",
+        ["build.platforms"] = "an image is built for one platform",
+        ["pull_policy"] = "only always, missing, never and, for a service with a build, build are supported",
         ["network_mode"] = "only host, none and bridge are supported",
         ["pid"] = "only host is supported",
         ["ipc"] = "only host, private and shareable are supported",

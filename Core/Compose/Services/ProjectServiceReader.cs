@@ -16,18 +16,12 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
     public string ImageOf(string key, MapReader service)
     {
         var (image, build) = (service.Text("image"), service.Value("build"));
-        if (string.IsNullOrEmpty(image))
+        if (string.IsNullOrEmpty(image) && build is null)
         {
-            service.Unsupported(build is not null ? "build" : service.Has("provider") ? "provider" : throw new StackFileException(service.Location, $"services.{key}: an image is required"));
-            return $"{project}-{key}";
+            service.Unsupported(service.Has("provider") ? "provider" : throw new StackFileException(service.Location, $"services.{key}: an image or a build is required"));
         }
 
-        if (build is not null)
-        {
-            service.Warnings.Note(build.Location, $"build: images are not built; nodes pull {image}");
-        }
-
-        return image;
+        return string.IsNullOrEmpty(image) ? $"{project}-{key}".ToLowerInvariant() : image;
     }
 
     public void Apply(ServiceSpec spec, MapReader service)
@@ -78,11 +72,11 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
 
     private static void ReadImageOptions(TaskSpec task, MapReader service)
     {
-        if (service.Text("pull_policy") is "build" or "daily" or "weekly" or "refresh" or ['e', 'v', 'e', 'r', 'y', '_', ..])
+        if (service.Text("pull_policy") is "daily" or "weekly" or "refresh" or ['e', 'v', 'e', 'r', 'y', '_', ..] || (service.Text("pull_policy") is "build" && service.Value("build") is null))
         {
             service.Unsupported("pull_policy");
         }
-        else if (service.Text("pull_policy") is { Length: > 0 })
+        else if (service.Text("pull_policy") is { Length: > 0 } and not "build")
         {
             task.Container.PullPolicy = service.Parse("pull_policy", PullPolicies.Parse);
         }

@@ -105,13 +105,14 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
         ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec", _) => true,
-        (_, var name) => name is "ListGrants" or "ListLocalVolumes" or "LocateDirectory" or "GetNodeUsage" or "ListUsage" or "ListRoutes",
+        (_, var name) => name is "ListGrants" or "ListLocalVolumes" or "LocateDirectory" or "GetNodeUsage" or "ListUsage" or "ListRoutes" or "ListImages" or "WriteBlob" or "FinishBlob",
     };
 
     // Stated independently of the table under test.
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
         ("TaskExec", _) => CallerRole.Operator,
+        ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
         (_, "ReportLocalVolumes" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,

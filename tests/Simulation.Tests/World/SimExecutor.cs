@@ -22,6 +22,8 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
 
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;
 
+    public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => new Controller(this, "", Behaviour.Of(spec.Image), () => { }).PrepareAsync(cancellationToken);
+
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         Router?.Join(task);

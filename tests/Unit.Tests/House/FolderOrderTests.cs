@@ -7,7 +7,7 @@ public sealed partial class FolderOrderTests
 {
     private static readonly string[] Order =
     [
-        "Tracing", "Admission", "Serving", "Restoring", "AutomaticBackups", "History", "Reconciling", "Stats", "Grains", "Membership", "Group", "Keys", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Loops", "Planning", "Auditing", "Rpc", "Hosting",
+        "Tracing", "Admission", "Serving", "Restoring", "AutomaticBackups", "History", "Reconciling", "Stats", "Grains", "Membership", "Group", "Keys", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images", "Loops", "Planning", "Auditing", "Rpc", "Hosting",
     ];
 
     [Fact]

@@ -175,6 +175,7 @@ internal sealed class ServiceWorld
             TasksOnNode = id => _tasks.Values.Where(t => t.NodeId == id),
             Now = Now,
             AwaitedFor = AwaitedFor,
+            ManagersPrefetch = () => true,
             Ids = _ids,
         });
         foreach (var task in decision.Create)

@@ -29,6 +29,7 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
     private readonly RootCa _root;
     private readonly WebApplication _api;
     private readonly PeerChannels _peers;
+    private readonly ImageServices _images;
     private readonly List<GrpcChannel> _channels = [];
 
     public RemoteApi()
@@ -59,7 +60,8 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
             () => throw new NotSupportedException(),
             new PeerConnections(Test.Store),
             _peers,
-            history: new HistoryService(Store, new HistoryCache(), new DecisionJournal(TimeProvider.System, NullLogger<DecisionJournal>.Instance), () => null, TimeProvider.System));
+            history: new HistoryService(Store, new HistoryCache(), new DecisionJournal(TimeProvider.System, NullLogger<DecisionJournal>.Instance), () => null, TimeProvider.System),
+            images: _images = new ImageServices(options, Test.Store, CancellationToken.None));
     }
 
     public TestStore Test { get; } = TestStore.Create(managerId: "m1");
@@ -111,6 +113,7 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
     {
         _channels.ForEach(c => c.Dispose());
         _peers.Dispose();
+        _images.Dispose();
         await _api.DisposeAsync();
         await Test.DisposeAsync();
         _state.Dispose();

@@ -39,6 +39,7 @@ services:
     deploy:
       endpoint_mode: dnsrr
       labels:
+        - swarmorleans.secret-env=KEY=key
         - swarmorleans.rebalance-max-moving=2
         - swarmorleans.rebalance-cool-down=1s
         - swarmorleans.update-progress-deadline=1m

@@ -41,6 +41,23 @@ public sealed class TaskFilesTests : IDisposable
         files.Remove();
     }
 
+    [Fact]
+    public async Task Variables_GetTheExpandedSecret_UnlessTheSpecSetsThem()
+    {
+        var template = SecretOf("s2", "db://{{ secret \"password\" | uriescape }}@db");
+        template.Spec.Templating = new Driver { Name = "golang" };
+        Give(SecretOf("s1", "a b@"), template, SecretOf("s3", "\0"));
+        TaskFiles With(params string[] variables) => FilesOf(s =>
+        {
+            s.Secrets.AddRange([Reference("s1", "password"), Reference("s2", "url"), Reference("s3", "binary")]);
+            s.SecretEnv.AddRange(variables);
+            s.Env.Add("OWN=1");
+        });
+
+        Assert.Equal(["PASSWORD=a b@", "URL=db://a%20b%40@db"], await With("PASSWORD=password", "URL=url", "OWN=password").ReadVariablesAsync(Stop));
+        Assert.Contains("without NUL", (await Assert.ThrowsAsync<TaskException>(() => With("A=binary").ReadVariablesAsync(Stop))).Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("../../escape", "/escape")]
     [InlineData("a/b", "/run/secrets/a/b")]

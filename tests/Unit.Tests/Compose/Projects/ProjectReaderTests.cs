@@ -40,7 +40,8 @@ public sealed class ProjectReaderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("build: .", "build")]
+    [InlineData("build: {privileged: true}", "build.privileged")]
+    [InlineData("build: {platforms: [linux/amd64, linux/arm64]}", "build.platforms")]
     [InlineData("image: x, cpuset: '0'", "cpuset")]
     [InlineData("image: x, network_mode: 'service:b'", "network_mode")]
     [InlineData("image: x, pid: 'service:b'", "pid")]

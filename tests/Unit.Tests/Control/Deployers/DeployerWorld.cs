@@ -82,6 +82,8 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
 
     public Task WaitForManagerAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
+    public CallInvoker ConnectWorker(string nodeId) => _api.Connect(nodeId, NodeRole.Worker).CreateCallInvoker();
+
     public async Task CommitAsync(StoreTransaction transaction) => Assert.True((await _api.Store.CommitAsync(transaction, Stop)).IsCommitted);
 
     /// <summary>Confirms an action on a service in the deployer's console.</summary>

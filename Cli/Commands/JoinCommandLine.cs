@@ -1,0 +1,31 @@
+using System.CommandLine;
+using System.Net;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands;
+
+/// <summary><c>swarmctl cluster join-command</c>.</summary>
+internal static class JoinCommandLine
+{
+    public static Command Create(GlobalOptions globals)
+    {
+        var role = new Argument<string>("ROLE") { Description = "worker or manager", DefaultValueFactory = _ => "worker" };
+        role.AcceptOnlyFromAmong("worker", "manager");
+        var command = new Command("join-command", "Print the command that adds a machine to the cluster") { role };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            var client = globals.Client(result);
+            var tokens = (await Lookup.ClusterAsync(client, "default", cancellationToken)).RootCa?.JoinTokens;
+            var token = (result.GetValue(role) == "manager" ? tokens?.Manager : tokens?.Worker) is { Length: > 0 } known ? known : throw new CommandException("this login may not read the join tokens");
+            var request = new ListNodesRequest { Filters = new ListNodesRequest.Types.Filters { Roles = { NodeRole.Manager } } };
+            var managers = (await client.ListNodesAsync(request, cancellationToken: cancellationToken)).Nodes.Select(node => node.ManagerStatus).OfType<ManagerStatus>();
+            var addresses = managers.OrderByDescending(manager => manager.Leader).Select(manager => IPEndPoint.TryParse(manager.Addr, out var address) ? address : null).OfType<IPEndPoint>().ToList();
+            StackReport.Warn(globals, addresses.TrueForAll(address => IPAddress.IsLoopback(address.Address))
+                ? ["the managers advertise loopback addresses, which other machines cannot reach; start them with --advertise-remote-api"]
+                : []);
+            await globals.Output.WriteLineAsync($"swarmd join --token {token} {string.Join(' ', addresses.Select(a => $"{a}".StartsWith('[') ? $"'{a}'" : $"{a}"))}");
+        });
+        return command;
+    }
+}

@@ -1,0 +1,54 @@
+using System.IO.Compression;
+
+namespace SwarmOrleans.Cli.Images;
+
+/// <summary>Makes an image archive seekable and uncompressed, in a temporary file if need be. Its manifest comes after its layers.</summary>
+internal static class ArchiveFiles
+{
+    private const int BufferSize = 1 << 20;
+
+    /// <summary>Takes over the stream.</summary>
+    /// <exception cref="InvalidDataException">Its compression is unsupported or damaged.</exception>
+    public static async Task<Stream> OpenAsync(Stream source, CancellationToken cancellationToken)
+    {
+        var archive = source.CanSeek ? source : await SpoolAsync(source, cancellationToken);
+        var start = new byte[4];
+        archive.Position = 0;
+        await archive.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
+        archive.Position = 0;
+        if (start is [0x28, 0xb5, 0x2f, 0xfd] or [0xfd, 0x37, 0x7a, 0x58] or [0x42, 0x5a, 0x68, _])
+        {
+            await archive.DisposeAsync();
+            throw new InvalidDataException("it is compressed with zstd, xz or bzip2; decompress it, or pipe it to --archive -");
+        }
+
+        return start is [0x1f, 0x8b, ..] ? await SpoolAsync(new GZipStream(archive, CompressionMode.Decompress), cancellationToken) : archive;
+    }
+
+    private static async Task<Stream> SpoolAsync(Stream source, CancellationToken cancellationToken)
+    {
+        await using (source)
+        {
+            var path = Path.GetTempFileName();
+            var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+
+            // Deleted while it is open, so that a killed process leaves nothing.
+            File.Delete(path);
+            try
+            {
+                await source.CopyToAsync(file, BufferSize, cancellationToken);
+                return file;
+            }
+            catch (Exception e)
+            {
+                await file.DisposeAsync();
+                if (e is InvalidDataException)
+                {
+                    throw new InvalidDataException("its gzip stream is truncated or damaged", e);
+                }
+
+                throw;
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using SwarmOrleans.Contracts;
+using Compression = SwarmOrleans.Contracts.ImageBlob.Types.Compression;
+
+namespace SwarmOrleans.Cli.Images;
+
+/// <summary>One image in the archive of <c>docker save</c> or in an OCI layout. Layers keep their compression, and the manager verifies the digests that they claim.</summary>
+internal sealed class ImageArchive
+{
+    private const int MaxJsonBytes = 16 << 20;
+    private const int MaxManifests = 1000;
+    private const string BlobPrefix = "blobs/sha256/";
+
+    private readonly TarIndex _tar;
+    private readonly Dictionary<string, TarFile> _files = new(StringComparer.Ordinal);
+    private int _manifests;
+
+    /// <param name="archive">An uncompressed, seekable tar archive.</param>
+    /// <param name="name">Selects one of several images.</param>
+    /// <exception cref="InvalidDataException">It is incomplete or invalid, or does not have exactly one such image.</exception>
+    public ImageArchive(Stream archive, string? name)
+    {
+        _tar = new TarIndex(archive);
+        try
+        {
+            var image = Select(_tar.Find("manifest.json") is not null ? DockerImages() : _tar.Find("index.json") is not null ? OciImages(Json("index.json"), []) : null, name);
+            Name = name ?? (image.Names.Count > 0 ? image.Names[0] : null);
+            Request = Describe(image);
+        }
+        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            throw new InvalidDataException($"a manifest or the image's config is invalid: {e.Message}", e);
+        }
+    }
+
+    /// <summary>The image's name in the archive; null if it has none.</summary>
+    public string? Name { get; }
+
+    /// <summary>The blobs and the platform, without name and tag.</summary>
+    public PushImageRequest Request { get; }
+
+    public void Read(ImageBlob blob, long position, Span<byte> buffer) => _tar.Read(_files[blob.Digest], position, buffer);
+
+    private static Entry Select(List<Entry>? images, string? name)
+    {
+        var wanted = name is null ? null : ImageReference.TryParse(name)?.Familiar ?? name;
+        var all = images ?? throw new InvalidDataException("it has neither manifest.json nor index.json, so it is truncated or no image archive; docker save writes one, docker export does not");
+        return all.FindAll(image => wanted is null || image.Names.Any(n => ImageReference.TryParse(n)?.Familiar == wanted)) switch
+        {
+            [var only] => only,
+            [] when wanted is not null => throw new InvalidDataException($"it has no image {wanted}, only: {string.Join(", ", all.SelectMany(i => i.Names).DefaultIfEmpty("one without a name"))}"),
+            [] => throw new InvalidDataException("it has no complete image"),
+            var several => throw new InvalidDataException(
+                $"it has {several.Count} images or platforms ({string.Join(", ", several.SelectMany(i => i.Names).Distinct())}); name one, or save one platform"),
+        };
+    }
+
+    private static string Text(JsonElement element) => element.GetString() ?? throw new InvalidOperationException("a text is null");
+
+    private static JsonElement? Optional(JsonElement? element, string name) =>
+        element?.TryGetProperty(name, out var value) == true && value.ValueKind != JsonValueKind.Null ? value : null;
+
+    private static List<JsonElement> Items(JsonElement? element, string name) => [.. Optional(element, name)?.EnumerateArray().ToList() ?? []];
+
+    private static string PathOf(JsonElement descriptor) => $"blobs/{Text(descriptor.GetProperty("digest")).Replace(':', '/')}";
+
+    private List<Entry> DockerImages() => [.. Json("manifest.json").EnumerateArray().Select(image =>
+        new Entry(Items(image, "RepoTags").ConvertAll(Text), Text(image.GetProperty("Config")), Items(image, "Layers").ConvertAll(Text)))];
+
+    // An index also lists attestations, and platforms whose content was not saved.
+    private List<Entry> OciImages(JsonElement index, List<string> names)
+    {
+        var images = new List<Entry>();
+        foreach (var descriptor in Items(index, "manifests").Where(d => Optional(Optional(d, "platform"), "os")?.GetString() != "unknown" && _tar.Find(PathOf(d)) is not null))
+        {
+            var manifest = ++_manifests <= MaxManifests ? Json(PathOf(descriptor)) : throw new InvalidDataException($"it has more than {MaxManifests} manifests");
+            var own = Optional(Optional(descriptor, "annotations"), "io.containerd.image.name") is { } name ? [Text(name)] : names;
+            images.AddRange(Optional(manifest, "config") is { } config ? [new Entry(own, PathOf(config), Items(manifest, "layers").ConvertAll(PathOf))] : OciImages(manifest, own));
+        }
+
+        return images;
+    }
+
+    private PushImageRequest Describe(Entry image)
+    {
+        var (file, content) = (Require(image.Config), Content(image.Config));
+        var config = JsonElement.Parse(content);
+        var diffIds = Items(config.GetProperty("rootfs"), "diff_ids").ConvertAll(Text);
+        var request = new PushImageRequest
+        {
+            Config = Add(file, ImageManifest.DigestOf(content), Compression.None),
+            Platform = new Contracts.Platform { Os = Text(config.GetProperty("os")), Architecture = Text(config.GetProperty("architecture")) },
+        };
+        if (ImageManifest.Sha256 + Path.GetFileNameWithoutExtension(file.Name) is var claimed && ImageManifest.IsDigest(claimed) && claimed != request.Config.Digest)
+        {
+            throw new InvalidDataException("the image's config does not match its digest");
+        }
+
+        request.Layers.AddRange(diffIds.Count == image.Layers.Count
+            ? image.Layers.Select(Require).Zip(diffIds, Layer)
+            : throw new InvalidDataException($"the manifest has {image.Layers.Count} layers, and the config {diffIds.Count}"));
+        return request;
+    }
+
+    private ImageBlob Layer(TarFile file, string diffId)
+    {
+        Span<byte> start = stackalloc byte[(int)Math.Min(4, file.Length)];
+        _tar.Read(file, 0, start);
+        var compression = start is [0x1f, 0x8b, ..] ? Compression.Gzip : start is [0x28, 0xb5, 0x2f, 0xfd] ? Compression.Zstd : Compression.None;
+        var digest = compression == Compression.None ? diffId
+            : file.Name.StartsWith(BlobPrefix, StringComparison.Ordinal) ? ImageManifest.Sha256 + file.Name[BlobPrefix.Length..]
+            : Hash(file);
+        return Add(file, ImageManifest.IsDigest(digest) ? digest : throw new InvalidDataException($"layer {file.Name} has no SHA-256 digest"), compression);
+    }
+
+    private ImageBlob Add(TarFile file, string digest, Compression compression)
+    {
+        _files[digest] = file;
+        return new ImageBlob { Digest = digest, Size = file.Length, Compression = compression };
+    }
+
+    private string Hash(TarFile file)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[64 << 10];
+        for (var position = 0L; position < file.Length; position += buffer.Length)
+        {
+            var part = buffer.AsSpan(0, (int)Math.Min(buffer.Length, file.Length - position));
+            _tar.Read(file, position, part);
+            hash.AppendData(part);
+        }
+
+        return ImageManifest.DigestFrom(hash.GetHashAndReset());
+    }
+
+    private TarFile Require(string name) => _tar.Find(name) ?? throw new InvalidDataException($"it lacks {name}, so it is truncated or was saved incompletely");
+
+    private JsonElement Json(string name) => JsonElement.Parse(Content(name));
+
+    private byte[] Content(string name)
+    {
+        var file = Require(name);
+        var content = file.Length <= MaxJsonBytes ? new byte[file.Length] : throw new InvalidDataException($"{name} is larger than {MaxJsonBytes >> 20} MiB");
+        _tar.Read(file, 0, content);
+        return content;
+    }
+
+    private sealed record Entry(List<string> Names, string Config, List<string> Layers);
+}

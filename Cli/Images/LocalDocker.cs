@@ -1,0 +1,96 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using SwarmOrleans.Compose.Building;
+
+namespace SwarmOrleans.Cli.Images;
+
+/// <summary>The user's <c>docker</c> command, with its own context, builder and credentials.</summary>
+/// <param name="progress">Gets the standard output of builds.</param>
+internal sealed class LocalDocker(TextWriter progress)
+{
+    /// <summary>The image's id; null if the engine does not have it.</summary>
+    public static async Task<string?> FindAsync(string image, CancellationToken cancellationToken)
+    {
+        var (isOk, output, error) = await RunAsync(["image", "inspect", "--format={{.Id}}", "--", image], ReadTextAsync, cancellationToken);
+        return isOk ? output.Trim() : error.Contains("no such image", StringComparison.OrdinalIgnoreCase) ? null : throw new CommandException($"docker image inspect {image}: {error}");
+    }
+
+    /// <summary>The engine's error; null after a success.</summary>
+    public static async Task<string?> TryPullAsync(string image, string? platform, CancellationToken cancellationToken) =>
+        await RunAsync(["pull", "--quiet", .. platform is null ? [] : (string[])[$"--platform={platform}"], "--", image], ReadTextAsync, cancellationToken) is (false, _, var error) ? error : null;
+
+    /// <summary>The image as a seekable archive.</summary>
+    public static async Task<Stream> SaveAsync(string image, CancellationToken cancellationToken)
+    {
+        var (isOk, archive, error) = await RunAsync(["save", "--", image], ArchiveFiles.OpenAsync, cancellationToken);
+        if (!isOk)
+        {
+            await archive.DisposeAsync();
+            throw new CommandException($"docker save {image}: {error}");
+        }
+
+        return archive;
+    }
+
+    public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        var start = new ProcessStartInfo("docker", ["build", .. build.Arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        build.Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
+        using var process = Start(start);
+        using var stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
+        var input = WriteAsync(process.StandardInput, build.Input);
+        while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
+        {
+            await progress.WriteLineAsync(line);
+        }
+
+        await Task.WhenAll(input, process.WaitForExitAsync(cancellationToken));
+        if (process.ExitCode != 0)
+        {
+            throw new CommandException($"the build of service {build.Service} has failed with status {process.ExitCode}; nothing was deployed");
+        }
+    }
+
+    private static async Task WriteAsync(StreamWriter input, string? text)
+    {
+        try
+        {
+            await input.WriteAsync(text);
+            input.Close();
+        }
+        catch (IOException)
+        {
+            // The build has ended without reading it, and its exit status says why.
+        }
+    }
+
+    private static Task<string> ReadTextAsync(Stream output, CancellationToken cancellationToken) => new StreamReader(output).ReadToEndAsync(cancellationToken);
+
+    private static async Task<(bool IsOk, T Output, string Error)> RunAsync<T>(string[] arguments, Func<Stream, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    {
+        using var process = Start(new ProcessStartInfo("docker", arguments) { RedirectStandardOutput = true, RedirectStandardError = true });
+        try
+        {
+            var error = process.StandardError.ReadToEndAsync(cancellationToken);
+            var output = await read(process.StandardOutput.BaseStream, cancellationToken);
+            await process.WaitForExitAsync(cancellationToken);
+            return (process.ExitCode == 0, output, (await error).Trim());
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
+    private static Process Start(ProcessStartInfo start)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception e)
+        {
+            throw new CommandException($"cannot run docker, which builds and exports local images: {e.Message}");
+        }
+    }
+}

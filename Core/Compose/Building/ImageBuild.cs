@@ -1,0 +1,32 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Compose.Building;
+
+/// <summary>How the image of a Compose service is built.</summary>
+/// <param name="Service">The service's key in the file.</param>
+/// <param name="Image">The name in the local engine, and in the specs until they are pinned.</param>
+/// <param name="Target">The name in the swarm's image store.</param>
+/// <param name="Arguments">The arguments of <c>docker build</c>.</param>
+internal sealed record ImageBuild(string Service, string Image, SwarmImage Target, IReadOnlyList<string> Arguments)
+{
+    /// <summary>An inline Dockerfile, for standard input.</summary>
+    public string? Input { get; init; }
+
+    /// <summary>The variables that build secrets are read from.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The file names the image, so a registry may have it.</summary>
+    public bool IsNamed { get; init; }
+
+    /// <summary>The service's <c>pull_policy</c>.</summary>
+    public string? PullPolicy { get; init; }
+
+    /// <summary>The service's <c>platform</c>.</summary>
+    public string? Platform { get; init; }
+
+    /// <summary>Whether a pull is tried before a build, as Compose does.</summary>
+    public bool TriesPull(bool isLocal, bool isForced) => IsNamed && !isForced && PullPolicy is not ("build" or "never") && (!isLocal || PullPolicy == "always");
+
+    /// <summary>Whether it is built, once a pull has been tried.</summary>
+    public bool MustBuild(bool isLocal, bool isForced) => !isLocal || isForced || PullPolicy == "build";
+}
