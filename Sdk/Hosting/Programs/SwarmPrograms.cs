@@ -19,6 +19,10 @@ internal sealed record SwarmPrograms(string Swarmd, string Swarmctl)
         return new SwarmPrograms(Find(noted, "swarmd"), Find(noted, "swarmctl"));
     }
 
+    /// <summary>The package's swarmctl, or on other systems the one on the PATH.</summary>
+    public static string FindSwarmctl(Assembly? appHost) =>
+        appHost?.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(a => a.Key == "swarmctl")?.Value is { } path && File.Exists(path) ? Path.GetFullPath(path) : "swarmctl";
+
     private static string Find(ILookup<string, string?>? noted, string program)
     {
         if (noted?[program].FirstOrDefault() is not { } path)

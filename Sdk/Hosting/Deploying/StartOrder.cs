@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+
+namespace SwarmOrleans.Hosting.Deploying;
+
+/// <summary>Maps <c>WaitFor</c> and <c>WaitForCompletion</c> to <c>depends_on</c>.</summary>
+internal sealed class StartOrder(List<IResource> resources, ComposeProject project)
+{
+    /// <summary>Aspire's own health checks run in the app host, which is gone after a deployment.</summary>
+    public static IReadOnlyList<string>? HealthCommandOf(IResource resource) => resource.TryGetLastAnnotation<HealthCommandAnnotation>(out var given) ? given.Command
+        : resource.GetType().Name == "PostgresServerResource" ? ["pg_isready", "-h", "127.0.0.1"]
+        : null;
+
+    /// <summary>Whether another resource waits for it to exit.</summary>
+    public bool IsJob(IResource resource) =>
+        resources.SelectMany(r => r.Annotations.OfType<WaitAnnotation>()).Any(wait => wait.WaitType == WaitType.WaitForCompletion && ServiceOf(wait.Resource) == resource);
+
+    public JsonObject DependenciesOf(IResource resource)
+    {
+        var dependencies = new JsonObject();
+        foreach (var waits in resource.Annotations.OfType<WaitAnnotation>().Where(wait => wait.Resource is not ParameterResource).GroupBy(wait => ServiceOf(wait.Resource)))
+        {
+            if (waits.Key is not { } other)
+            {
+                project.Warnings.Add($"{resource.Name} does not wait for {string.Join(", ", waits.Select(wait => wait.Resource.Name))}, which the swarm does not run");
+                continue;
+            }
+
+            dependencies[ServiceEndpoints.NameOf(other)] = new JsonObject { ["condition"] = ConditionOf(resource, other, [.. waits]) };
+        }
+
+        return dependencies;
+    }
+
+    private string ConditionOf(IResource resource, IResource other, List<WaitAnnotation> waits)
+    {
+        if (waits.Find(wait => wait.WaitType == WaitType.WaitForCompletion) is { } completion)
+        {
+            return completion.ExitCode == 0 ? "service_completed_successfully" : throw new DistributedApplicationException($"{resource.Name}: a swarm can only wait for {other.Name} to exit with 0");
+        }
+
+        var needsHealth = waits.Exists(wait => wait.WaitType == WaitType.WaitUntilHealthy);
+        if (needsHealth && HealthCommandOf(other) is null && other.HasAnnotationOfType<HealthCheckAnnotation>())
+        {
+            project.Warnings.Add($"{resource.Name} waits only until {other.Name} has started; give that a WithSwarmHealthCheck");
+        }
+
+        return needsHealth && HealthCommandOf(other) is not null ? "service_healthy" : "service_started";
+    }
+
+    // A database is waited for through its server.
+    private IResource? ServiceOf(IResource resource) => resources.Find(r => r.Name == resource.Name) ?? (resource is IResourceWithParent child ? ServiceOf(child.Parent) : null);
+}

@@ -1,0 +1,99 @@
+using Aspire.Hosting.Pipelines;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace SwarmOrleans.Hosting.Deploying;
+
+/// <summary>An environment's steps of <c>aspire publish</c>, <c>deploy</c> and <c>destroy</c>. Aspire builds the images into the local engine; its push steps, which need a registry, are not used.</summary>
+internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
+{
+    private (ComposeProject Project, string File)? _published;
+
+    private string PublishStep => $"publish-{environment.Name}";
+
+    private string DeployStep => $"deploy-{environment.Name}";
+
+    public IEnumerable<PipelineStep> Create() =>
+    [
+        new()
+        {
+            Name = $"prepare-{environment.Name}",
+            Action = PrepareAsync,
+            DependsOnSteps = [WellKnownPipelineSteps.ValidateComputeEnvironments],
+            RequiredBySteps = [WellKnownPipelineSteps.BeforeStart],
+        },
+        new() { Name = PublishStep, Description = "Writes the Compose project.", Action = PublishAsync, RequiredBySteps = [WellKnownPipelineSteps.Publish] },
+        new()
+        {
+            Name = DeployStep,
+            Description = "Pushes the images to the swarm, deploys the project and waits for it.",
+            Action = DeployAsync,
+            DependsOnSteps = [PublishStep, WellKnownPipelineSteps.DeployPrereq],
+            RequiredBySteps = [WellKnownPipelineSteps.Deploy],
+        },
+        new()
+        {
+            Name = $"destroy-{environment.Name}",
+            Description = "Removes the stack. Volumes and generated secrets are kept.",
+            Action = DestroyAsync,
+            DependsOnSteps = [WellKnownPipelineSteps.DestroyPrereq],
+            RequiredBySteps = [WellKnownPipelineSteps.Destroy],
+        },
+    ];
+
+    public void Configure(PipelineConfigurationContext context)
+    {
+        foreach (var resource in environment.ResourcesIn(context.Model))
+        {
+            context.GetSteps(resource, WellKnownPipelineTags.BuildCompute).RequiredBy(DeployStep).DependsOn(WellKnownPipelineSteps.DeployPrereq);
+        }
+    }
+
+    // Aspire runs this step twice, and allows one target for each resource.
+    private Task PrepareAsync(PipelineStepContext context)
+    {
+        foreach (var resource in environment.ResourcesIn(context.Model).Where(r => !r.Annotations.OfType<DeploymentTargetAnnotation>().Any(a => a.ComputeEnvironment == environment)))
+        {
+            resource.Annotations.Add(new DeploymentTargetAnnotation(environment) { ComputeEnvironment = environment });
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private async Task PublishAsync(PipelineStepContext context)
+    {
+        var output = context.Services.GetRequiredService<IPipelineOutputService>();
+        var directory = Path.GetFullPath(context.Model.Resources.OfType<IComputeEnvironmentResource>().Count() > 1 ? output.GetOutputDirectory(environment) : output.GetOutputDirectory());
+        var project = await ServiceWriter.WriteAsync(environment, context.Model, context.ExecutionContext, directory, context.CancellationToken);
+        _published = (project, Path.Combine(Directory.CreateDirectory(directory).FullName, "compose.yaml"));
+        await File.WriteAllTextAsync(_published.Value.File, project.ToString(), context.CancellationToken);
+        project.Warnings.ForEach(warning => context.Logger.LogWarning("{Warning}", warning));
+        context.Logger.LogInformation("Wrote {File}", _published.Value.File);
+    }
+
+    private async Task DeployAsync(PipelineStepContext context)
+    {
+        var (project, file) = _published!.Value;
+        var deployment = new SwarmDeployment(new SwarmctlProcess(environment, context.Logger, context.CancellationToken), project, context.Logger);
+        var urls = await deployment.RunAsync(file, context.CancellationToken);
+        context.Summary.Add("Stack", project.Name);
+        foreach (var (service, url) in urls)
+        {
+            context.Logger.LogInformation("{Service}: {Url}", service, url);
+            context.Summary.Add(service, url);
+        }
+    }
+
+    private async Task DestroyAsync(PipelineStepContext context)
+    {
+        var stack = environment.RequireStackName();
+        if (!context.Services.GetRequiredService<IOptions<PipelineOptions>>().Value.SkipConfirmation)
+        {
+            throw new DistributedApplicationException($"this removes stack {stack} from the swarm; confirm it with --yes");
+        }
+
+        await new SwarmctlProcess(environment, context.Logger, context.CancellationToken).RunAsync(["compose", "-p", stack, "down"]);
+        context.Summary.Add("Stack", $"{stack} was removed; its volumes, images and generated secrets are kept");
+    }
+}
