@@ -60,13 +60,13 @@ stop_host() {
   rm -f "$lab/host$1.pid"
 }
 
-# start_engine HOST [FLAGS...]
+# start_engine HOST [FLAGS...]. ENGINE_FLAG is one more for all engines.
 start_engine() {
   local directory=$lab/engine$1
   mkdir -p "$directory"
   echo '{}' > "$directory/none.json"
   detach "$1" "$directory/pid" "$directory/log" dockerd --data-root "$directory/data" --config-file "$directory/none.json" \
-    -H "unix://$directory/socket" -H unix:///var/run/docker.sock --cgroup-parent "/$machines-$1" "${@:2}"
+    -H "unix://$directory/socket" -H unix:///var/run/docker.sock --cgroup-parent "/$machines-$1" ${ENGINE_FLAG:+"$ENGINE_FLAG"} "${@:2}"
   until_true 120 "engine $1 answers" engine "$1" version
 }
 
@@ -152,7 +152,7 @@ IMAGE
   tar -C "$root" -cf "$lab/image.tar" .
 }
 
-lab_up() {
+hosts_up() {
   mkdir -p "$lab"
   ip netns add $machines-switch
   ip -n $machines-switch link add bridge type bridge
@@ -174,6 +174,10 @@ lab_up() {
     engine "$host" import --change 'CMD ["/bin/serve"]' "$lab/image.tar" "$image" > /dev/null
     engine "$host" import --change 'ENTRYPOINT ["/bin/serve"]' --change 'ENV PORTS="80 3000 8080 9090 9093 9094"' "$lab/image.tar" any:1 > /dev/null
   done
+}
+
+lab_up() {
+  hosts_up
   start_agent 0
   until_true 60 "the manager is ready" ready 1
   local token; token=$(swarm cluster inspect default --output json | grep -o '"worker": *"[^"]*"' | cut -d'"' -f4)
@@ -185,13 +189,13 @@ ready() { [ "$(swarm node ls | grep -c ' READY ')" -ge "$1" ]; }
 
 lab_down() {
   for host in 0 1 2; do end "$lab/agent$host.pid" KILL; done
-  for host in 0 1 2; do
+  for host in 0 1 2 $user; do
     engine "$host" ps -aq 2> /dev/null | xargs -r docker -H "unix://$lab/engine$host/socket" rm -f > /dev/null 2>&1 || true
     end "$lab/engine$host/pid"
   done
   for each in 0 1 2 $user switch; do stop_host "$each"; ip netns del "$machines-$each" 2> /dev/null || true; done
   awk -v lab="$lab/" 'index($2, lab) == 1 { print $2 }' /proc/self/mounts | sort -r | xargs -r umount 2> /dev/null || true
-  find /sys/fs/cgroup -depth -type d -path "*/$machines-[012]*" -exec rmdir {} \; 2> /dev/null || true
+  find /sys/fs/cgroup -depth -type d -path "*/$machines-[0-3]*" -exec rmdir {} \; 2> /dev/null || true
   rm -rf "$lab"
 }
 
