@@ -75,12 +75,15 @@ part_archives() {
   is "new content under the same tag is deployed" "$(ctl stack deploy -q -c "$lab/stack.yml" short)" "*Changed service short_app*"
   ctl stack rm short > /dev/null
 
+  # A partial layer is on one manager, and on a busy machine another may answer first.
+  ctl context create first --login "$lab/login" "$(address 0)" > /dev/null
   make_random large:1 300
-  nsenter -t "$(cat "$lab/host$user.pid")" -m -n "$programs/Cli/$build/swarmctl" image push large:1 > /dev/null 2>&1 &
+  nsenter -t "$(cat "$lab/host$user.pid")" -m -n "$programs/Cli/$build/swarmctl" --context first image push large:1 > /dev/null 2>&1 &
   pid=$!
   until [ "$(du -smc "$lab"/node?/images/uploads | awk 'END { print $1 }')" -gt 30 ]; do kill -0 $pid; sleep 0.05; done
   kill -KILL $pid
-  is "an interrupted push resumes" "$(ctl image push large:1 | tee /dev/stderr)" "*resuming after*Pushed large:1: sent [0-9]*MiB of 3*"
+  is "an interrupted push resumes" "$(ctl --context first image push large:1 | tee /dev/stderr)" "*resuming after*Pushed large:1: sent [0-9]*MiB of 3*"
+  ctl context rm first > /dev/null
   ctl image rm large:1 > /dev/null
   for host in 0 1 2; do until_true 90 "h$host has deleted its layer" fails prints . blobs $host -size +200M; done
 
