@@ -22,6 +22,11 @@ internal static class LeaveCommand
                 var (directory, kind) = (result.GetValue(stateDirectory)!, result.GetValue(executor));
                 var ended = await LeaveAsync(directory, result.GetValue(force), kind, result.GetValue(engine)!, cancellationToken);
                 await output.WriteLineAsync($"Node left the cluster; {ended} of its tasks were stopped. It is listed as DOWN until you run swarmctl node remove on a manager.");
+                if (StateDirectory.ImageDirectoryOf(directory) is var images && Directory.Exists(images))
+                {
+                    await output.WriteLineAsync($"Image layers were kept for a restore; delete {images} if you do not need them.");
+                }
+
                 return 0;
             }
             catch (Exception e) when (OperatorErrors.Includes(e))

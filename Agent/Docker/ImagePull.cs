@@ -26,11 +26,12 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     /// <summary>Enables the image store, and records pulls for the clean-up.</summary>
     public void Use(IImageSource source, PulledImages pulled, TimeProvider time) => _node = (new StorePull(client, source), pulled, time);
 
-    /// <summary>Pulls for a task that is about to start. By default, that task then does not ask the registry again while its predecessor is down.</summary>
+    /// <summary>Pulls for a task that is about to start. That task then does not ask the registry again while its predecessor is down.</summary>
     public async Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
+        _prefetched.TryRemove(spec.Image, out _);
         await RunAsync(spec, cancellationToken);
-        if (_node is var (_, _, time) && spec.PullPolicy == PullPolicy.Default && !IsFixed(spec.Image))
+        if (_node is var (_, _, time) && spec.PullPolicy is PullPolicy.Default or PullPolicy.Always && !IsFixed(spec.Image))
         {
             _prefetched[spec.Image] = time.GetTimestamp();
         }
@@ -79,8 +80,9 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         }
     }
 
-    private bool PrefersLocal(ContainerSpec spec) => spec.PullPolicy != PullPolicy.Default ? spec.PullPolicy != PullPolicy.Always
-        : Environment.GetEnvironmentVariable(OfflineVariable) == "1" || (_prefetched.TryRemove(spec.Image, out var at) && _node?.Time.GetElapsedTime(at) < PrefetchLifetime);
+    private bool PrefersLocal(ContainerSpec spec) => spec.PullPolicy is not (PullPolicy.Default or PullPolicy.Always)
+        || (spec.PullPolicy == PullPolicy.Default && Environment.GetEnvironmentVariable(OfflineVariable) == "1")
+        || (_prefetched.TryRemove(spec.Image, out var at) && _node?.Time.GetElapsedTime(at) < PrefetchLifetime);
 
     private async Task PullAsync(ContainerSpec spec, bool hasCopy, CancellationToken cancellationToken)
     {

@@ -7,6 +7,7 @@ namespace SwarmOrleans.Agent;
 internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
 {
     private const int MaxError = 2048;
+    private const int MaxAttempts = 12;
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
     private readonly AsyncSignal _changed = new();
@@ -56,7 +57,7 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
     // Null if it was cancelled.
     private async Task<string?> PullAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
-        while (true)
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
@@ -67,7 +68,7 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
             catch (Exception e)
 #pragma warning restore CA1031
             {
-                if (!cancellationToken.IsCancellationRequested && e is not TaskException { IsTemporary: true })
+                if (!cancellationToken.IsCancellationRequested && (e is not TaskException { IsTemporary: true } || attempt == MaxAttempts))
                 {
                     return e.Message.Length > MaxError ? e.Message[..MaxError] : e.Message;
                 }

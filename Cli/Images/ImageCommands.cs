@@ -28,7 +28,7 @@ internal static class ImageCommands
             var pusher = new ImagePusher(globals, result);
             var response = file is null
                 ? await pusher.PushLocalAsync(
-                    local!, await LocalDocker.FindAsync(local!, cancellationToken) ?? throw new CommandException($"the local engine has no image {local}"), target ?? TargetOf("IMAGE", local), cancellationToken)
+                    local!, await LocalDocker.FindAsync(local!, null, cancellationToken) ?? throw new CommandException($"the local engine has no image {local}"), target ?? TargetOf("IMAGE", local), cancellationToken)
                 : await ImagePusher.ReadAsync(
                     file == "-" ? "the archive" : file,
                     () => ArchiveFiles.OpenAsync(file == "-" ? globals.OpenInput() : File.OpenRead(file), cancellationToken),

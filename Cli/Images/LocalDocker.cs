@@ -8,11 +8,17 @@ namespace SwarmOrleans.Cli.Images;
 /// <param name="progress">Gets the standard output of builds.</param>
 internal sealed class LocalDocker(TextWriter progress)
 {
-    /// <summary>The image's id; null if the engine does not have it.</summary>
-    public static async Task<string?> FindAsync(string image, CancellationToken cancellationToken)
+    /// <summary>The image's id; null if the engine does not have it, or not for this platform.</summary>
+    public static async Task<string?> FindAsync(string image, string? platform, CancellationToken cancellationToken)
     {
-        var (isOk, output, error) = await RunAsync(["image", "inspect", "--format={{.Id}}", "--", image], ReadTextAsync, cancellationToken);
-        return isOk ? output.Trim() : error.Contains("no such image", StringComparison.OrdinalIgnoreCase) ? null : throw new CommandException($"docker image inspect {image}: {error}");
+        var (isOk, output, error) = await RunAsync(["image", "inspect", "--format={{.Id}} {{.Architecture}}", "--", image], ReadTextAsync, cancellationToken);
+        if (isOk)
+        {
+            var fields = output.Trim().Split(' ');
+            return platform?.Split('/').Contains(fields[^1]) == false ? null : fields[0];
+        }
+
+        return error.Contains("no such image", StringComparison.OrdinalIgnoreCase) ? null : throw new CommandException($"docker image inspect {image}: {error}");
     }
 
     /// <summary>The engine's error; null after a success.</summary>

@@ -90,6 +90,8 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
         }
     }
 
+    public void DeleteUploadsIdleFor(TimeSpan idle) => directory.DeleteUploadsBefore(time.GetUtcNow() - idle);
+
     public string NameOf(string managerId) => store.Current.Find<Node>(managerId)?.Description?.Hostname ?? managerId;
 
     private async Task<Inventory> ListAsync(Manager manager, CancellationToken cancellationToken)

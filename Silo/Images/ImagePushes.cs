@@ -16,6 +16,7 @@ namespace SwarmOrleans.Silo.Images;
 internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageCatalog catalog, CancellationToken lifetime)
 {
     private const string QuotaKey = "quota";
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(2);
 
     private readonly BlobDirectory _directory = replica.Directory;
 
@@ -29,7 +30,7 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
         var response = new PreparePushResponse { PartSize = BlobDirectory.PartSize };
         await replica.Gate.RunAsync(QuotaKey, async () =>
         {
-            RequireQuota(view, lacking);
+            MakeRoom(view, lacking);
             foreach (var blob in lacking.Where(blob => !holders.Any(holder => holder.Has(blob))))
             {
                 await OnBlobAsync(blob, () => response.Uploads.Add(new PreparePushResponse.Types.Upload { Blob = blob, Written = ByteString.CopyFrom(_directory.BeginUpload(blob)) }), cancellationToken);
@@ -95,6 +96,20 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
             return Task.CompletedTask;
         },
         cancellationToken);
+
+    // Abandoned uploads are kept for resuming only while nothing else needs their room.
+    private void MakeRoom(StoreView view, List<ImageBlob> lacking)
+    {
+        try
+        {
+            RequireQuota(view, lacking);
+        }
+        catch (UseCaseException)
+        {
+            replica.DeleteUploadsIdleFor(AbandonedAfter);
+            RequireQuota(view, lacking);
+        }
+    }
 
     // Images count even if this manager has yet to copy them. Files that only await deletion do not.
     private void RequireQuota(StoreView view, List<ImageBlob> lacking)

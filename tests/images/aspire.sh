@@ -39,7 +39,7 @@ new_machine() {
 
 aspire() {
   on "$user" env -C "$machine/guestbook/Guestbook.AppHost" -u DOCKER_API_VERSION HOME="$machine/home" NuGetAudit=false ContainerBaseImage=$registry/runtime:10 \
-    timeout 1500 "$lab/tools/aspire" "$@" --non-interactive 2>&1 | tee -a "$lab/aspire.log"
+    DOTNET_CONTAINER_INSECURE_REGISTRIES=$registry NO_COLOR=1 timeout 1500 "$lab/tools/aspire" "$@" --non-interactive 2>&1 | tee -a "$lab/aspire.log"
 }
 
 web() { on "$user" curl -sS --noproxy '*' -m 20 --cacert "$lab/root.pem" --resolve "web.guestbook.internal:443:$(address "$1")" https://web.guestbook.internal/ "${@:2}"; }

@@ -31,7 +31,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
     private async Task<string> PlanAsync(ImageBuild build, CancellationToken cancellationToken)
     {
-        var id = await LocalDocker.FindAsync(build.Image, cancellationToken);
+        var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
         var builds = build.MustBuild(id is not null, Rebuilds);
         if (!builds && await new ImagePusher(globals, result).FindAsync(build.Image, id!, build.Target, cancellationToken) is { } pushed)
         {
@@ -44,7 +44,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
     private async Task<string> PushAsync(ImageBuild build, CancellationToken cancellationToken)
     {
-        var id = await LocalDocker.FindAsync(build.Image, cancellationToken);
+        var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
         if (build.TriesPull(id is not null, Rebuilds))
         {
             await globals.Error.WriteLineAsync($"Pulling {build.Image}");
@@ -53,14 +53,14 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
                 await globals.Error.WriteLineAsync($"Cannot pull {build.Image}: {error}");
             }
 
-            id = await LocalDocker.FindAsync(build.Image, cancellationToken);
+            id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
         }
 
         if (build.MustBuild(id is not null, Rebuilds))
         {
             await globals.Error.WriteLineAsync($"Building {build.Service}");
             await new LocalDocker(globals.Error).BuildAsync(build, cancellationToken);
-            id = await LocalDocker.FindAsync(build.Image, cancellationToken) ?? throw new CommandException($"the build of service {build.Service} has not loaded {build.Image} into the local engine");
+            id = await LocalDocker.FindAsync(build.Image, null, cancellationToken) ?? throw new CommandException($"the build of service {build.Service} has not loaded {build.Image} into the local engine");
         }
         else
         {

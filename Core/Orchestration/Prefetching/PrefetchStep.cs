@@ -1,38 +1,53 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Contracts.Constraints;
 
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>In a stop-first update, has the node of a running task pull the new image before that task stops (UPD-20).</summary>
 internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
 {
+    private bool? _hasNoNode;
+
     private TaskSpec Next => work.Service.Spec.Task;
 
     private NodeFit Fit => field ??= new NodeFit(work);
 
-    /// <summary>Withdraws the requests for images that the service no longer names.</summary>
+    /// <summary>Withdraws the requests that no longer precede a replacement.</summary>
     public static void DropStale(Workspace work)
     {
         foreach (var task in work.Tasks)
         {
-            if (task.Prefetch is { } request && task.IsWanted() && request.Image != work.Service.Spec.Task?.Container?.Image)
+            if (task.Prefetch is { } request && task.IsWanted() && (request.Image != work.Service.Spec.Task?.Container?.Image || !work.IsDirty(task)))
             {
                 work.Edit(task).Prefetch = null;
             }
         }
     }
 
+    /// <summary>Withdraws all requests, so that a resumed update does not read an earlier failure as its own.</summary>
+    public static void DropAll(Workspace work)
+    {
+        foreach (var task in work.Tasks.Where(task => task.Prefetch is not null && task.IsWanted()).ToList())
+        {
+            work.Edit(task).Prefetch = null;
+        }
+    }
+
+    /// <summary>The task runs an earlier image, and no node could run its replacement with an image of the store.</summary>
+    public bool IsIrreplaceable(SwarmTask task) =>
+        SwarmImage.IsNamedBy(Next?.Container?.Image) && IsRunning(task) && task.Spec.Container?.Image != Next!.Container!.Image
+        && (_hasNoNode ??= !work.Nodes.Any(node => !TaskFacts.IsInvalid(node) && Fit.MatchesPlacement(node) && Fit.IsEquipped(node)));
+
     /// <summary>Requests the pull if the slot needs one, and tells how far it is.</summary>
     public Prefetch Advance(SlotView slot)
     {
+        if (Array.Find(slot.Updatable, IsIrreplaceable) is { } last)
+        {
+            return new Prefetch(PrefetchState.Unrunnable, last.Id, Error: DescribeNoNode());
+        }
+
         if (TaskToProtect(slot) is not { } task || work.NodeOf(task) is not { } node)
         {
             return default;
-        }
-
-        if (!Fit.MatchesPlacement(node) && SwarmImage.IsNamedBy(Next.Container.Image) && Next.Placement?.Platforms is [var platform] && !work.Nodes.Any(PlatformSet.Of(Next).Matches))
-        {
-            return new Prefetch(PrefetchState.Unrunnable, task.Id, Error: $"no node has the platform {platform.Os}/{platform.Architecture} of image {Next.Container.Image}");
         }
 
         return TaskFacts.IsOpen(node) && NodeCapabilities.ImagePrefetch.IsSupportedBy(node) && !node.Description.RunsProcesses()
@@ -41,9 +56,19 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             : default;
     }
 
+    private static bool IsRunning(SwarmTask task) => task.IsWanted() && task.Observed() == TaskState.Running;
+
+    private string DescribeNoNode() => work.Nodes.FirstOrDefault(node => !TaskFacts.IsInvalid(node) && Fit.MatchesPlacement(node)) is { } node
+        ? $"no node can run image {Next.Container.Image}; node {node.DisplayName()}: {Fit.MissingFeature(node)}"
+        : $"no node has the platform {string.Join(" or ", Next.Placement?.Platforms.Select(p => $"{p.Os}/{p.Architecture}") ?? [])} of image {Next.Container.Image}, is available and meets the constraints";
+
+    // A forced update is how users roll out a tag that has moved.
+    private bool MayChangeImage(SwarmTask task) => task.Spec.Container?.Image != Next.Container.Image
+        || (task.Spec.ForceUpdate != Next.ForceUpdate && Next.Container.PullPolicy != ContainerSpec.Types.PullPolicy.Missing && ImageReference.TryParse(Next.Container.Image)?.IsPinned == false);
+
     private SwarmTask? TaskToProtect(SlotView slot) =>
-        config.Order != UpdateConfig.Types.UpdateOrder.StartFirst && Next?.Container is { PullPolicy: not ContainerSpec.Types.PullPolicy.Never } container
-        && slot.Updatable is [var only] && work.Find(only.Id) is { } task && task.IsWanted() && task.Observed() == TaskState.Running && task.Spec.Container?.Image != container.Image
+        config.Order != UpdateConfig.Types.UpdateOrder.StartFirst && Next?.Container is { PullPolicy: not ContainerSpec.Types.PullPolicy.Never }
+        && slot.Updatable is [var only] && work.Find(only.Id) is { } task && IsRunning(task) && MayChangeImage(task)
             ? task
             : null;
 
@@ -68,10 +93,11 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             error = $"image {request.Image} was not pulled within the progress deadline";
         }
 
+        // A forced update is also how users rebalance, so its tasks prefer no node.
         work.Edit(task).Prefetch = null;
         return error.Length > 0
             ? new Prefetch(PrefetchState.Failed, task.Id, Error: $"node {node.DisplayName()}: {error}")
-            : new Prefetch(PrefetchState.Done, task.Id, SpreadsAlike(task.Spec.Placement) ? node.Id : "");
+            : new Prefetch(PrefetchState.Done, task.Id, task.Spec.ForceUpdate == Next.ForceUpdate && SpreadsAlike(task.Spec.Placement) ? node.Id : "");
     }
 
     // The answer to an earlier request must not pass for this one's.

@@ -12,10 +12,17 @@ internal static class GlobalStep
     {
         NodeTasks.RemoveOfGoneNodes(work);
         var fit = new NodeFit(work);
+        var prefetch = new PrefetchStep(work, UpdateStep.ConfigOf(work.Service));
+        var kept = new HashSet<string>(StringComparer.Ordinal);
         foreach (var task in work.Tasks)
         {
             var node = work.NodeOf(task);
-            if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.MatchesPlacement(node!) || IsOver(work, task, node!, fit)))
+            if (!TaskFacts.IsInvalid(node) && prefetch.IsIrreplaceable(task))
+            {
+                // The update fails at this slot, instead of leaving the service without a task (UPD-20).
+                kept.Add(task.NodeId);
+            }
+            else if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.MatchesPlacement(node!) || IsOver(work, task, node!, fit)))
             {
                 // What never reached its node is no past of the slot: the node gets another when it is open again, whatever the restart policy says.
                 work.SetDesired(task, task.Observed() < TaskState.Assigned ? TaskState.Remove : TaskState.Shutdown);
@@ -25,7 +32,7 @@ internal static class GlobalStep
         RestartStep.Run(work);
         OverlapStep.Run(work);
         var open = NodeTasks.OpenNodes(work);
-        var slots = SlotView.Of(work).FindAll(s => open.Contains(s.Key));
+        var slots = SlotView.Of(work).FindAll(s => open.Contains(s.Key) || kept.Contains(s.Key.NodeId));
         UpdateStep.Run(work, slots);
         foreach (var key in open.Except(slots.Select(s => s.Key)))
         {

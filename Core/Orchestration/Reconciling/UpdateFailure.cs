@@ -21,6 +21,7 @@ internal static class UpdateFailure
     {
         var isRollback = work.Service.UpdateStatus?.State == State.RollbackStarted;
         slots.RemoveWhere(s => s.PullError.Length > 0);
+        PrefetchStep.DropAll(work);
 
         // A resumed update does not count these failures again, and retries the pulls.
         foreach (var slot in slots.All.Where(s => s.Failed))

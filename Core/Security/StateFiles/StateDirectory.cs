@@ -36,8 +36,8 @@ public sealed partial class StateDirectory : IDisposable
     /// <summary>Directory of automatic backups. They outlive a demotion and leaving the cluster.</summary>
     public string BackupDirectory => System.IO.Path.Combine(Path, "backups");
 
-    /// <summary>Directory of the image store's blobs. They outlive a demotion, since they may be the last copies.</summary>
-    public string ImageDirectory => System.IO.Path.Combine(Path, "images");
+    /// <summary>Directory of the image store's blobs. They outlive a demotion and leaving the cluster, since they may be the last copies.</summary>
+    public string ImageDirectory => ImageDirectoryOf(Path);
 
     /// <summary>Directory of the worker's task database and its processes.</summary>
     public string WorkerDirectory => System.IO.Path.Combine(Path, "worker");
@@ -56,6 +56,9 @@ public sealed partial class StateDirectory : IDisposable
 
     /// <summary>The <see cref="RaftDirectory"/> of a state directory, without locking it.</summary>
     public static string RaftDirectoryOf(string path) => System.IO.Path.Combine(path, "raft");
+
+    /// <summary>The <see cref="ImageDirectory"/> of a state directory that is not open.</summary>
+    public static string ImageDirectoryOf(string path) => System.IO.Path.Combine(path, "images");
 
     /// <summary>The <see cref="ManagersFile"/> of a state directory, without locking it.</summary>
     public static string ManagersFileOf(string path) => System.IO.Path.Combine(path, "state.json");
@@ -229,7 +232,7 @@ public sealed partial class StateDirectory : IDisposable
         File.Delete(ManagersFile);
         File.Delete(MigratedFileOf(Path));
         DeleteLog();
-        foreach (var directory in new[] { WorkerDirectory, ImageDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
+        foreach (var directory in new[] { WorkerDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
         {
             Directory.Delete(directory, recursive: true);
         }

@@ -65,6 +65,19 @@ public sealed class BlobReplicationTests : IAsyncLifetime, IBlobPeers
         Assert.Equal("abc", Holders);
     }
 
+    [Fact]
+    public async Task AbandonedUpload_GivesUpItsShareOfTheQuota()
+    {
+        var abandoned = new PushImageRequest(Request) { Layers = { new ImageBlob { Digest = ImageManifest.DigestOf([1]), Size = ImageQuota.DefaultBytes - Blob.Size } } };
+        var next = new PushImageRequest(Request) { Layers = { new ImageBlob { Digest = ImageManifest.DigestOf([2]), Size = 1 } } };
+        await PushesOn("a").PrepareAsync(abandoned, Stop);
+        await Assert.ThrowsAsync<UseCaseException>(() => PushesOn("a").PrepareAsync(next, Stop));
+
+        _time.Advance(TimeSpan.FromMinutes(30));
+
+        Assert.Equal(2, (await PushesOn("a").PrepareAsync(next, Stop)).Uploads.Count);
+    }
+
     [Theory]
     [InlineData("a", "b")]
     [InlineData("b", "a")]

@@ -107,6 +107,48 @@ public sealed class PrefetchTests
         Assert.Equal("v1 v1", Images);
     }
 
+    [Theory]
+    [InlineData(FailureAction.Pause, State.Paused)]
+    [InlineData(FailureAction.Rollback, State.RollbackCompleted)]
+    public void StoredImageThatNoAgentCanRun_KeepsAGlobalServiceRunning(FailureAction action, State expected)
+    {
+        var world = new ServiceWorld(configure: spec => (spec.Global, spec.Update) = (new GlobalService(), new UpdateConfig { Parallelism = 1, FailureAction = action }));
+        world.Settle();
+        world.Update(spec => spec.Task.Container.Image = SwarmImage.Prefix + "v2");
+        world.Settle();
+
+        Assert.Equal(expected, world.Service!.UpdateStatus.State);
+        Assert.Equal(["v1", "v1"], world.Wanted.Select(task => task.Spec.Container.Image));
+    }
+
+    [Fact]
+    public void ResumedUpdate_DoesNotReadEarlierFailures()
+    {
+        Update(spec => spec.Update.Parallelism = 2);
+        var requests = _world.Tasks.Select(task => task.Prefetch.RequestedAt).ToList();
+        foreach (var (index, request) in requests.Index())
+        {
+            (_world.Tasks[index].Status.PrefetchedFor, _world.Tasks[index].Status.PrefetchError) = (request, "denied");
+            _world.Settle();
+        }
+
+        _world.Put(Rollouts.Resume(_world.Service!));
+        _world.Settle();
+
+        Assert.Equal((State.Updating, 2), (_world.Service!.UpdateStatus.State, _world.Tasks.Count(task => task.Prefetch is not null)));
+    }
+
+    [Fact]
+    public void ForcedUpdate_PullsAMutableTag_AndPrefersNoNode()
+    {
+        Update(spec => (spec.Task.Container.Image, spec.Task.ForceUpdate) = ("v1", 1));
+        var old = Pulling;
+        Answer("");
+
+        Assert.NotEqual(old.Id, _world.Running[0].Id);
+        Assert.Empty(_world.Running[0].PreferredNodeId);
+    }
+
     [Fact]
     public void AgentThatCannotPrefetch_IsUpdatedWithout()
     {
