@@ -5,8 +5,8 @@ namespace SwarmOrleans.Tests.Unit.House;
 /// <summary>Compares the paths, types and tests that pages name with those of a source tree. Pure.</summary>
 internal sealed partial class NamedInDocs
 {
-    // Types of .NET, and fields of Docker's API.
-    private static readonly string[] Foreign = ["TimeProvider", "SslStream", "ConfigOnly"];
+    // Types of .NET, fields of Docker's API, and methods of Aspire.
+    private static readonly string[] Foreign = ["TimeProvider", "SslStream", "ConfigOnly", "AddDatabase", "WaitFor", "WaitForCompletion", "WithReference", "WithReplicas"];
 
     private readonly HashSet<string> _paths = [];
     private readonly HashSet<string> _projectPaths = [];
