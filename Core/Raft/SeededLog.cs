@@ -2,6 +2,7 @@ using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using SwarmOrleans.Raft.Engine;
 using SwarmOrleans.Raft.Snapshots;
+using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Raft;
@@ -23,5 +24,17 @@ public static class SeededLog
         IClusterConfigurationStorage<EndPoint> storage = members;
         var configuration = await storage.LoadConfigurationAsync(cancellationToken);
         await storage.SaveConfigurationAsync(configuration.Add(self), state.Index, cancellationToken);
+    }
+
+    /// <summary>Reads the state back from a directory that no manager has started with yet.</summary>
+    /// <exception cref="InvalidDataException">The snapshot is missing or damaged.</exception>
+    public static async Task<SwarmStore> ReadAsync(string directory, Keyring keyring, CancellationToken cancellationToken)
+    {
+        var files = new SnapshotFiles(new LogPaths(directory).Snapshots);
+        var snapshot = files.LoadCurrent() ?? throw new InvalidDataException($"{directory} has no snapshot");
+        var store = new SwarmStore(new SwarmStoreOptions { ManagerId = "", BootId = "", Keyring = keyring });
+        await using var stream = files.Open(snapshot.Index, snapshot.Term);
+        store.Install(await store.PrepareAsync(snapshot.Index, stream, cancellationToken));
+        return store;
     }
 }

@@ -72,7 +72,7 @@ internal sealed class SwarmImport : IAsyncDisposable
         Discard(stateDirectory);
         await RestoredCluster.StageAsync(stateDirectory, address, _store, _identity.CertificatePem, _identity.KeyPem, cancellationToken);
         var staged = Path.Combine(stateDirectory, RestoredCluster.Folder);
-        await using var read = await StoppedLog.Open(Security.StateDirectory.RaftDirectoryOf(staged)).LoadSnapshotAsync(_store.Keyring, cancellationToken);
+        await using var read = await SeededLog.ReadAsync(Security.StateDirectory.RaftDirectoryOf(staged), _store.Keyring, cancellationToken);
         if (Enum.GetValues<ObjectKind>().SelectMany(View.All).FirstOrDefault(item => !item.Equals(read.Current.Find(item.Kind, item.Id))) is { } lost)
         {
             throw new MigrationException($"{staged}: {lost.Kind.ToString().ToLowerInvariant()} {lost.Id} was not stored as it was imported");

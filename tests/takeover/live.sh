@@ -1,0 +1,168 @@
+# shellcheck shell=bash disable=SC2154 # run.sh sets the variables.
+# Live takeovers and handbacks.
+
+checksums() { find "$(swarm_directory 0)/certificates" -type f -exec md5sum {} + | sort; ls "$lab/node0" 2>&1 || true; }
+
+# take_over MANAGERS
+take_over() {
+  local host before
+  before=$(checksums)
+  migrate 0 check
+  said 'service app_watcher: mounts docker.sock'
+  is "check names one service, and changes nothing" "$(grep -c '  - service ' "$lab/migrate.log") $([ "$(checksums)" = "$before" ] && echo same)" '1 same'
+  identity engine 0 > "$lab/identity"
+  inspected engine 0 > "$lab/services"
+  remember
+  migrate 0 from-docker
+  echo "  the control API was unavailable for at most $(seconds_between Freezing 'Waiting for the nodes') s"
+  for ((host = 1; host < $1; host++)); do
+    said "swarmd migrate join --join-addr $(address 0):2377 --join-token $(join_token manager)"
+    cp "$lab/migrate.log" "$lab/takeover.log"
+    add_swarmd "$host" manager
+    cp "$lab/takeover.log" "$lab/migrate.log"
+  done
+  taken_over "$1"
+}
+
+taken_over() {
+  local host
+  until_true 60 "swarmd has $1 managers" managers "$1" api 0
+  for ((host = 0; host < $1; host++)); do until_true 120 "docker.sock has the swarm's API on h$host" watches "$host"; done
+  until_true 60 "the services run" settled api 0
+  kept "after the takeover" app_watcher
+  is "the service with docker.sock has restarted once on each manager" "$(api 0 service ps -q app_watcher | wc -l)" $((2 * $1))
+  diff "$lab/identity" <(identity api 0)
+  diff <(jq -S . "$lab/services") <(inspected api 0 | jq -S .)
+  echo "  ids, tokens, root CA and service specs are unchanged"
+  has_given_up api 0
+  [ ! -s "$lab/key" ] || is "autolock has the same key" "$(api 0 swarm unlock-key -q)" "$(cat "$lab/key")"
+}
+
+redeploy() {
+  remember
+  deploy api 0
+  swarm stack deploy --detach --resolve-image never -c "$here/stack.yml" app > /dev/null
+  sleep 5
+  kept "after redeploying the stack with docker and swarmctl"
+  api 0 node update --label-add checked=yes h0 > /dev/null
+}
+
+add_service() {
+  echo added-later | api 0 secret create later - > /dev/null
+  api 0 network create -d overlay later > /dev/null
+  create api 0 later --secret later --secret password --network later --network shop --endpoint-mode dnsrr --update-monitor 1s --label swarmorleans.rebalance=true any:1
+  until_true 120 "a new service runs" settled api 0
+}
+
+later_tasks() { local host; for host in "${hosts[@]}"; do engine "$host" ps -q -f name=later | xargs -r -I{} docker -H "unix://$lab/engine$host/socket" exec {} sh -c "$1"; done | xargs; }
+is_updated() { [ "$(engine 0 service inspect -f '{{.UpdateStatus.State}}' later)" = completed ]; }
+
+# handed_back MANAGERS [HOST]
+handed_back() {
+  local host
+  until_true 60 "Docker has $1 managers" managers "$1" engine 0
+  for ((host = 0; host < $1; host++)); do until_true 120 "docker.sock has the swarm's API on h$host" watches "$host"; done
+  until_true 60 "the services run" settled engine 0
+  kept "after the handback" app_watcher
+  has_given_up engine 0
+  is "no secret is on a disk unencrypted" "$(grep -rlE 'added-late[r]|swordfis[h]' "$lab"/node? "$lab"/engine?/data/swarm/{raft,certificates} 2> /dev/null; find "$lab"/engine?/data/swarm/raft -name '*-v3' 2> /dev/null)" ''
+  [ ! -s "$lab/key" ] || is "autolock is on" "$(engine 0 info -f '{{.Swarm.Cluster.Spec.EncryptionConfig.AutoLockManagers}}')" true
+}
+
+use_under_docker() {
+  engine 0 service scale --detach later=2 > /dev/null
+  engine 0 service update --detach --no-resolve-image --env-add ROUND=2 later > /dev/null
+  until_true 120 "Docker has scaled and updated the new service" is_updated
+  until_true 60 "the services run" settled engine 0
+  # shellcheck disable=SC2016 # The container's shell expands it.
+  is "its tasks have both secrets" "$(later_tasks 'echo $ROUND; cat /run/secrets/*')" '2 added-later swordfish 2 added-later swordfish'
+}
+
+# there_and_back NODES MANAGERS [FLAGS OF INIT...]
+there_and_back() {
+  form "$@"
+  fill
+  start_traffic
+  take_over "$2"
+  redeploy
+  add_service
+  remember
+  migrate 0 to-docker
+  said 'Docker lacks rebalance, which is dropped from later'
+  handed_back "$2"
+  stop_traffic
+  use_under_docker
+}
+
+part_single() { there_and_back 1 1; }
+part_three() { there_and_back 3 3; }
+part_locked() {
+  there_and_back 3 1 --autolock
+  is "Docker has the same unlock key" "$(engine 0 swarm unlock-key -q)" "$(cat "$lab/key")"
+}
+
+recorded() { jq -r .Step "$lab/node$1/migration.json" 2> /dev/null || true; }
+
+# kill_after HOST COMMAND STEP: runs the command, and kills it as soon as it has recorded the step.
+kill_after() {
+  arguments "$1" "$2"
+  # shellcheck disable=SC2016 # Perl expands these.
+  perl -e 'my ($file, $step, @line) = @ARGV; my $pid = fork or exec @line;
+    until (waitpid($pid, 1)) { if (open(my $f, $file)) { if (<$f> =~ /"$step"/) { kill 9, $pid; waitpid($pid, 0); exit } } select(undef, undef, undef, 0.001) } exit 1' \
+    "$lab/node$1/migration.json" "$3" "${line[@]}" > "$lab/killed.log" 2>&1 < /dev/null || { cat "$lab/killed.log"; echo "FAILED: the command ended before step $3"; return 1; }
+  is "killed after step $3" "$(recorded "$1")" "$3"
+}
+
+part_crash() {
+  local step
+  form 3 3 --autolock
+  fill
+  start_traffic
+  identity engine 0 > "$lab/identity"
+  inspected engine 0 > "$lab/services"
+  remember
+  for step in Saved ConstraintsReplaced ManagersDemoted TrialPassed Unlocked CertificateReplaced Frozen; do kill_after 0 from-docker $step; done
+  refused 'the point of no return has passed' 0 from-docker --undo
+  prints 'a migration is unfinished' on 0 "$swarmd" -d "$lab/node0"
+  for step in Imported Released; do kill_after 0 from-docker $step; done
+  # Longer than the engine waits for its worker's certificate.
+  sleep 40
+  kill_after 0 from-docker Started
+  migrate 0 from-docker
+  add_swarmd 1 manager
+  add_swarmd 2 manager
+  taken_over 3
+  add_service
+  remember
+  for step in Planned OthersDemoted Stopped HandedBack ManagersPromoted Locked; do kill_after 0 to-docker $step; done
+  migrate 0 to-docker
+  handed_back 3
+  stop_traffic
+  use_under_docker
+}
+
+# The handover's port is taken after every reversible step is done.
+part_undo() {
+  form 3 3 --autolock
+  fill
+  start_traffic
+  inspected engine 0 | jq -S 'map(.Spec)' > "$lab/services"
+  remember
+  kill_after 0 from-docker Unlocked
+  detach 0 "$lab/squatter.pid" /dev/null busybox httpd -f -h "$lab/image/www" -p "$(jq -r .PeerAddress "$lab/node0/migration.json")"
+  refused 'Docker manages the swarm as before' 0 from-docker
+  end "$lab/squatter.pid"
+  said "$(engine 0 swarm unlock-key -q | sed 's/+/[+]/g')"
+  engine 0 swarm unlock-key -q > "$lab/key"
+  managers 3 engine 0
+  diff "$lab/services" <(inspected engine 0 | jq -S 'map(.Spec)')
+  is "no label is left" "$(engine 0 node inspect -f '{{.Spec.Labels}}' h0 h1 h2 | xargs)" 'map\[\] map\[\] map\[disk:fast\]'
+  prints swarm-manager openssl x509 -noout -subject -in "$(swarm_directory 0)/certificates/swarm-node.crt"
+  kept "after a failure and its undo"
+  kill_after 0 from-docker ManagersDemoted
+  migrate 0 from-docker --undo
+  managers 3 engine 0
+  diff "$lab/services" <(inspected engine 0 | jq -S 'map(.Spec)')
+  kept "after --undo"
+  stop_traffic
+}
