@@ -26,6 +26,9 @@ internal sealed record JournalEntry
 
     /// <summary>Where the temporary Raft member of a takeover listens.</summary>
     public string PeerAddress { get; init; } = "";
+
+    /// <summary>What the operator is told at the end of a handback, when swarmd's state is gone.</summary>
+    public IReadOnlyList<string> Notices { get; init; } = [];
 }
 
 internal enum MigrationKind

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store.Applying;
 using SwarmOrleans.Store.Snapshots;
@@ -17,7 +18,8 @@ public static class SeededStore
         var draft = TableSet.Empty.Edit();
         foreach (var item in items.Where(i => i is not SwarmTask))
         {
-            draft.Put(item.Kind, item.Id, default, PackedObject.Holds(item.Kind) ? new StoredObject(PackedObject.Of(item)) : new StoredObject(item));
+            // Packing takes its argument apart.
+            draft.Put(item.Kind, item.Id, default, PackedObject.Holds(item.Kind) ? new StoredObject(PackedObject.Of(ObjectCodec.Parse(item.Kind, item.ToByteString()))) : new StoredObject(item));
             draft.Mark();
         }
 

@@ -21,9 +21,6 @@ internal sealed class DockerState
     /// <summary>The last log entry. No object has a higher version.</summary>
     public ulong Index { get; private set; }
 
-    /// <summary>The node id of the manager that wrote the files.</summary>
-    public string SelfId { get; private set; } = "";
-
     /// <summary>The members of the Raft group.</summary>
     public IReadOnlyCollection<RaftMember> Members => _members.Values;
 
@@ -53,8 +50,8 @@ internal sealed class DockerState
             state.Apply(entry, keys, position);
         }
 
-        (state.SelfId, state.TornWrite) = (log.Self?.NodeId ?? "", log.TornWrite);
-        return log.Self is not null && state.All<Cluster>().Any() ? state : throw new InvalidDataException($"{Path.Combine(files.Root, SwarmFiles.LogDirectory)} has no log of a swarm");
+        state.TornWrite = log.TornWrite;
+        return files.In(SwarmFiles.LogDirectory).Count > 0 && state.All<Cluster>().Any() ? state : throw new InvalidDataException($"{Path.Combine(files.Root, SwarmFiles.LogDirectory)} has no log of a swarm");
     }
 
     public IEnumerable<T> All<T>() => _objects.Values.OfType<T>();

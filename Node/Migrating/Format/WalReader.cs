@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
-using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.RaftPb;
 using Kind = SwarmOrleans.Contracts.RaftPb.WalRecord.Types.Kind;
 
@@ -20,9 +19,6 @@ internal sealed class WalReader
 
     /// <summary>The entries after the snapshot, without gaps. They go beyond the stored commit index, which lags on a running leader.</summary>
     public IReadOnlyList<(Entry Entry, FilePosition Position)> Entries => _entries;
-
-    /// <summary>The manager that wrote the log.</summary>
-    public RaftMember? Self { get; private set; }
 
     /// <summary>The last frame, if it was written only in part.</summary>
     public FilePosition? TornWrite { get; private set; }
@@ -53,7 +49,7 @@ internal sealed class WalReader
             var (record, end) = FrameAt(content, offset);
             if (record is null || (record.Kind != Kind.Checksum && record.Crc != Crc32C.Append(_crc ?? 0, record.Data.Span)))
             {
-                TornWrite = isLast && IsTorn(content, offset, end) ? position
+                TornWrite = isLast && offset > 0 && IsTorn(content, offset, end) ? position
                     : throw position.Error(end > content.Length ? "the frame is longer than the file" : record is null ? "the frame cannot be decoded" : "wrong checksum");
                 return;
             }
@@ -125,21 +121,26 @@ internal sealed class WalReader
         _crc = record.Crc;
         switch (record.Kind)
         {
-            case Kind.Metadata:
-                Self = position.Parse(() => RaftMember.Parser.ParseFrom(record.Data));
-                break;
             case Kind.HardState:
                 _committed = (position.Parse(() => HardState.Parser.ParseFrom(record.Data)).Commit, position);
                 break;
             case Kind.Entry:
                 Add(position.Parse(() => Entry.Parser.ParseFrom(record.Data)), position);
                 break;
+            case not (Kind.Metadata or Kind.Checksum or Kind.SnapshotMark):
+                throw position.Error($"unknown record type {(int)record.Kind}");
         }
     }
 
     // An index that comes again replaces that entry and all after it.
     private void Add(Entry entry, FilePosition position)
     {
+        // The checksum does not cover a record's type, and every real entry has an envelope.
+        if (!entry.HasData)
+        {
+            throw position.Error("the entry has no data");
+        }
+
         if (entry.Index > LastIndex + 1)
         {
             throw position.Error($"gap in the log: entry {entry.Index} follows entry {LastIndex}");

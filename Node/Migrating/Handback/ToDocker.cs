@@ -73,6 +73,9 @@ internal sealed class ToDocker(MigrationHost host)
         }
 
         report.Blockers.AddRange(new[] { await host.Service.FindProblemAsync(cancellationToken) }.OfType<string>());
+        var notices = new List<string>();
+        AddFor(notices, view.All<Node>().Where(n => !n.IsEngine() && n.Id != self.NodeId), names => $"On {names}, stop and disable swarmd, then run swarmd leave --force.");
+        notices.AddRange(_unlockKey is null || ExportedObjects.KeepsAutolock(view, engine.NodeId) ? [] : ["The unlock key has changed; docker swarm unlock-key shows it."]);
         Directory.Delete(LegacyLog.InMemory(engine.SwarmDirectory), recursive: true);
         return (report, new JournalEntry
         {
@@ -82,6 +85,7 @@ internal sealed class ToDocker(MigrationHost host)
             Address = address,
             SwarmDirectory = engine.SwarmDirectory,
             EngineNodeId = engine.NodeId,
+            Notices = notices,
         });
     }
 
@@ -93,12 +97,10 @@ internal sealed class ToDocker(MigrationHost host)
             await host.Service.StopAsync(cancellationToken);
             await host.UntilAsync("swarmd to stop", () => Task.FromResult(!host.IsRunning), cancellationToken);
         });
-        List<Node> agents = [];
         if (journal.Entry!.Step < MigrationStep.Locked)
         {
             await using var store = await ReadStoppedAsync(cancellationToken);
             await HandBackAsync(journal, entry, store.Current, cancellationToken);
-            agents = [.. store.Current.All<Node>().Where(n => !n.IsEngine() && n.Id != entry.NodeId)];
         }
 
         if (StateDirectory.PeerIn(host.StateDirectory) is not null)
@@ -108,11 +110,7 @@ internal sealed class ToDocker(MigrationHost host)
 
         journal.Finish();
         await host.Output.WriteLineAsync($"\nDocker manages swarm {entry.ClusterId} at {entry.Address}.");
-        if (agents.Count > 0)
-        {
-            await host.Output.WriteLineAsync($"On {Names(agents)}, stop and disable swarmd, then run swarmd leave --force.");
-        }
-
+        entry.Notices.ToList().ForEach(host.Output.WriteLine);
         if ((await host.EngineStatusAsync(cancellationToken)).State == "error")
         {
             await host.Output.WriteLineAsync(MigrateCommand.EngineErrorNotice);
