@@ -20,7 +20,10 @@ internal static partial class OwnContainer
         await InspectAsync(client, cancellationToken) is { } self ? MissingOptionsOf(self, directory) : [];
 
     /// <summary>Null outside a Docker container.</summary>
-    public static string? ReadId() => File.Exists("/.dockerenv") && Id().Match(File.ReadAllText("/proc/self/mountinfo")) is { Success: true } id ? id.Groups[1].Value : null;
+    public static string? ReadId() => File.Exists("/.dockerenv") ? IdIn(File.ReadAllText("/proc/self/mountinfo")) : null;
+
+    /// <summary>The container whose own files are among the mounts, or null.</summary>
+    internal static string? IdIn(string mountInfo) => Id().Match(mountInfo) is { Success: true } id ? id.Groups[1].Value : null;
 
     /// <summary>Null unless the agent runs in a container of this engine.</summary>
     public static async Task<ContainerInspectResponse?> InspectAsync(DockerClient client, CancellationToken cancellationToken) =>
@@ -49,7 +52,7 @@ internal static partial class OwnContainer
     private static bool Has(HostConfig? host, string capability) =>
         host is { Privileged: true } || host?.CapAdd?.Any(c => c == "ALL" || c == capability || c == "CAP_" + capability) == true;
 
-    // The engine gives each container files of its own, such as its resolv.conf.
-    [GeneratedRegex("/containers/([0-9a-f]{64})/")]
+    // The engine gives each container files of its own, such as its resolv.conf. Other containers' secrets are mounted under such paths too.
+    [GeneratedRegex("/containers/([0-9a-f]{64})/(?:resolv\\.conf|hostname|hosts)\\b")]
     private static partial Regex Id();
 }

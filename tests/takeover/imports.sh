@@ -5,7 +5,7 @@ damaged_copy() { rm -rf "$lab/damaged"; cp -a --sparse=always "$lab/backup" "$la
 flip_byte() { perl -e 'open(F, "+<", $ARGV[0]) or die; seek(F, $ARGV[1], 0); read(F, $b, 1); seek(F, $ARGV[1], 0); print F ~$b' "$@"; }
 refused_backup() { refused "$1" 0 check --from-backup "$lab/damaged"; }
 restore() { arguments 0 check; "${line[@]/#check/from-docker}" --yes --from-backup "$@"; }
-rehearsed() { docker -H "$(grep -o 'unix://[^ ]*/docker.sock$' "$lab/rehearsal.log")" "$@"; }
+rehearsed() { on 0 docker -H "$(grep -o 'unix://[^ ]*/docker.sock$' "$lab/rehearsal.log")" "$@"; }
 on_workers() { containers | grep -v '^h0 ' | grep -Ev 'app_db|app_watcher'; }
 
 refusals() {
@@ -25,6 +25,7 @@ refusals() {
 
 rehearse() {
   local pid
+  end "$lab/rehearsal.pid"
   remember
   : > "$lab/rehearsal.log"
   detach 0 "$lab/rehearsal.pid" "$lab/rehearsal.log" "$swarmd" migrate from-docker --from-backup "$lab/backup" --rehearse --unlock-key-file "$lab/key"

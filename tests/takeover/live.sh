@@ -96,6 +96,8 @@ there_and_back() {
 
 part_single() { there_and_back 1 1; }
 part_three() { there_and_back 3 3; }
+# On a follower that has joined, with a renewed certificate, which makes its manager offer no ALPN.
+part_follower() { founder=1 rotates=yes there_and_back 3 2; }
 part_locked() {
   there_and_back 3 1 --autolock
   is "Docker has the same unlock key" "$(engine 0 swarm unlock-key -q)" "$(cat "$lab/key")"

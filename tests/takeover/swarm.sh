@@ -69,18 +69,19 @@ reset() {
   echo 'a long passphrase' > "$lab/passphrase"
 }
 
-# form NODES MANAGERS [FLAGS OF INIT...]. Sets "hosts".
+# form NODES MANAGERS [FLAGS OF INIT...]: h0 is always a manager, and creates the swarm unless "founder" names another host. Sets "hosts".
 form() {
-  local host role
+  local host role first=${founder:-0}
   reset
   mapfile -t hosts < <(seq 0 $(($1 - 1)))
-  engine 0 swarm init --advertise-addr "$(address 0)" --default-addr-pool 10.20.0.0/16 --snapshot-interval 60 "${@:3}" > /dev/null
-  [[ ${*:3} != *--autolock* ]] || engine 0 swarm unlock-key -q > "$lab/key"
-  for host in "${hosts[@]:1}"; do
+  engine "$first" swarm init --advertise-addr "$(address "$first")" --default-addr-pool 10.20.0.0/16 --snapshot-interval 60 "${@:3}" > /dev/null
+  [[ ${*:3} != *--autolock* ]] || engine "$first" swarm unlock-key -q > "$lab/key"
+  for host in "${hosts[@]}"; do
     role=worker
     [ "$host" -ge "$2" ] || role=manager
-    engine "$host" swarm join --advertise-addr "$(address "$host")" --token "$(engine 0 swarm join-token -q $role)" "$(address 0):2377" > /dev/null
+    [ "$host" = "$first" ] || engine "$host" swarm join --advertise-addr "$(address "$host")" --token "$(engine "$first" swarm join-token -q $role)" "$(address "$first"):2377" > /dev/null
   done
+  [ -z "${rotates:-}" ] || engine 0 swarm ca --rotate --quiet > /dev/null
 }
 
 # CLIENT is "engine HOST" under Docker, and "api HOST" under swarmd.

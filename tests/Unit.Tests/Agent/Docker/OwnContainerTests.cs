@@ -9,6 +9,15 @@ public sealed class OwnContainerTests
     private const string State = "/var/lib/swarmd/worker";
 
     [Fact]
+    public void SecretsOfAnotherContainer_AreNotTakenForOwnFiles()
+    {
+        var secrets = $"270 176 0:61 / /var/lib/docker/containers/{new string('a', 64)}/mounts/secrets ro - tmpfs tmpfs ro\n";
+
+        Assert.Null(OwnContainer.IdIn(secrets));
+        Assert.Equal(new string('b', 64), OwnContainer.IdIn($"{secrets}280 176 8:1 /var/lib/docker/containers/{new string('b', 64)}/hostname /etc/hostname rw - ext4 /dev/sda1 rw\n"));
+    }
+
+    [Fact]
     public void ContainerThatHasAll_LacksNothing() => Assert.Empty(OwnContainer.MissingOptionsOf(Whole(), State));
 
     [Fact]
