@@ -29,7 +29,7 @@ rehearse() {
   remember
   : > "$lab/rehearsal.log"
   detach 0 "$lab/rehearsal.pid" "$lab/rehearsal.log" "$swarmd" migrate from-docker --from-backup "$lab/backup" --rehearse --unlock-key-file "$lab/key"
-  until_true 120 "the rehearsal serves the Docker API" rehearsed service ls
+  until_true 120 "the rehearsal serves the Docker API" grep -q "export SWARM_SOCKET" "$lab/rehearsal.log"
   diff <(jq -S . "$lab/services") <(rehearsed service ls -q | sort | while read -r id; do rehearsed service inspect "$id"; done | jq -sS add)
   rehearsed service scale --detach app_db=5 > /dev/null
   sleep 5

@@ -143,6 +143,8 @@ part_crash() {
   use_under_docker
 }
 
+swarm_unlock() { swarm cluster unlock < "$lab/key"; }
+
 # The handover's port is taken after every reversible step is done.
 part_undo() {
   form 3 3 --autolock
@@ -166,5 +168,20 @@ part_undo() {
   managers 3 engine 0
   diff "$lab/services" <(inspected engine 0 | jq -S 'map(.Spec)')
   kept "after --undo"
+
+  migrate 0 from-docker --save-to "$lab/node0/saved" > /dev/null
+  "$swarmd" migrate unpack --passphrase-file "$lab/passphrase" "$lab/node0/saved" "$lab/backup"
+  migrate 0 check --from-backup "$lab/backup" > /dev/null
+  said ': 3 nodes, 7 services'
+  swarm service create --name private --image any:1 --replicas 0 --publish 127.0.0.1:9000:80 > /dev/null
+  refused 'would publish the ports of private on all addresses' 0 to-docker > /dev/null
+  swarm service rm private > /dev/null
+  until_true 60 "without that service, nothing blocks a handback" migrate 0 to-docker --dry-run
+  kill_after 0 to-docker Stopped
+  migrate 0 to-docker --undo
+  on 0 sh -c "$(start_command 0)"
+  until_true 60 "swarmd is unlocked" swarm_unlock
+  until_true 60 "it manages the swarm again" settled api 0
+  kept "after a handback was undone" app_watcher
   stop_traffic
 }

@@ -26,7 +26,7 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
             convert.Show(plan, chosen);
             if (!result.GetValue(dryRun))
             {
-                await (result.GetValue(yes) ? Task.CompletedTask : convert.ConfirmAsync(cancellationToken));
+                await (result.GetValue(yes) ? Task.CompletedTask : convert.ConfirmAsync(plan, cancellationToken));
                 await convert.RunAsync(plan, chosen, cancellationToken);
             }
         });
@@ -34,6 +34,8 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
     }
 
     private static string Names(ConversionGroup group) => string.Join(", ", group.Services.Select(ConversionPlan.NameOf));
+
+    private static bool IsRunning(SwarmTask task) => task is { Status.State: TaskState.Running, DesiredState: TaskState.Running };
 
     private async Task<ConversionPlan> PlanAsync(CancellationToken cancellationToken)
     {
@@ -78,13 +80,20 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
         }
     }
 
-    private async Task ConfirmAsync(CancellationToken cancellationToken)
+    private async Task ConfirmAsync(ConversionPlan plan, CancellationToken cancellationToken)
     {
         await globals.Output.WriteAsync("Continue? [y/N] ");
         using var input = new StreamReader(globals.OpenInput());
         if ((await input.ReadLineAsync(cancellationToken))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
         {
             throw new CommandException("not confirmed, so nothing was changed; answer y, or use --yes");
+        }
+
+        // A service that the plan does not know would leave the engines at once.
+        var now = await PlanAsync(cancellationToken);
+        if (now.Blockers.Count > 0 || !now.Groups.Select(Names).SequenceEqual(plan.Groups.Select(Names)))
+        {
+            throw new CommandException("the swarm has changed since the plan was shown; nothing was changed, run the command again");
         }
     }
 
@@ -94,7 +103,9 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
         foreach (var group in chosen)
         {
             var ids = group.Services.Select(s => s.Id).ToList();
-            var before = (await TasksAsync(ids, cancellationToken)).Where(t => t.JobIteration is null && t.Status.State == TaskState.Running).CountBy(t => t.ServiceId).ToList();
+            var isResumed = cluster.Conversion?.StoppedServiceIds.Any(ids.Contains) == true;
+            var before = (await TasksAsync(ids, cancellationToken))
+                .Where(t => t.JobIteration is null && (IsRunning(t) || (isResumed && t.DesiredState == TaskState.Ready))).CountBy(t => t.ServiceId).ToList();
             waiting.RemoveAll(ids.Contains);
             await globals.Output.WriteLineAsync($"Stopping {Names(group)}...");
             await SetAsync(new Conversion { WaitingServiceIds = { waiting }, StoppedServiceIds = { ids } }, cancellationToken);
@@ -104,7 +115,7 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
             await UntilAsync(
                 ids,
                 "started",
-                tasks => before.Where(b => tasks.Count(t => t.ServiceId == b.Key && t is { Status.State: TaskState.Running, DesiredState: TaskState.Running }) < b.Value).Select(b => b.Key),
+                tasks => before.Where(b => tasks.Count(t => t.ServiceId == b.Key && IsRunning(t)) < b.Value).Select(b => b.Key),
                 group,
                 cancellationToken);
         }
@@ -116,7 +127,7 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
         }
 
         await (chosen.Count == 0 ? SetAsync(new Conversion(), cancellationToken) : Task.CompletedTask);
-        await globals.Output.WriteLineAsync("All services run on the agents, and the engines' nodes are drained. On each machine run docker swarm leave, and then:");
+        await globals.Output.WriteLineAsync("All services have moved to the agents, and the engines' nodes are drained. On each machine run docker swarm leave, and then:");
         await globals.Output.WriteLineAsync($"  swarmctl node remove {string.Join(' ', plan.Engines.Select(n => n.Id))}");
     }
 
@@ -134,7 +145,7 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
             if (TimeProvider.System.GetElapsedTime(begin) > timeout)
             {
                 throw new CommandException(
-                    $"{string.Join(", ", group.Services.Where(s => late.Contains(s.Id)).Select(ConversionPlan.NameOf))}: not {goal} within --timeout; see swarmctl service explain, then run this command again");
+                    $"{string.Join(", ", group.Services.Where(s => late.Contains(s.Id)).Select(ConversionPlan.NameOf))}: not {goal} within --timeout; see swarmctl service explain. This command continues with any remaining groups");
             }
 
             await TimeProvider.System.DelayAsync(PollInterval, cancellationToken);
