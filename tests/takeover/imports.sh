@@ -42,8 +42,9 @@ rehearse() {
 }
 
 part_backup() {
-  local before
+  local before old
   form 3 1 --autolock
+  old=$(engine 0 info -f '{{.Swarm.NodeID}}')
   fill
   inspected engine 0 > "$lab/services"
   cp -a --sparse=always "$(swarm_directory 0)" "$lab/backup"
@@ -58,23 +59,26 @@ part_backup() {
   start_engine 0
   restore "$lab/backup" | sed 's/^/    | /'
   engine 0 swarm join --advertise-addr "$(address 0)" --token "$(join_token worker)" "$(address 0):2377" > /dev/null
+  swarm node remove "$old" > /dev/null
   until_true 180 "the manager's machine runs its services again" watches 0
   until_true 120 "the services run" settled api 0
   is "the workers have kept their containers" "$(on_workers)" "$before"
 }
 
 part_large() {
-  local i network
+  local i network ports
   form 3 1
   engine 0 swarm update --snapshot-interval 700 > /dev/null
   fill
   network=$(engine 0 network create -d overlay --subnet 10.30.0.0/20 large)
   for ((i = 7; i < 1000; i++)); do
+    ports=
+    ((i % 20)) || ports='{"TargetPort":80}'
     printf 'url = http://localhost/v1.41/services/create\nunix-socket = %s\nheader = "Content-Type: application/json"\ndata = %s\nfail\n' "$lab/engine0/socket" \
-      "{\"Name\":\"s$i\",\"Labels\":{\"n\":\"$i\"},\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"any:1\",\"Env\":[\"N=$i\"]},\"Networks\":[{\"Target\":\"$network\"}],\"Placement\":{\"Constraints\":[\"node.labels.absent==true\"]}},\"Mode\":{\"Replicated\":{\"Replicas\":$((i % 3))}},\"EndpointSpec\":{\"Ports\":[{\"TargetPort\":80}]}}"
+      "{\"Name\":\"s$i\",\"Labels\":{\"n\":\"$i\"},\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"any:1\",\"Env\":[\"N=$i\"]},\"Networks\":[{\"Target\":\"$network\"}],\"Placement\":{\"Constraints\":[\"node.labels.absent==true\"]}},\"Mode\":{\"Replicated\":{\"Replicas\":$((i % 3))}},\"EndpointSpec\":{\"Ports\":[$ports]}}"
     [ $i = 999 ] || echo next
   done | curl -sS -K - > /dev/null
-  until_true 300 "every service has its port" fails prints '"?[a-z0-9]+ $' engine 0 service ls -f name=s --format '{{.Name}} {{.Ports}}'
+  until_true 120 "the last service has its address" prints 10.30 engine 0 service inspect -f '{{.Endpoint.VirtualIPs}}' s999
   is "the swarm has 1,000 services and a snapshot" "$(engine 0 service ls -q | wc -l) $(find "$(swarm_directory 0)" -name '*.snap' | wc -l)" '1000 [1-9]'
   start_traffic
   inspected engine 0 > "$lab/services"

@@ -124,7 +124,7 @@ internal sealed class ToDocker(MigrationHost host)
 
         // A new id: the export revokes the certificates of all swarmd nodes.
         var security = authority.ActAsManager(RandomIdSource.Secure.NewId());
-        using var docker = ManagerClient.ToDocker(listen, security, host);
+        using var docker = ManagerClient.ToDocker(listen, entry.EngineNodeId, security, host);
         await journal.StepAsync(MigrationStep.HandedBack, "Starting Docker's manager...", host.Output, async () =>
         {
             await PromoteEngineAsync(entry, view, listen, authority, security, cancellationToken);

@@ -13,16 +13,19 @@ namespace SwarmOrleans.Daemon.Migrating;
 internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : IDisposable
 {
     private readonly ControlRpc.ControlClient _control = new(channel);
+    private readonly Dictionary<string, GrpcChannel> _leaders = [];
 
     public GrpcChannel Channel => channel;
 
-    /// <summary>Connects to Docker's manager. TLS is done here, because after a certificate renewal it offers no ALPN, which the HTTP client would require.</summary>
-    public static ManagerClient ToDocker(IPEndPoint listen, SecurityConfig security, MigrationHost host)
-    {
-        var address = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, listen.Port) : listen;
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, cancellationToken) => ConnectAsync(address, security, cancellationToken) };
-        return new ManagerClient(GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = null }), host);
-    }
+    // Set for Docker, whose followers do not forward remote requests.
+    private (string NodeId, SecurityConfig Security)? Docker { get; init; }
+
+    /// <summary>Connects to the manager of the local engine, whose node has that id.</summary>
+    public static ManagerClient ToDocker(IPEndPoint listen, string nodeId, SecurityConfig security, MigrationHost host) =>
+        new(Dial(listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, listen.Port) : listen, security), host)
+        {
+            Docker = (nodeId, security),
+        };
 
     public async Task<IReadOnlyList<Node>> NodesAsync(CancellationToken cancellationToken) =>
         (await _control.ListNodesAsync(new ListNodesRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Nodes;
@@ -37,7 +40,7 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
             var stored = await NodeAsync(node.Id, cancellationToken);
             var spec = stored.Spec.Clone();
             change(spec);
-            return spec.Equals(stored.Spec) || await _control.UpdateNodeAsync(
+            return spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateNodeAsync(
                 new UpdateNodeRequest { NodeId = node.Id, NodeVersion = stored.Meta.Version, Spec = spec }, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
         },
         cancellationToken);
@@ -63,7 +66,7 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
             {
                 var stored = (await _control.GetServiceAsync(new GetServiceRequest { ServiceId = service.Id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Service;
                 var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = stored.Meta.Version, Spec = change(stored.Spec) };
-                return request.Spec.Equals(stored.Spec) || await _control.UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
+                return request.Spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
             {
@@ -84,7 +87,7 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
                 if ((cluster.Spec.EncryptionConfig?.AutoLockManagers == true) != isEnabled)
                 {
                     cluster.Spec.EncryptionConfig = new EncryptionConfig { AutoLockManagers = isEnabled };
-                    await _control.UpdateClusterAsync(
+                    await (await LeaderAsync(cancellationToken)).UpdateClusterAsync(
                         new UpdateClusterRequest { ClusterId = clusterId, ClusterVersion = cluster.Meta.Version, Spec = cluster.Spec }, deadline: host.Deadline, cancellationToken: cancellationToken);
                 }
 
@@ -96,7 +99,28 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
         return key;
     }
 
-    public void Dispose() => channel.Dispose();
+    public void Dispose() => _leaders.Values.Append(channel).ToList().ForEach(c => c.Dispose());
+
+    // TLS is done here, because after a certificate renewal Docker offers no ALPN, which the HTTP client would require.
+    private static GrpcChannel Dial(IPEndPoint address, SecurityConfig security) => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions
+    {
+        HttpHandler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, cancellationToken) => ConnectAsync(address, security, cancellationToken) },
+        DisposeHttpClient = true,
+        MaxReceiveMessageSize = null,
+    });
+
+    private async Task<ControlRpc.ControlClient> LeaderAsync(CancellationToken cancellationToken)
+    {
+        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        if (Docker is not var (localId, security)
+            || (await _control.ListNodesAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken)).Nodes
+                .FirstOrDefault(n => n.ManagerStatus?.Leader == true && n.Id != localId) is not { ManagerStatus.Addr: var address })
+        {
+            return _control;
+        }
+
+        return new ControlRpc.ControlClient(_leaders.GetValueOrDefault(address) ?? (_leaders[address] = Dial(Addresses.Parse("leader address", address), security)));
+    }
 
     private static async ValueTask<Stream> ConnectAsync(IPEndPoint address, SecurityConfig security, CancellationToken cancellationToken)
     {

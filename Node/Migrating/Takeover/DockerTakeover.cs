@@ -31,7 +31,7 @@ internal sealed class DockerTakeover : IDisposable
         _addresses = new MigratedNode(Standby.AdvertisedAddress.Listen(saved.Setting("ListenAddr")).ToString(), Entry.Address, saved.Setting("DataPathAddr"));
         _authority = new SwarmAuthority(original.Cluster, host.Time);
         _security = _authority.ActAsManager(Entry.NodeId);
-        _docker = ManagerClient.ToDocker(IPEndPoint.Parse(_addresses.Listen), _security, host);
+        _docker = ManagerClient.ToDocker(IPEndPoint.Parse(_addresses.Listen), Entry.EngineNodeId, _security, host);
         _others = TakeoverChecks.OtherManagers(original, Entry.EngineNodeId);
     }
 
