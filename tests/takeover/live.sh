@@ -32,7 +32,8 @@ taken_over() {
   kept "after the takeover" app_watcher
   is "the service with docker.sock has restarted once on each manager" "$(api 0 service ps -q app_watcher | wc -l)" $((2 * $1))
   diff "$lab/identity" <(identity api 0)
-  diff <(jq -S . "$lab/services") <(inspected api 0 | jq -S .)
+  # When Docker's leader changes, the new one writes some services again.
+  diff <(jq -S "${founder:+map(del(.UpdatedAt, .Version)) |} ." "$lab/services") <(inspected api 0 | jq -S "${founder:+map(del(.UpdatedAt, .Version)) |} .")
   echo "  ids, tokens, root CA and service specs are unchanged"
   has_given_up api 0
   [ ! -s "$lab/key" ] || is "autolock has the same key" "$(api 0 swarm unlock-key -q)" "$(cat "$lab/key")"
