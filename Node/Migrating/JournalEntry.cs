@@ -8,6 +8,9 @@ internal sealed record JournalEntry
     /// <summary>The last finished step.</summary>
     public required MigrationStep Step { get; init; }
 
+    /// <summary>An undo has begun, so the finished steps may no longer hold.</summary>
+    public bool IsUndoing { get; init; }
+
     public required string ClusterId { get; init; }
 
     /// <summary>The node of swarmd's manager on this machine.</summary>

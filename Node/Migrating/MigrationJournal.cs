@@ -28,6 +28,8 @@ internal sealed class MigrationJournal : IDisposable
         return journal;
     }
 
+    public static string PathIn(string stateDirectory) => Path.Combine(stateDirectory, "migration.json");
+
     /// <summary>The unfinished migration, or null.</summary>
     public static JournalEntry? Read(string stateDirectory) => File.Exists(PathIn(stateDirectory)) ? JsonFile.Read<JournalEntry>(PathIn(stateDirectory)) : null;
 
@@ -68,8 +70,6 @@ internal sealed class MigrationJournal : IDisposable
     }
 
     public void Dispose() => _lock.Dispose();
-
-    private static string PathIn(string stateDirectory) => Path.Combine(stateDirectory, "migration.json");
 
     private static FileStream Lock(string stateDirectory)
     {

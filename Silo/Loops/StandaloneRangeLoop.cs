@@ -18,7 +18,7 @@ public sealed class StandaloneRangeLoop(ISwarmStore store, IIdSource ids, TimePr
     {
         ObjectKind.Network => true,
         ObjectKind.Cluster => !Equals((change.Old as Cluster)?.Conversion, (change.New as Cluster)?.Conversion),
-        ObjectKind.Node => Offers((Node?)change.Old) != Offers((Node?)change.New)
+        ObjectKind.Node => Offers((Node?)change.Old) != Offers((Node?)change.New) || ((Node?)change.Old).IsEngine() != ((Node?)change.New).IsEngine()
             || (change is { Old: Node old, New: Node node } && !IsReady(old) && IsReady(node) && store.Current.Tasks.OfNode(node.Id).Any(t => IsStale(t, node))),
         ObjectKind.Task => (change.New ?? change.Old) is SwarmTask task && task.IsGuestRange() && change.New is null,
         _ => false,
@@ -30,12 +30,12 @@ public sealed class StandaloneRangeLoop(ISwarmStore store, IIdSource ids, TimePr
     private static bool IsReady(Node? node) => node?.Status?.State == NodeStatus.Types.State.Ready;
 
     // An agent's copy of a network would take the name that a member engine on its machine needs for its own.
-    private static bool AcceptsRanges(Node? node) => node is { NetworkNumber: > 0, Description.NetworkOffer.TakesGuests: true }
-        && !(node.EngineNodeId() is not null && node.IsDrained());
+    private bool AcceptsRanges(Node? node) => node is { NetworkNumber: > 0, Description.NetworkOffer.TakesGuests: true }
+        && !(node.IsDrained() && node.EngineNodeId() is { } engine && store.Current.Find<Node>(engine).IsEngine());
 
-    private static (bool, bool) Offers(Node? node) => (AcceptsRanges(node), node?.CanEncrypt() == true);
+    private (bool, bool) Offers(Node? node) => (AcceptsRanges(node), node?.CanEncrypt() == true);
 
-    private static bool AcceptsRanges(Node? node, Network network) => AcceptsRanges(node) && (!network.IsEncrypted() || node!.CanEncrypt());
+    private bool AcceptsRanges(Node? node, Network network) => AcceptsRanges(node) && (!network.IsEncrypted() || node!.CanEncrypt());
 
     private static bool NeedsRanges(Network network) =>
         network is { PendingDelete: false, Spec.Attachable: true } && network.IsAllocated() && !network.IsNodeLocal() && !network.IsIngress();

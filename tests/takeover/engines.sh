@@ -77,6 +77,9 @@ part_real() {
   until_true 60 "a standalone container blocks the conversion" prints 'Blocker: container .* on h2 holds an overlay network' swarm node convert --yes
   engine 2 rm -f guest > /dev/null
   until_true 60 "nothing else does" swarm node convert --dry-run
+  api 0 node update --availability pause "h$database" > /dev/null
+  prints "Blocker: service shop_db has local data on h$database" swarm node convert --yes
+  api 0 node update --availability active "h$database" > /dev/null
   containers | grep /app_ > "$lab/others"
   swarm node convert --yes --service shop_db | sed 's/^/    | /'
   writes 2

@@ -46,6 +46,7 @@ part_backup() {
   form 3 1 --autolock
   old=$(engine 0 info -f '{{.Swarm.NodeID}}')
   fill
+  engine 0 node update --label-add zone=a h0 > /dev/null
   inspected engine 0 > "$lab/services"
   cp -a --sparse=always "$(swarm_directory 0)" "$lab/backup"
   refusals
@@ -57,7 +58,9 @@ part_backup() {
   rm -rf "$lab/backup"
   mv "$(swarm_directory 0)" "$lab/backup"
   start_engine 0
-  restore "$lab/backup" | sed 's/^/    | /'
+  restore "$lab/backup" | tee "$lab/migrate.log" | sed 's/^/    | /'
+  said 'service app_db: has local data on a manager'
+  said 'h0 joins as a new node; add its labels again: zone=a'
   engine 0 swarm join --advertise-addr "$(address 0)" --token "$(join_token worker)" "$(address 0):2377" > /dev/null
   swarm node remove "$old" > /dev/null
   until_true 180 "the manager's machine runs its services again" watches 0

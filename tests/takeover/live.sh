@@ -106,13 +106,18 @@ part_locked() {
 
 recorded() { jq -r .Step "$lab/node$1/migration.json" 2> /dev/null || true; }
 
-# kill_after HOST COMMAND STEP: runs the command, and kills it as soon as it has recorded the step.
-kill_after() {
+# kill_at HOST COMMAND TEXT [FLAGS...]: runs the command, and kills it as soon as its journal has the text.
+kill_at() {
   arguments "$1" "$2"
   # shellcheck disable=SC2016 # Perl expands these.
-  perl -e 'my ($file, $step, @line) = @ARGV; my $pid = fork or exec @line;
-    until (waitpid($pid, 1)) { if (open(my $f, $file)) { if (<$f> =~ /"$step"/) { kill 9, $pid; waitpid($pid, 0); exit } } select(undef, undef, undef, 0.001) } exit 1' \
-    "$lab/node$1/migration.json" "$3" "${line[@]}" > "$lab/killed.log" 2>&1 < /dev/null || { cat "$lab/killed.log"; echo "FAILED: the command ended before step $3"; return 1; }
+  perl -e 'my ($file, $text, @line) = @ARGV; my $pid = fork or exec @line;
+    until (waitpid($pid, 1)) { if (open(my $f, $file)) { if (<$f> =~ /$text/) { kill 9, $pid; waitpid($pid, 0); exit } } select(undef, undef, undef, 0.001) } exit 1' \
+    "$lab/node$1/migration.json" "$3" "${line[@]}" "${@:4}" > "$lab/killed.log" 2>&1 < /dev/null || { cat "$lab/killed.log"; echo "FAILED: the command ended before $3"; return 1; }
+}
+
+# kill_after HOST COMMAND STEP
+kill_after() {
+  kill_at "$1" "$2" "\"$3\""
   is "killed after step $3" "$(recorded "$1")" "$3"
 }
 
@@ -130,6 +135,7 @@ part_crash() {
   for step in Imported Released; do kill_after 0 from-docker $step; done
   # Longer than the engine waits for its worker's certificate.
   sleep 40
+  rm "$lab"/node0/*.copy
   kill_after 0 from-docker Started
   migrate 0 from-docker
   add_swarmd 1 manager
@@ -185,4 +191,42 @@ part_undo() {
   until_true 60 "it manages the swarm again" settled api 0
   kept "after a handback was undone" app_watcher
   stop_traffic
+}
+
+restart_engine() { end "$lab/engine0/pid"; start_engine 0; }
+stale() { engine 0 service inspect -f "$1" stale; }
+
+part_faults() {
+  form 3 3
+  create engine 0 stale --replicas 2 --constraint node.role==manager --update-delay 20s any:1
+  until_true 120 "the services run" settled engine 0
+  stale '{{json .Spec}}' | curl -fsS --unix-socket "$lab/engine0/socket" -H 'Content-Type: application/json' -H 'X-Registry-Auth: e30=' -d @- \
+    "http://localhost/v1.41/services/stale/update?version=$(stale '{{.Version.Index}}')" > /dev/null
+  [ "$(stat -fc %T "$lab")" = tmpfs ] || refused 'is on a tmpfs' 0 from-docker --save-to /dev/shm/swarm.copy > /dev/null
+  kill_after 0 from-docker TrialPassed
+  grep -q 'service stale: its tasks have an older spec' "$lab/killed.log"
+  is "the takeover has waited for the update that it caused" "$(stale '{{.UpdateStatus.State}}')" completed
+
+  engine 2 swarm leave > /dev/null
+  engine 0 node rm --force h2 > /dev/null
+  kill_at 0 from-docker '"IsUndoing":true' --undo
+  refused 'the earlier takeover is undone' 0 from-docker
+  managers 2 engine 0
+  is "an interrupted undo is finished, without a removed node" "$(stale '{{index .Spec.TaskTemplate.Placement.Constraints 0}}')" node.role==manager
+
+  kill_after 0 from-docker CertificateReplaced
+  restart_engine
+  refused 'not running as a manager; restart Docker' 0 from-docker --undo
+  restart_engine
+  until_true 120 "the engine is a manager again" managers 1 engine 0
+  migrate 0 from-docker --undo
+  until_true 120 "the services run" settled engine 0
+
+  migrate 0 from-docker > /dev/null
+  kill_after 0 to-docker OthersDemoted
+  swarm service create --name private --image any:1 --replicas 0 --publish 127.0.0.1:9000:80 > /dev/null
+  refused 'would publish the ports of private' 0 to-docker
+  swarm service rm private > /dev/null
+  migrate 0 to-docker
+  until_true 60 "a late blocker has not stopped swarmd, and Docker has 2 managers" managers 2 engine 0
 }

@@ -51,6 +51,9 @@ refused() { if migrate "${@:2}"; then echo "FAILED: swarmd migrate ${*:3} succee
 join_token() { api 0 swarm join-token -q "$1"; }
 add_swarmd() { migrate "$1" join --join-addr "$(address 0):2377" --join-token "$(join_token "$2")"; }
 
+# Leaving may time out on an engine that shows "Swarm: error".
+wipe() { end "$lab/engine$1/pid"; rm -rf "$(swarm_directory "$1")"; start_engine "$1"; }
+
 reset() {
   local host
   for host in 0 1 2; do
@@ -60,7 +63,7 @@ reset() {
   done
   for host in 2 1 0; do
     engine "$host" ps -aq | xargs -r docker -H "unix://$lab/engine$host/socket" rm -f > /dev/null 2>&1 || true
-    [ "$(engine "$host" info -f '{{.Swarm.LocalNodeState}}')" = inactive ] || engine "$host" swarm leave --force > /dev/null
+    [ "$(engine "$host" info -f '{{.Swarm.LocalNodeState}}')" = inactive ] || engine "$host" swarm leave --force > /dev/null || wipe "$host"
     engine "$host" ps -aq | xargs -r docker -H "unix://$lab/engine$host/socket" rm -f > /dev/null 2>&1 || true
     engine "$host" volume ls -q | xargs -r docker -H "unix://$lab/engine$host/socket" volume rm > /dev/null
     rm -rf "$lab/node$host" "$lab/agent$host.log"

@@ -10,16 +10,18 @@ internal sealed record ConversionGroup(IReadOnlyList<Service> Services, IReadOnl
 internal sealed class ConversionPlan
 {
     private readonly IReadOnlyList<Node> _nodes;
+    private readonly Cluster _cluster;
     private readonly ILookup<string, SwarmTask> _live;
 
     /// <param name="nodes">All nodes.</param>
     /// <param name="services">All services.</param>
     /// <param name="networks">All networks.</param>
     /// <param name="tasks">All tasks.</param>
-    /// <param name="conversion">The conversion in progress, or null.</param>
-    public ConversionPlan(IReadOnlyList<Node> nodes, IReadOnlyList<Service> services, IReadOnlyList<Network> networks, IReadOnlyList<SwarmTask> tasks, Conversion? conversion)
+    /// <param name="cluster">The cluster, with any conversion in progress.</param>
+    public ConversionPlan(IReadOnlyList<Node> nodes, IReadOnlyList<Service> services, IReadOnlyList<Network> networks, IReadOnlyList<SwarmTask> tasks, Cluster cluster)
     {
-        _nodes = nodes;
+        (_nodes, _cluster) = (nodes, cluster);
+        var conversion = cluster.Conversion;
         Engines = [.. nodes.Where(n => n.IsEngine()).OrderBy(Lookup.NameOf, StringComparer.Ordinal)];
         var engineIds = Engines.Select(n => n.Id).ToHashSet();
         _live = tasks.Where(IsLive).ToLookup(t => t.ServiceId);
@@ -49,11 +51,12 @@ internal sealed class ConversionPlan
         var count = _live[service.Id].Count(t => Engines.Any(e => e.Id == t.NodeId));
         var mounts = service.Spec.Task.Container?.Mounts ?? [];
         var local = string.Join(", ", mounts.Where(LocalMounts.IsLocal).Select(m => m.Source));
+        var affinity = service.Spec.Task.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own : _cluster.Spec.VolumeAffinity;
         string?[] effects =
         [
             count switch { 0 => "no task restarts", 1 => "1 task restarts", _ => $"{count} tasks restart" },
             service.Spec.GlobalJob is null ? null : "the job runs again on each machine",
-            local.Length == 0 ? null : service.Spec.Task.Placement?.VolumeAffinity == VolumeAffinity.None ? $"may start away from {local} (volume affinity none)" : $"stays with {local}",
+            local.Length == 0 ? null : affinity == VolumeAffinity.None && service.Spec is { Global: null, GlobalJob: null } ? $"may start away from {local} (volume affinity none)" : $"stays with {local}",
             mounts.Any(m => m is { Type: Mount.Types.Type.Volume, Source.Length: 0 }) ? "anonymous volumes start empty" : null,
         ];
         return $"{NameOf(service)}: {string.Join("; ", effects.OfType<string>())}";
@@ -93,8 +96,11 @@ internal sealed class ConversionPlan
 
         var successor = agent.Clone();
         (successor.Spec.Annotations ??= new Annotations()).Labels.MergeFrom(engine.Spec.Annotations?.Labels ?? []);
+        var availability = (_cluster.Conversion is null && agent.IsDrained() ? engine : agent).Spec.Availability;
         return
         [
+            .. services.Where(s => availability != NodeSpec.Types.Availability.Active && _live[s.Id].Any(t => t.NodeId == engine.Id && LocalMounts.Any(t.Spec)))
+                .Select(s => $"service {NameOf(s)} has local data on {name}, which takes no new tasks; activate that node"),
             .. new[] { engine, agent }.Where(n => n.Status?.State != NodeStatus.Types.State.Ready).Select(n => $"node {n.Id} on {name} is not ready"),
             .. agent.Description.NetworkOffer is null ? [$"swarmd on {name} provides no overlay networking; see swarmctl doctor"] : (string[])[],
             .. _live[""].Where(t => t.NodeId == engine.Id && t.Spec.Attachment is not null)

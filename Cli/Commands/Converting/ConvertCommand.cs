@@ -44,7 +44,7 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
             (await client.ListServicesAsync(new ListServicesRequest(), cancellationToken: cancellationToken)).Services,
             (await client.ListNetworksAsync(new ListNetworksRequest(), cancellationToken: cancellationToken)).Networks,
             (await client.ListTasksAsync(new ListTasksRequest(), cancellationToken: cancellationToken)).Tasks,
-            cluster.Conversion);
+            cluster);
         return cluster.Conversion is not null || plan.Engines.Any(n => !n.IsDrained()) ? plan : throw new CommandException("nothing to convert: no Docker engine takes tasks as a node of this swarm");
     }
 

@@ -17,6 +17,9 @@ internal sealed class ToDocker(MigrationHost host)
 {
     private UnlockKey? _unlockKey;
 
+    // What to do after a failure that another attempt cannot get past.
+    private string? _remedy;
+
     /// <summary>Shows the plan, and changes nothing.</summary>
     public async Task<MigrationReport> CheckAsync(CancellationToken cancellationToken) => (await PlanAsync(cancellationToken)).Report;
 
@@ -40,7 +43,8 @@ internal sealed class ToDocker(MigrationHost host)
         }
         catch (Exception e) when (e is RpcException || OperatorErrors.Includes(e))
         {
-            throw new MigrationException($"{MigrateCommand.Describe(e)}. Run the same command again{(journal.Entry!.Step < MigrationStep.HandedBack ? ", or add --undo to keep swarmd" : "")}", e);
+            var remedy = _remedy ?? $"Run the same command again{(journal.Entry!.Step < MigrationStep.HandedBack ? ", or add --undo to keep swarmd" : "")}";
+            throw new MigrationException($"{MigrateCommand.Describe(e)}. {remedy}", e);
         }
     }
 
@@ -56,6 +60,12 @@ internal sealed class ToDocker(MigrationHost host)
 
         LegacyLog.Delete(entry.SwarmDirectory);
         journal.Finish();
+        if (host.Service.UsesSystemd && await host.Service.FindProblemAsync(cancellationToken) is null)
+        {
+            await host.Output.WriteLineAsync("Starting swarmd...");
+            await host.StartManagerAsync(entry.ClusterId, cancellationToken);
+        }
+
         await host.Output.WriteLineAsync($"The handback is cancelled. {(host.IsRunning ? "Promote" : "Enable and start swarmd, then promote")} any managers that it has demoted.");
     }
 
@@ -94,6 +104,13 @@ internal sealed class ToDocker(MigrationHost host)
         await journal.StepAsync(MigrationStep.OthersDemoted, "Demoting the other managers...", host.Output, () => DemoteOthersAsync(entry, cancellationToken));
         await journal.StepAsync(MigrationStep.Stopped, "Stopping swarmd...", host.Output, async () =>
         {
+            if (host.IsRunning)
+            {
+                // A blocker can be resolved only while swarmd runs.
+                await using var store = await ReadRunningAsync(cancellationToken);
+                ExportChecks.Report(store.Current, entry.NodeId, entry.EngineNodeId).RequireNoBlockers();
+            }
+
             await host.Service.StopAsync(cancellationToken);
             await host.UntilAsync("swarmd to stop", () => Task.FromResult(!host.IsRunning), cancellationToken);
         });
@@ -133,26 +150,41 @@ internal sealed class ToDocker(MigrationHost host)
                 async () => (await docker.NodeAsync(entry.EngineNodeId, cancellationToken)).ManagerStatus?.Leader == true,
                 cancellationToken);
             LegacyLog.Delete(entry.SwarmDirectory);
+            var ids = await docker.WorkloadIdsAsync(cancellationToken);
+            if (view.All<Service>().Concat<IStoreObject>(view.All<Secret>()).Concat(view.All<Config>()).Where(item => !ids.Contains(item.Id)).ToList() is { Count: > 0 } lost)
+            {
+                _remedy = $"swarmd's state is kept; deleting {MigrationJournal.PathIn(host.StateDirectory)} abandons the handback";
+                throw new MigrationException($"Docker's manager lacks {Names(lost)}");
+            }
         });
         await journal.StepAsync(MigrationStep.ManagersPromoted, "Waiting for the managers and nodes...", host.Output, async () =>
         {
-            foreach (var manager in ExportedObjects.Managers(view, entry.EngineNodeId))
+            var late = await docker.PromoteAsync(ExportedObjects.Managers(view, entry.EngineNodeId), cancellationToken);
+            try
             {
-                await docker.SetRoleAsync(manager, NodeRole.Manager, cancellationToken);
+                await (late.Count > 0 ? throw new MigrationException($"not promoted: {Names(late)}") : AwaitNodesAsync());
             }
-
-            await host.UntilAsync(
-                "the nodes to reconnect",
-                async () => (await docker.NodesAsync(cancellationToken)).All(n => n.Status?.State == NodeStatus.Types.State.Ready || view.Find<Node>(n.Id)?.Status?.State != NodeStatus.Types.State.Ready),
-                cancellationToken);
+            catch (MigrationException)
+            {
+                _remedy = "Docker manages the swarm. Repair or remove the missing nodes (docker node ls), and run the same command again";
+                await LockAsync();
+                throw;
+            }
         });
-        await journal.StepAsync(MigrationStep.Locked, "Checking autolock...", host.Output, async () =>
+        await journal.StepAsync(MigrationStep.Locked, "Checking autolock...", host.Output, LockAsync);
+
+        Task AwaitNodesAsync() => host.UntilAsync(
+            "the nodes to reconnect",
+            async () => (await docker.NodesAsync(cancellationToken)).All(n => n.Status?.State == NodeStatus.Types.State.Ready || view.Find<Node>(n.Id)?.Status?.State != NodeStatus.Types.State.Ready),
+            cancellationToken);
+
+        async Task LockAsync()
         {
             if (Control.ClusterLocking.UnlockKeyOf(view.Cluster!) is { } old && await docker.SetAutolockAsync(entry.ClusterId, isEnabled: true, cancellationToken) is { } key && !key.Equals(old))
             {
                 await host.Output.WriteLineAsync($"Autolock is enabled. Docker has created a NEW unlock key; store it:\n  {key.Text}");
             }
-        });
+        }
     }
 
     private async Task DemoteOthersAsync(JournalEntry entry, CancellationToken cancellationToken)
@@ -172,8 +204,10 @@ internal sealed class ToDocker(MigrationHost host)
             return;
         }
 
-        // The swarm may have changed between the plan and the stop.
-        ExportChecks.Report(view, entry.NodeId, entry.EngineNodeId).RequireNoBlockers();
+        // The swarm may have changed between the last check and the stop.
+        var report = ExportChecks.Report(view, entry.NodeId, entry.EngineNodeId);
+        _remedy = report.Blockers.Count > 0 ? "Run the command with --undo, and resolve it while swarmd runs" : null;
+        report.RequireNoBlockers();
         var store = ExportedObjects.Of(view, entry.EngineNodeId, host.Time.GetUtcNow());
         if (!isPromoted)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon.Standby;
+using SwarmOrleans.Orchestration;
 using static SwarmOrleans.Daemon.Migrating.MigrationReport;
 
 namespace SwarmOrleans.Daemon.Migrating;
@@ -18,7 +19,12 @@ internal sealed class BackupImport(MigrationHost host, string directory)
     {
         var state = DockerState.Read(SwarmFiles.Read(directory), host.Prompts.UnlockKey);
         var report = await ImportChecks.ReportAsync(state, isBackup: true, AllowsUntested, host.Time, cancellationToken);
-        AddFor(report.Restarts, state.All<Node>().Where(n => n.Role == NodeRole.Manager), names => $"all tasks on {names}, whose engines must be stopped");
+        var managers = state.All<Node>().Where(n => n.Role == NodeRole.Manager).OrderBy(NameOf, StringComparer.Ordinal).ToList();
+        AddFor(report.Restarts, managers, names => $"all tasks on {names}, whose engines must be stopped");
+        report.Restarts.AddRange(ImportChecks.ServicesOf(state, state.All<SwarmTask>().Where(t => t.IsWanted() && LocalMounts.Any(t.Spec) && managers.Exists(m => m.Id == t.NodeId)))
+            .Select(name => $"service {name}: has local data on a manager, and may start on another node WITHOUT it; a node.hostname constraint brings it back to the data"));
+        report.Differences.AddRange(managers.Where(m => m.Spec.Annotations?.Labels.Count > 0).Select(m =>
+            $"{NameOf(m)} joins as a new node; add its labels again: {string.Join(", ", m.Spec.Annotations.Labels.Select(l => $"{l.Key}={l.Value}").Order(StringComparer.Ordinal))}."));
         report.Differences.Add("Changes since the backup are lost: workers stop the tasks that it does not have.");
         return (state, report);
     }

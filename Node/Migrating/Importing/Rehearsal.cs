@@ -26,8 +26,15 @@ internal static class Rehearsal
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var onTerm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var onInt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var onHangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
         var nodeId = RandomIdSource.Secure.NewId();
-        var directory = MemoryDirectory.Of(nodeId) ?? Directory.CreateTempSubdirectory().FullName;
+        var directory = MemoryDirectory.Of(nodeId);
+        if (directory is null)
+        {
+            directory = Directory.CreateTempSubdirectory().FullName;
+            host.Output.WriteLine($"Warning: this machine has no tmpfs, so the swarm's keys are on a disk, in {directory}, until the rehearsal ends.");
+        }
+
         try
         {
             await ServeAsync(host, state, nodeId, directory, stopping.Token);

@@ -11,6 +11,8 @@ internal sealed partial class InstalledService(string stateDirectory, string fla
 {
     private const string Unit = "swarmd.service", UnitState = "/var/lib/swarmd", UnitOptions = "/etc/default/swarmd";
 
+    public bool UsesSystemd => command is null;
+
     public string DefaultControlSocket => command is null ? "/run/swarmd.sock" : Path.Combine(stateDirectory, "swarmd.sock");
 
     /// <summary>Why the service cannot be controlled; null if it can.</summary>

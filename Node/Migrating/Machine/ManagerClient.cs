@@ -33,11 +33,30 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
     public async Task<Node> NodeAsync(string id, CancellationToken cancellationToken) =>
         (await _control.GetNodeAsync(new GetNodeRequest { NodeId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Node;
 
+    public async Task<Cluster> ClusterAsync(string id, CancellationToken cancellationToken) =>
+        (await _control.GetClusterAsync(new GetClusterRequest { ClusterId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Cluster;
+
+    public Task<Service?> FindServiceAsync(string id, CancellationToken cancellationToken) => FindAsync(async () =>
+        (await _control.GetServiceAsync(new GetServiceRequest { ServiceId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Service);
+
+    /// <summary>The ids of all services, secrets and configs.</summary>
+    public async Task<HashSet<string>> WorkloadIdsAsync(CancellationToken cancellationToken) =>
+    [
+        .. (await _control.ListServicesAsync(new ListServicesRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Services.Select(s => s.Id),
+        .. (await _control.ListSecretsAsync(new ListSecretsRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Secrets.Select(s => s.Id),
+        .. (await _control.ListConfigsAsync(new ListConfigsRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Configs.Select(c => c.Id),
+    ];
+
+    /// <summary>A node that was removed meanwhile is ignored.</summary>
     public Task ChangeNodeAsync(Node node, Action<NodeSpec> change, CancellationToken cancellationToken) => host.UntilAsync(
         $"the update of node {MigrationReport.NameOf(node)}",
         async () =>
         {
-            var stored = await NodeAsync(node.Id, cancellationToken);
+            if (await FindAsync(() => NodeAsync(node.Id, cancellationToken)) is not { } stored)
+            {
+                return true;
+            }
+
             var spec = stored.Spec.Clone();
             change(spec);
             return spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateNodeAsync(
@@ -45,16 +64,37 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
         },
         cancellationToken);
 
-    /// <summary>Returns when the node has a certificate for the role, and has joined or left the Raft group.</summary>
+    /// <summary>Returns when the node has a certificate for the role and has joined or left the Raft group, or was removed.</summary>
     public async Task SetRoleAsync(Node node, NodeRole role, CancellationToken cancellationToken)
     {
         await ChangeNodeAsync(node, spec => spec.DesiredRole = role, cancellationToken);
         await host.UntilAsync(
             $"node {MigrationReport.NameOf(node)} to become a {role.ToString().ToLowerInvariant()}",
-            async () => await NodeAsync(node.Id, cancellationToken) is var now && now.Role == role && (role == NodeRole.Manager
+            async () => await FindAsync(() => NodeAsync(node.Id, cancellationToken)) is not { } now || (now.Role == role && (role == NodeRole.Manager
                 ? now.ManagerStatus?.Reachability == RaftMemberStatus.Types.Reachability.Reachable
-                : now is { ManagerStatus: null, Certificate: { Role: NodeRole.Worker, Status.State: IssuanceStatus.Types.State.Issued } }),
+                : now is { ManagerStatus: null, Certificate: { Role: NodeRole.Worker, Status.State: IssuanceStatus.Types.State.Issued } })),
             cancellationToken);
+    }
+
+    /// <summary>Promotes one node at a time.</summary>
+    /// <returns>Those that have not become managers in time.</returns>
+    public async Task<List<Node>> PromoteAsync(IEnumerable<Node> nodes, CancellationToken cancellationToken)
+    {
+        var late = new List<Node>();
+        foreach (var node in nodes)
+        {
+            try
+            {
+                await SetRoleAsync(node, NodeRole.Manager, cancellationToken);
+            }
+            catch (MigrationException e) when (e.InnerException is TimeoutException)
+            {
+                await host.Output.WriteLineAsync($"Warning: {e.Message}");
+                late.Add(node);
+            }
+        }
+
+        return late;
     }
 
     /// <summary>A service that was removed meanwhile is ignored.</summary>
@@ -62,16 +102,13 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
         $"the update of service {MigrationReport.NameOf(service)}",
         async () =>
         {
-            try
-            {
-                var stored = (await _control.GetServiceAsync(new GetServiceRequest { ServiceId = service.Id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Service;
-                var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = stored.Meta.Version, Spec = change(stored.Spec) };
-                return request.Spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
-            }
-            catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+            if (await FindServiceAsync(service.Id, cancellationToken) is not { } stored)
             {
                 return true;
             }
+
+            var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = stored.Meta.Version, Spec = change(stored.Spec) };
+            return request.Spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
         },
         cancellationToken);
 
@@ -83,7 +120,7 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
             "the change of autolock",
             async () =>
             {
-                var cluster = (await _control.GetClusterAsync(new GetClusterRequest { ClusterId = clusterId }, deadline: host.Deadline, cancellationToken: cancellationToken)).Cluster;
+                var cluster = await ClusterAsync(clusterId, cancellationToken);
                 if ((cluster.Spec.EncryptionConfig?.AutoLockManagers == true) != isEnabled)
                 {
                     cluster.Spec.EncryptionConfig = new EncryptionConfig { AutoLockManagers = isEnabled };
@@ -100,6 +137,19 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
     }
 
     public void Dispose() => _leaders.Values.Append(channel).ToList().ForEach(c => c.Dispose());
+
+    private static async Task<T?> FindAsync<T>(Func<Task<T>> get)
+        where T : class
+    {
+        try
+        {
+            return await get();
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
 
     // TLS is done here, because after a certificate renewal Docker offers no ALPN, which the HTTP client would require.
     private static GrpcChannel Dial(IPEndPoint address, SecurityConfig security) => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions

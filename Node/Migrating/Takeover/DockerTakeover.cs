@@ -7,10 +7,10 @@ using static SwarmOrleans.Daemon.Migrating.MigrationReport;
 
 namespace SwarmOrleans.Daemon.Migrating;
 
-/// <summary>The steps of a live takeover, from the saved copy to swarmd's start, and their undo.</summary>
+/// <summary>The steps of a live takeover, from the saved copy to the stop of Docker's manager, and their undo.</summary>
 internal sealed class DockerTakeover : IDisposable
 {
-    private static readonly TimeSpan NoticeTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NoticeTimeout = TimeSpan.FromSeconds(10), UpdateDelay = TimeSpan.FromSeconds(1), UpdateTimeout = TimeSpan.FromMinutes(30);
 
     private readonly MigrationHost _host;
     private readonly MigrationJournal _journal;
@@ -45,6 +45,13 @@ internal sealed class DockerTakeover : IDisposable
     /// <summary>Does the steps that are not recorded yet.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        if (Entry.IsUndoing)
+        {
+            // The freeze took effect after the undo had begun, which restores the certificate first.
+            _authority.SetRole(Entry.SwarmDirectory, NodeRole.Worker);
+            _journal.Begin(Entry with { IsUndoing = false });
+        }
+
         if (_others.Count > 0)
         {
             await StepAsync(MigrationStep.ConstraintsReplaced, "Replacing role constraints...", () => ReplaceConstraintsAsync(cancellationToken));
@@ -63,29 +70,35 @@ internal sealed class DockerTakeover : IDisposable
             _authority.SetRole(Entry.SwarmDirectory, NodeRole.Worker);
             return Task.CompletedTask;
         });
-        if (Entry.Step < MigrationStep.Released)
-        {
-            var peer = new HandoverPeer();
-            await using var server = await peer.ListenAsync(IPEndPoint.Parse(Entry.PeerAddress), _security, cancellationToken);
-            await StepAsync(MigrationStep.Frozen, "Freezing Docker's manager...", () => FreezeAsync(cancellationToken));
-            await StepAsync(MigrationStep.Imported, "Importing...", () => ImportAsync(cancellationToken));
-            await StepAsync(MigrationStep.Released, "Stopping Docker's manager...", () => ReleaseAsync(peer, cancellationToken));
-        }
-
-        // Also after it is recorded: swarmd may have stopped since.
-        await StepAsync(MigrationStep.Started, "Starting swarmd...", () => _host.StartManagerAsync(Entry.ClusterId, cancellationToken));
-        await _host.StartManagerAsync(Entry.ClusterId, cancellationToken);
+        var peer = new HandoverPeer();
+        await using var server = await peer.ListenAsync(IPEndPoint.Parse(Entry.PeerAddress), _security, cancellationToken);
+        await StepAsync(MigrationStep.Frozen, "Freezing Docker's manager...", () => FreezeAsync(cancellationToken));
+        await StepAsync(MigrationStep.Imported, "Importing...", () => ImportAsync(cancellationToken));
+        await StepAsync(MigrationStep.Released, "Stopping Docker's manager...", () => ReleaseAsync(peer, cancellationToken));
     }
 
     /// <summary>Reverts all steps, also one that was begun but not recorded.</summary>
     public async Task UndoAsync(CancellationToken cancellationToken)
     {
+        _journal.Begin(Entry with { IsUndoing = true });
         await _host.Output.WriteLineAsync("Undoing the changes...");
         SwarmImport.Discard(_host.StateDirectory);
         _authority.SetRole(Entry.SwarmDirectory, NodeRole.Manager);
-        foreach (var node in _others)
+        if (await _host.EngineStatusAsync(cancellationToken) is { IsManager: false } engine)
         {
-            await _docker.SetRoleAsync(node, NodeRole.Manager, cancellationToken);
+            throw new MigrationException($"the engine is not running as a manager; {(engine.State == "locked" ? "run docker swarm unlock" : "restart Docker")}");
+        }
+
+        var late = await _docker.PromoteAsync(_others, cancellationToken);
+        if (WasLocked && await _docker.SetAutolockAsync(Entry.ClusterId, isEnabled: true, cancellationToken) is { } key && !key.Equals(ClusterLocking.UnlockKeyOf(_original.Cluster)))
+        {
+            await _host.Output.WriteLineAsync($"Autolock is enabled again. Docker has created a NEW unlock key; store it:\n  {key.Text}");
+        }
+
+        // With the original constraints, Docker would stop the tasks on those nodes.
+        if (late.Count > 0)
+        {
+            throw new MigrationException($"not promoted again: {Names(late)}; until those nodes are repaired or removed, services keep their label constraints");
         }
 
         foreach (var service in _others.Count > 0 ? RoleConstraints.Affected(_original) : [])
@@ -96,11 +109,6 @@ internal sealed class DockerTakeover : IDisposable
         foreach (var node in Labelled())
         {
             await _docker.ChangeNodeAsync(node, spec => spec.Annotations?.Labels.Remove(RoleConstraints.Label), cancellationToken);
-        }
-
-        if (WasLocked && await _docker.SetAutolockAsync(Entry.ClusterId, isEnabled: true, cancellationToken) is { } key && !key.Equals(ClusterLocking.UnlockKeyOf(_original.Cluster)))
-        {
-            await _host.Output.WriteLineAsync($"Autolock is enabled again. Docker has created a NEW unlock key; store it:\n  {key.Text}");
         }
 
         _journal.Finish();
@@ -126,6 +134,28 @@ internal sealed class DockerTakeover : IDisposable
         {
             await _docker.ChangeServiceAsync(service, RoleConstraints.ToLabels, cancellationToken);
         }
+
+        // Docker marks an update as started shortly after it has stored the spec.
+        await _host.Time.DelayAsync(UpdateDelay, cancellationToken);
+        await AwaitUpdatesAsync(cancellationToken);
+    }
+
+    // The new constraint starts a rolling update of tasks that have an older spec.
+    private async Task AwaitUpdatesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var service in _others.Count > 0 ? RoleConstraints.Affected(_original) : [])
+        {
+            await _host.UntilAsync(
+                $"the rolling update of service {NameOf(service)}",
+                async () => await _docker.FindServiceAsync(service.Id, cancellationToken) switch
+                {
+                    { UpdateStatus.State: UpdateStatus.Types.UpdateState.Updating or UpdateStatus.Types.UpdateState.RollbackStarted } => false,
+                    { } stored when RoleConstraints.Any(stored.Spec) => throw new MigrationException($"service {NameOf(service)} was rolled back or deployed, and has its node.role constraint again"),
+                    _ => true,
+                },
+                cancellationToken,
+                UpdateTimeout);
+        }
     }
 
     private async Task DemoteAsync(CancellationToken cancellationToken)
@@ -144,6 +174,7 @@ internal sealed class DockerTakeover : IDisposable
 
     private async Task TryImportAsync(CancellationToken cancellationToken)
     {
+        await AwaitUpdatesAsync(cancellationToken);
         var state = Read();
         ImportChecks.Report(state, allowsUntested: true, _host.Time.GetUtcNow()).RequireNoBlockers();
         await using var planned = new SwarmImport(_original, _original, Entry.NodeId, isBackup: false, _host.Time);

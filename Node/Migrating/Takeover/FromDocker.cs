@@ -40,34 +40,39 @@ internal sealed class FromDocker(MigrationHost host)
         TakeoverChecks.Add(report, state, engine.NodeId, entry.Address, entry.SavedCopy);
         report.Blockers.AddRange(await host.FindStartBlockersAsync(cancellationToken));
         report.Blockers.AddRange(Path.Exists(entry.SavedCopy) ? [$"--save-to: {entry.SavedCopy} exists"] : []);
+        report.Blockers.AddRange(IsOnTmpfs(entry.SavedCopy) && !IsOnTmpfs(Path.GetFullPath(host.StateDirectory))
+            ? [$"--save-to: {entry.SavedCopy} is on a tmpfs; the takeover needs the copy to resume after a reboot"] : []);
         return (report, entry);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var journal = MigrationJournal.Open(host.StateDirectory, MigrationKind.FromDocker);
-        var (saved, original) = journal.Entry is null ? await BeginAsync(journal, cancellationToken) : Resume(journal.Entry);
-        using var takeover = new DockerTakeover(host, journal, saved, original);
+        if (journal.Entry is { } interrupted)
+        {
+            await host.Output.WriteLineAsync($"The takeover of swarm {interrupted.ClusterId} was interrupted {(interrupted.IsUndoing ? "during its undo" : $"after step {interrupted.Step}")}.");
+        }
+
+        // The rest needs neither the saved copy nor its passphrase.
+        await (journal.Entry?.Step >= MigrationStep.Released ? Task.CompletedTask : TakeOverAsync(journal, cancellationToken));
+        var entry = journal.Entry!;
         try
         {
-            await takeover.RunAsync(cancellationToken);
+            // Also after it is recorded: swarmd may have stopped since.
+            await journal.StepAsync(MigrationStep.Started, "Starting swarmd...", host.Output, () => host.StartManagerAsync(entry.ClusterId, cancellationToken));
+            await host.StartManagerAsync(entry.ClusterId, cancellationToken);
         }
         catch (Exception e) when (e is RpcException || OperatorErrors.Includes(e))
         {
-            var reason = MigrateCommand.Describe(e);
-            if (takeover.IsFrozen)
-            {
-                throw new MigrationException($"{reason}. The point of no return has passed: fix the cause, and run the same command again", e);
-            }
-
-            await host.Output.WriteLineAsync($"The takeover failed: {reason}");
-            await UndoAsync(takeover, cancellationToken);
-            throw;
+            throw Irreversible(e);
         }
 
-        var missing = await AwaitNodesAsync(cancellationToken);
+        await host.Output.WriteLineAsync("Waiting for the nodes to reconnect...");
+        using var manager = new ManagerClient(host.OpenControlSocket(), host);
+        var nodes = await AwaitNodesAsync(manager, cancellationToken);
+        var cluster = await manager.ClusterAsync(entry.ClusterId, cancellationToken);
         journal.Finish();
-        await ReportAsync(journal.Entry!, original, missing, cancellationToken);
+        await ReportAsync(entry, cluster, nodes, cancellationToken);
     }
 
     public async Task UndoAsync(CancellationToken cancellationToken)
@@ -80,6 +85,13 @@ internal sealed class FromDocker(MigrationHost host)
             : UndoAsync(takeover, cancellationToken));
     }
 
+    private static bool IsOnTmpfs(string path) => Directory.Exists(path) ? new DriveInfo(path).DriveFormat == "tmpfs" : IsOnTmpfs(Path.GetDirectoryName(path)!);
+
+    private static bool IsMissing(Node node) => node.Status?.Message == ImportedObjects.Reconnecting || node is { Role: NodeRole.Manager, Description: null };
+
+    private static MigrationException Irreversible(Exception cause) =>
+        new($"{MigrateCommand.Describe(cause)}. The point of no return has passed: fix the cause, and run the same command again", cause);
+
     private static async Task UndoAsync(DockerTakeover takeover, CancellationToken cancellationToken)
     {
         try
@@ -89,6 +101,33 @@ internal sealed class FromDocker(MigrationHost host)
         catch (Exception e) when (e is RpcException || OperatorErrors.Includes(e))
         {
             throw new MigrationException($"the undo is incomplete: {MigrateCommand.Describe(e)}. Fix the cause, and run swarmd migrate from-docker --undo", e);
+        }
+    }
+
+    private async Task TakeOverAsync(MigrationJournal journal, CancellationToken cancellationToken)
+    {
+        var (saved, original) = journal.Entry is null ? await BeginAsync(journal, cancellationToken) : Resume(journal.Entry);
+        using var takeover = new DockerTakeover(host, journal, saved, original);
+        if (journal.Entry!.IsUndoing && !takeover.IsFrozen)
+        {
+            await UndoAsync(takeover, cancellationToken);
+            throw new MigrationException("the earlier takeover is undone; run the command again to start a new one");
+        }
+
+        try
+        {
+            await takeover.RunAsync(cancellationToken);
+        }
+        catch (Exception e) when (e is RpcException || OperatorErrors.Includes(e))
+        {
+            if (takeover.IsFrozen)
+            {
+                throw Irreversible(e);
+            }
+
+            await host.Output.WriteLineAsync($"The takeover failed: {MigrateCommand.Describe(e)}");
+            await UndoAsync(takeover, cancellationToken);
+            throw;
         }
     }
 
@@ -107,32 +146,29 @@ internal sealed class FromDocker(MigrationHost host)
     private (SwarmFiles, DockerState) Resume(JournalEntry entry)
     {
         var files = SavedCopy.Open(entry.SavedCopy, File.ReadAllBytes(entry.SavedCopy), host.Prompts.Passphrase());
-        var state = DockerState.Read(files, host.Prompts.UnlockKey);
-        host.Output.WriteLine($"The takeover of swarm {entry.ClusterId} was interrupted after step {entry.Step}.");
-        return (files, state);
+        return (files, DockerState.Read(files, host.Prompts.UnlockKey));
     }
 
-    private async Task<List<Node>> AwaitNodesAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<Node>> AwaitNodesAsync(ManagerClient manager, CancellationToken cancellationToken)
     {
-        await host.Output.WriteLineAsync("Waiting for the nodes to reconnect...");
-        using var manager = new ManagerClient(host.OpenControlSocket(), host);
-        List<Node>? missing = null;
-        await host.WithinAsync(
-            ReconnectTimeout,
-            async () => (missing = [.. (await manager.NodesAsync(cancellationToken)).Where(n => n.Status?.Message == ImportedObjects.Reconnecting || n is { Role: NodeRole.Manager, Description: null })]).Count == 0,
-            cancellationToken);
-        return missing ?? throw new MigrationException("swarmd has stopped responding; see its log, and run the same command again");
+        IReadOnlyList<Node>? nodes = null;
+        await host.WithinAsync(ReconnectTimeout, async () => !(nodes = await manager.NodesAsync(cancellationToken)).Any(IsMissing), cancellationToken);
+        return nodes ?? throw new MigrationException("swarmd has stopped responding; see its log, and run the same command again");
     }
 
-    private async Task ReportAsync(JournalEntry entry, DockerState original, List<Node> missing, CancellationToken cancellationToken)
+    private async Task ReportAsync(JournalEntry entry, Cluster cluster, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
     {
         var output = host.Output;
-        await output.WriteLineAsync($"\nswarmd manages swarm {entry.ClusterId} at {entry.Address}{(original.Cluster.UnlockKeys.Count > 0 ? ", with autolock and the same unlock key" : "")}.");
-        await output.WriteLineAsync($"Docker's earlier state is in {entry.SavedCopy}. It holds the swarm's secrets; delete it when you no longer need it.");
-        if (TakeoverChecks.OtherManagers(original, entry.EngineNodeId) is { Count: > 0 } others)
+        await output.WriteLineAsync($"\nswarmd manages swarm {entry.ClusterId} at {entry.Address}{(cluster.Spec.EncryptionConfig?.AutoLockManagers == true ? ", with autolock and the same unlock key" : "")}.");
+        if (File.Exists(entry.SavedCopy))
+        {
+            await output.WriteLineAsync($"Docker's earlier state is in {entry.SavedCopy}. It holds the swarm's secrets; delete it when you no longer need it.");
+        }
+
+        if (nodes.Where(n => n.FormerManager is not null && n.Id != entry.EngineNodeId).ToList() is { Count: > 0 } others)
         {
             await output.WriteLineAsync($"The swarm has one manager. Run this on {Names(others)}, one machine at a time:");
-            await output.WriteLineAsync($"  swarmd migrate join --join-addr {entry.Address} --join-token {original.Cluster.RootCa.JoinTokens.Manager}");
+            await output.WriteLineAsync($"  swarmd migrate join --join-addr {entry.Address} --join-token {cluster.RootCa.JoinTokens.Manager}");
         }
 
         if ((await host.EngineStatusAsync(cancellationToken)).State == "error")
@@ -140,7 +176,7 @@ internal sealed class FromDocker(MigrationHost host)
             await output.WriteLineAsync(MigrateCommand.EngineErrorNotice);
         }
 
-        if (missing.Count > 0)
+        if (nodes.Where(IsMissing).ToList() is { Count: > 0 } missing)
         {
             throw new MigrationException($"the takeover is complete, but these nodes have not reconnected: {Names(missing)}. Their tasks are rescheduled {MemberEngines.ImportGrace.TotalMinutes} minutes after swarmd's start");
         }

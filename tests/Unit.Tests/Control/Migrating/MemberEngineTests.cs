@@ -1,3 +1,4 @@
+using SwarmOrleans.Cli.Commands.Converting;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
@@ -94,6 +95,22 @@ public sealed class MemberEngineTests : CommandLineTest
         await World.CreateServiceAsync("pinned", s => s.Task.Placement = new Placement { Constraints = { "node.id==b-engine" } });
         await FailsAsync("blockers", "node", "convert", "--yes");
         Assert.Equal(before + 1, View.Version);
+    }
+
+    [Fact]
+    public async Task Plan_TellsTheTruthAboutLocalData()
+    {
+        await CreateSwarmAsync();
+        var db = await World.CreateServiceAsync("db", s => s.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = "/data" }));
+        await World.CreateAsync(new SwarmTask(TaskOf(db, "task", TaskState.Running, nodeId: "b-engine")) { Spec = db.Spec.Task });
+        Assert.EndsWith("stays with data", await DoAsync("node", "convert", "--dry-run"), StringComparison.Ordinal);
+
+        var (nodes, tasks) = (View.All<Node>().Select(n => n.Clone()).ToList(), View.All<SwarmTask>().ToList());
+        nodes.Find(n => n.Id == "b-engine")!.Spec.Availability = Availability.Pause;
+        var plan = new ConversionPlan(nodes, [db], [], tasks, new Cluster { Spec = new ClusterSpec { VolumeAffinity = VolumeAffinity.None } });
+
+        Assert.StartsWith("service db has local data on b", Assert.Single(plan.Blockers), StringComparison.Ordinal);
+        Assert.Contains("may start away from data", plan.Describe(db), StringComparison.Ordinal);
     }
 
     private static Node Engine(string name, string address) => new()
