@@ -200,7 +200,8 @@ part_faults() {
   form 3 3
   create engine 0 stale --replicas 2 --constraint node.role==manager --update-delay 20s any:1
   until_true 120 "the services run" settled engine 0
-  stale '{{json .Spec}}' | curl -fsS --unix-socket "$lab/engine0/socket" -H 'Content-Type: application/json' -H 'X-Registry-Auth: e30=' -d @- \
+  # New registry credentials alone replace no task.
+  curl -fsS --unix-socket "$lab/engine0/socket" http://localhost/v1.41/services/stale | jq .Spec | curl -fsS --unix-socket "$lab/engine0/socket" -H 'Content-Type: application/json' -H 'X-Registry-Auth: e30=' -d @- \
     "http://localhost/v1.41/services/stale/update?version=$(stale '{{.Version.Index}}')" > /dev/null
   [ "$(stat -fc %T "$lab")" = tmpfs ] || refused 'is on a tmpfs' 0 from-docker --save-to /dev/shm/swarm.copy > /dev/null
   kill_after 0 from-docker TrialPassed
