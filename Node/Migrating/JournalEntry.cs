@@ -8,6 +8,9 @@ internal sealed record JournalEntry
     /// <summary>The last finished step.</summary>
     public required MigrationStep Step { get; init; }
 
+    /// <summary>An undo has begun, so the finished steps may no longer hold.</summary>
+    public bool IsUndoing { get; init; }
+
     public required string ClusterId { get; init; }
 
     /// <summary>The node of swarmd's manager on this machine.</summary>
@@ -26,6 +29,9 @@ internal sealed record JournalEntry
 
     /// <summary>Where the temporary Raft member of a takeover listens.</summary>
     public string PeerAddress { get; init; } = "";
+
+    /// <summary>What the operator is told at the end of a handback, when swarmd's state is gone.</summary>
+    public IReadOnlyList<string> Notices { get; init; } = [];
 }
 
 internal enum MigrationKind

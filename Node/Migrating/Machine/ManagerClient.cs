@@ -13,16 +13,19 @@ namespace SwarmOrleans.Daemon.Migrating;
 internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : IDisposable
 {
     private readonly ControlRpc.ControlClient _control = new(channel);
+    private readonly Dictionary<string, GrpcChannel> _leaders = [];
 
     public GrpcChannel Channel => channel;
 
-    /// <summary>Connects to Docker's manager. TLS is done here, because after a certificate renewal it offers no ALPN, which the HTTP client would require.</summary>
-    public static ManagerClient ToDocker(IPEndPoint listen, SecurityConfig security, MigrationHost host)
-    {
-        var address = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, listen.Port) : listen;
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, cancellationToken) => ConnectAsync(address, security, cancellationToken) };
-        return new ManagerClient(GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = null }), host);
-    }
+    // Set for Docker, whose followers do not forward remote requests.
+    private (string NodeId, SecurityConfig Security)? Docker { get; init; }
+
+    /// <summary>Connects to the manager of the local engine, whose node has that id.</summary>
+    public static ManagerClient ToDocker(IPEndPoint listen, string nodeId, SecurityConfig security, MigrationHost host) =>
+        new(Dial(listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, listen.Port) : listen, security), host)
+        {
+            Docker = (nodeId, security),
+        };
 
     public async Task<IReadOnlyList<Node>> NodesAsync(CancellationToken cancellationToken) =>
         (await _control.ListNodesAsync(new ListNodesRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Nodes;
@@ -30,28 +33,68 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
     public async Task<Node> NodeAsync(string id, CancellationToken cancellationToken) =>
         (await _control.GetNodeAsync(new GetNodeRequest { NodeId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Node;
 
+    public async Task<Cluster> ClusterAsync(string id, CancellationToken cancellationToken) =>
+        (await _control.GetClusterAsync(new GetClusterRequest { ClusterId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Cluster;
+
+    public Task<Service?> FindServiceAsync(string id, CancellationToken cancellationToken) => FindAsync(async () =>
+        (await _control.GetServiceAsync(new GetServiceRequest { ServiceId = id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Service);
+
+    /// <summary>The ids of all services, secrets and configs.</summary>
+    public async Task<HashSet<string>> WorkloadIdsAsync(CancellationToken cancellationToken) =>
+    [
+        .. (await _control.ListServicesAsync(new ListServicesRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Services.Select(s => s.Id),
+        .. (await _control.ListSecretsAsync(new ListSecretsRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Secrets.Select(s => s.Id),
+        .. (await _control.ListConfigsAsync(new ListConfigsRequest(), deadline: host.Deadline, cancellationToken: cancellationToken)).Configs.Select(c => c.Id),
+    ];
+
+    /// <summary>A node that was removed meanwhile is ignored.</summary>
     public Task ChangeNodeAsync(Node node, Action<NodeSpec> change, CancellationToken cancellationToken) => host.UntilAsync(
         $"the update of node {MigrationReport.NameOf(node)}",
         async () =>
         {
-            var stored = await NodeAsync(node.Id, cancellationToken);
+            if (await FindAsync(() => NodeAsync(node.Id, cancellationToken)) is not { } stored)
+            {
+                return true;
+            }
+
             var spec = stored.Spec.Clone();
             change(spec);
-            return spec.Equals(stored.Spec) || await _control.UpdateNodeAsync(
+            return spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateNodeAsync(
                 new UpdateNodeRequest { NodeId = node.Id, NodeVersion = stored.Meta.Version, Spec = spec }, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
         },
         cancellationToken);
 
-    /// <summary>Returns when the node has a certificate for the role, and has joined or left the Raft group.</summary>
+    /// <summary>Returns when the node has a certificate for the role and has joined or left the Raft group, or was removed.</summary>
     public async Task SetRoleAsync(Node node, NodeRole role, CancellationToken cancellationToken)
     {
         await ChangeNodeAsync(node, spec => spec.DesiredRole = role, cancellationToken);
         await host.UntilAsync(
             $"node {MigrationReport.NameOf(node)} to become a {role.ToString().ToLowerInvariant()}",
-            async () => await NodeAsync(node.Id, cancellationToken) is var now && now.Role == role && (role == NodeRole.Manager
+            async () => await FindAsync(() => NodeAsync(node.Id, cancellationToken)) is not { } now || (now.Role == role && (role == NodeRole.Manager
                 ? now.ManagerStatus?.Reachability == RaftMemberStatus.Types.Reachability.Reachable
-                : now is { ManagerStatus: null, Certificate: { Role: NodeRole.Worker, Status.State: IssuanceStatus.Types.State.Issued } }),
+                : now is { ManagerStatus: null, Certificate: { Role: NodeRole.Worker, Status.State: IssuanceStatus.Types.State.Issued } })),
             cancellationToken);
+    }
+
+    /// <summary>Promotes one node at a time.</summary>
+    /// <returns>Those that have not become managers in time.</returns>
+    public async Task<List<Node>> PromoteAsync(IEnumerable<Node> nodes, CancellationToken cancellationToken)
+    {
+        var late = new List<Node>();
+        foreach (var node in nodes)
+        {
+            try
+            {
+                await SetRoleAsync(node, NodeRole.Manager, cancellationToken);
+            }
+            catch (MigrationException e) when (e.InnerException is TimeoutException)
+            {
+                await host.Output.WriteLineAsync($"Warning: {e.Message}");
+                late.Add(node);
+            }
+        }
+
+        return late;
     }
 
     /// <summary>A service that was removed meanwhile is ignored.</summary>
@@ -59,16 +102,13 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
         $"the update of service {MigrationReport.NameOf(service)}",
         async () =>
         {
-            try
-            {
-                var stored = (await _control.GetServiceAsync(new GetServiceRequest { ServiceId = service.Id }, deadline: host.Deadline, cancellationToken: cancellationToken)).Service;
-                var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = stored.Meta.Version, Spec = change(stored.Spec) };
-                return request.Spec.Equals(stored.Spec) || await _control.UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
-            }
-            catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+            if (await FindServiceAsync(service.Id, cancellationToken) is not { } stored)
             {
                 return true;
             }
+
+            var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = stored.Meta.Version, Spec = change(stored.Spec) };
+            return request.Spec.Equals(stored.Spec) || await (await LeaderAsync(cancellationToken)).UpdateServiceAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken) is not null;
         },
         cancellationToken);
 
@@ -80,11 +120,11 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
             "the change of autolock",
             async () =>
             {
-                var cluster = (await _control.GetClusterAsync(new GetClusterRequest { ClusterId = clusterId }, deadline: host.Deadline, cancellationToken: cancellationToken)).Cluster;
+                var cluster = await ClusterAsync(clusterId, cancellationToken);
                 if ((cluster.Spec.EncryptionConfig?.AutoLockManagers == true) != isEnabled)
                 {
                     cluster.Spec.EncryptionConfig = new EncryptionConfig { AutoLockManagers = isEnabled };
-                    await _control.UpdateClusterAsync(
+                    await (await LeaderAsync(cancellationToken)).UpdateClusterAsync(
                         new UpdateClusterRequest { ClusterId = clusterId, ClusterVersion = cluster.Meta.Version, Spec = cluster.Spec }, deadline: host.Deadline, cancellationToken: cancellationToken);
                 }
 
@@ -96,7 +136,41 @@ internal sealed class ManagerClient(GrpcChannel channel, MigrationHost host) : I
         return key;
     }
 
-    public void Dispose() => channel.Dispose();
+    public void Dispose() => _leaders.Values.Append(channel).ToList().ForEach(c => c.Dispose());
+
+    private static async Task<T?> FindAsync<T>(Func<Task<T>> get)
+        where T : class
+    {
+        try
+        {
+            return await get();
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    // TLS is done here, because after a certificate renewal Docker offers no ALPN, which the HTTP client would require.
+    private static GrpcChannel Dial(IPEndPoint address, SecurityConfig security) => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions
+    {
+        HttpHandler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, cancellationToken) => ConnectAsync(address, security, cancellationToken) },
+        DisposeHttpClient = true,
+        MaxReceiveMessageSize = null,
+    });
+
+    private async Task<ControlRpc.ControlClient> LeaderAsync(CancellationToken cancellationToken)
+    {
+        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        if (Docker is not var (localId, security)
+            || (await _control.ListNodesAsync(request, deadline: host.Deadline, cancellationToken: cancellationToken)).Nodes
+                .FirstOrDefault(n => n.ManagerStatus?.Leader == true && n.Id != localId) is not { ManagerStatus.Addr: var address })
+        {
+            return _control;
+        }
+
+        return new ControlRpc.ControlClient(_leaders.GetValueOrDefault(address) ?? (_leaders[address] = Dial(Addresses.Parse("leader address", address), security)));
+    }
 
     private static async ValueTask<Stream> ConnectAsync(IPEndPoint address, SecurityConfig security, CancellationToken cancellationToken)
     {
