@@ -66,6 +66,7 @@ handed_back() {
   until_true 60 "the services run" settled engine 0
   kept "after the handback" app_watcher
   has_given_up engine 0
+  is "no redirect is left" "$(on 0 nft list tables | grep -c handback || true)" 0
   is "no secret is on a disk unencrypted" "$(grep -rlE 'added-late[r]|swordfis[h]' "$lab"/node? "$lab"/engine?/data/swarm/{raft,certificates} 2> /dev/null; find "$lab"/engine?/data/swarm/raft -name '*-v3' 2> /dev/null)" ''
   [ ! -s "$lab/key" ] || is "autolock is on" "$(engine 0 info -f '{{.Swarm.Cluster.Spec.EncryptionConfig.AutoLockManagers}}')" true
 }

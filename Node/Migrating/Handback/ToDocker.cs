@@ -59,6 +59,7 @@ internal sealed class ToDocker(MigrationHost host)
         }
 
         LegacyLog.Delete(entry.SwarmDirectory);
+        await JoinRedirect.Of(entry.SwarmDirectory).RemoveAsync();
         journal.Finish();
         if (host.Service.UsesSystemd && await host.Service.FindProblemAsync(cancellationToken) is null)
         {
@@ -82,7 +83,8 @@ internal sealed class ToDocker(MigrationHost host)
             report.Blockers.Add($"workers know this manager as {address}, but Docker would serve at {own}");
         }
 
-        report.Blockers.AddRange(new[] { await host.Service.FindProblemAsync(cancellationToken) }.OfType<string>());
+        var redirect = engine.NodeId.Length > 0 ? await JoinRedirect.Of(engine.SwarmDirectory).FindProblemAsync(cancellationToken) : null;
+        report.Blockers.AddRange(new[] { redirect, await host.Service.FindProblemAsync(cancellationToken) }.OfType<string>());
         var notices = new List<string>();
         AddFor(notices, view.All<Node>().Where(n => !n.IsEngine() && n.Id != self.NodeId), names => $"On {names}, stop and disable swarmd, then run swarmd leave --force.");
         notices.AddRange(_unlockKey is null || ExportedObjects.KeepsAutolock(view, engine.NodeId) ? [] : ["The unlock key has changed; docker swarm unlock-key shows it."]);
@@ -144,11 +146,7 @@ internal sealed class ToDocker(MigrationHost host)
         using var docker = ManagerClient.ToDocker(listen, entry.EngineNodeId, security, host);
         await journal.StepAsync(MigrationStep.HandedBack, "Starting Docker's manager...", host.Output, async () =>
         {
-            await PromoteEngineAsync(entry, view, listen, authority, security, cancellationToken);
-            await host.UntilAsync(
-                "Docker's manager to lead; see the engine's log",
-                async () => (await docker.NodeAsync(entry.EngineNodeId, cancellationToken)).ManagerStatus?.Leader == true,
-                cancellationToken);
+            await JoinRedirect.Of(entry.SwarmDirectory).DuringAsync(MemberOf(entry), security, StartDockerAsync, cancellationToken);
             LegacyLog.Delete(entry.SwarmDirectory);
             var ids = await docker.WorkloadIdsAsync(cancellationToken);
             if (view.All<Service>().Concat<IStoreObject>(view.All<Secret>()).Concat(view.All<Config>()).Where(item => !ids.Contains(item.Id)).ToList() is { Count: > 0 } lost)
@@ -172,6 +170,15 @@ internal sealed class ToDocker(MigrationHost host)
             }
         });
         await journal.StepAsync(MigrationStep.Locked, "Checking autolock...", host.Output, LockAsync);
+
+        async Task StartDockerAsync()
+        {
+            await PromoteEngineAsync(entry, view, listen, authority, security, cancellationToken);
+            await host.UntilAsync(
+                "Docker's manager to lead; see the engine's log",
+                async () => (await docker.NodeAsync(entry.EngineNodeId, cancellationToken)).ManagerStatus?.Leader == true,
+                cancellationToken);
+        }
 
         Task AwaitNodesAsync() => host.UntilAsync(
             "the nodes to reconnect",
@@ -214,9 +221,7 @@ internal sealed class ToDocker(MigrationHost host)
             LiveState.DeleteLog(entry.SwarmDirectory);
         }
 
-        // The same at each attempt, and never 0.
-        var raftId = (BitConverter.ToUInt64(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(entry.NodeId))) >> 1) | 1;
-        LegacyLog.Write(entry.SwarmDirectory, store, view.Version + 1, new RaftMember { RaftId = raftId, NodeId = entry.EngineNodeId, Addr = entry.Address });
+        LegacyLog.Write(entry.SwarmDirectory, store, view.Version + 1, MemberOf(entry));
         var session = new SessionMessage
         {
             SessionId = RandomIdSource.Secure.NewId(),
@@ -229,6 +234,10 @@ internal sealed class ToDocker(MigrationHost host)
         };
         await (isPromoted ? Task.CompletedTask : new PromotionServer(listen, session, authority, host).RunAsync(security, cancellationToken));
     }
+
+    // The Raft id is the same at each attempt, and never 0.
+    private static RaftMember MemberOf(JournalEntry entry) =>
+        new() { RaftId = (BitConverter.ToUInt64(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(entry.NodeId))) >> 1) | 1, NodeId = entry.EngineNodeId, Addr = entry.Address };
 
     private static bool IsPromoted(JournalEntry entry)
     {

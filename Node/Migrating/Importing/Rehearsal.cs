@@ -57,7 +57,7 @@ internal static class Rehearsal
 
     private static async Task ServeAsync(MigrationHost host, DockerState docker, string nodeId, string directory, CancellationToken cancellationToken)
     {
-        var address = Ports.FreeOnLoopback();
+        var address = Ports.FreeOn(IPAddress.Loopback);
         using var state = StateDirectory.Open(directory);
         await using (var import = new SwarmImport(docker, docker, nodeId, isBackup: false, host.Time))
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using static SwarmOrleans.Daemon.Migrating.MigrationReport;
@@ -34,7 +35,7 @@ internal sealed class FromDocker(MigrationHost host)
             SwarmDirectory = engine.SwarmDirectory,
             EngineNodeId = engine.NodeId,
             SavedCopy = Path.GetFullPath(SaveTo ?? Path.Combine(host.StateDirectory, $"docker-swarm-{host.Time.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture)}.copy")),
-            PeerAddress = Ports.FreeOnLoopback().ToString(),
+            PeerAddress = Ports.FreeOn(IPAddress.Loopback).ToString(),
         };
         var report = await ImportChecks.ReportAsync(state, isBackup: false, AllowsUntested, host.Time, cancellationToken);
         TakeoverChecks.Add(report, state, engine.NodeId, entry.Address, entry.SavedCopy);

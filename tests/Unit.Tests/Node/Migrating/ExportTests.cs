@@ -1,3 +1,4 @@
+using System.Net;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Daemon.Migrating;
@@ -64,12 +65,16 @@ public sealed class ExportTests
     [InlineData("local volumes on the swarmd nodes")]
     [InlineData("run on swarmd nodes")]
     [InlineData("scheduled jobs")]
+    [InlineData("from the image store")]
+    [InlineData("secrets in their environment")]
     public async Task Loss_IsRefused(string text)
     {
         var web = _swarm.Run("web", "c", s => s.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = "/data" }));
         web.Spec.Endpoint = new EndpointSpec { Ports = { new PortConfig { TargetPort = 80, HostIp = text == "on all addresses" ? "127.0.0.1" : "" } } };
         web.Spec.Task.Placement.VolumeAffinity = text == "without the local volume" ? VolumeAffinity.Require : VolumeAffinity.Prefer;
         web.Spec.Schedule = text == "scheduled jobs" ? new JobSchedule() : null;
+        web.Spec.Task.Container.Image = text == "from the image store" ? "swarm.localhost/web:1" : "web:1";
+        web.Spec.Task.Container.SecretEnv.AddRange(text == "secrets in their environment" ? ["PASSWORD=password"] : []);
         var view = await ChangedAsync(_ => new StoreTransaction()
             .Create(new VolumeClaim { Id = "claim", Service = "web", Volume = "data", NodeId = text == "local volumes on the swarmd nodes" ? "swarmd" : "c" })
             .Create(ControlWorld.TaskOf(web, "second", TaskState.Running, nodeId: text == "run on swarmd nodes" ? "swarmd" : "c", slot: 2)));
@@ -88,6 +93,21 @@ public sealed class ExportTests
 
         Assert.Equal(keys, ExportedObjects.Of(import.View, "a", _swarm.Time.GetUtcNow()).Clusters[0].UnlockKeys.Count);
     }
+
+    [Fact]
+    public void JoinRedirect_ReplacesItsTable_AndMatchesOnlyTheJoinPort() => Assert.Equal(
+        [
+            "delete table inet swarm_handback",
+            "add rule inet swarm_handback output ip daddr 192.0.2.1 tcp dport 2377 redirect to :4000",
+            "add rule inet swarm_handback output ip6 daddr fe80::1 tcp dport 2378 redirect to :4000",
+        ],
+        JoinRedirect.Rules([IPEndPoint.Parse("192.0.2.1:2377"), IPEndPoint.Parse("[fe80::1%2]:2378")], 4000).Split('\n').Where(line => line.Split(' ') is ["delete", ..] or ["add", "rule", ..]));
+
+    [Theory]
+    [InlineData("", null)]
+    [InlineData("manager", "the engine's join address \"manager\" is not HOST:PORT")]
+    public async Task JoinRedirect_IsCheckedBeforeTheHandback(string address, string? problem) =>
+        Assert.Equal(problem, await new JoinRedirect(address).FindProblemAsync(TestContext.Current.CancellationToken));
 
     private async Task<StoreView> ChangedAsync(Func<StoreView, StoreTransaction> change)
     {
