@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs the Debian package under real systemd, in a systemd-nspawn machine with Docker and systemd-resolved: install, deploy, upgrade, reboot, ufw, firewalld, purge.
+# Runs the Debian package under real systemd, in a systemd-nspawn machine with Docker and systemd-resolved: install, deploy, upgrade, reboot, ufw, firewalld, purge,
+# and the takeover of a Docker swarm.
 # As root, on Debian with busybox-static, curl, debootstrap, dnsmasq-base and systemd-container.
 # Usage: tests/systemd.sh [NEW.deb [OLD.deb]]. Without NEW it is built; without OLD the upgrade reinstalls NEW. DEBIAN names a folder that keeps the machine's files.
 # shellcheck source-path=SCRIPTDIR
@@ -15,6 +16,9 @@ engine() { guest docker "${@:2}"; }
 swarm() { guest swarmctl "$@"; }
 daemon() { guest systemctl show -P MainPID swarmd-net; }
 tasks_work() { answers 0 8080 && asks 0 app web && found 0 app outside.test 192.0.2.7; }
+lists_services() {
+  prints '"proxy"' inside 0 proxy "perl -MIO::Socket::UNIX -e '\$s = IO::Socket::UNIX->new(q(/docker.sock)); print \$s qq(GET /services HTTP/1.0\r\n\r\n); print <\$s>'"
+}
 
 # On macvlan networks, standalone containers resolve no service names under systemd-resolved.
 works() { tasks_work && engine 0 exec tool timeout 3 wget -qO- http://web/cgi-bin/who; }
@@ -111,8 +115,7 @@ guest systemctl kill --signal KILL swarmd-net
 until_true 30 "systemd restarts the network daemon while swarmd is down" works
 guest systemctl start swarmd
 until_true 120 "the node is ready" ready 1
-until_true 60 "a task's docker.sock serves the swarm after the restart" prints '"proxy"' inside 0 proxy \
-  "perl -MIO::Socket::UNIX -e '\$s = IO::Socket::UNIX->new(q(/docker.sock)); print \$s qq(GET /services HTTP/1.0\r\n\r\n); print <\$s>'"
+until_true 60 "a task's docker.sock serves the swarm after the restart" lists_services
 echo "  network daemon: $(guest grep -E '^(Rss|Pss):' "/proc/$(daemon)/smaps_rollup" | xargs)"
 
 echo '== firewalls'
@@ -132,3 +135,41 @@ until_true 60 "the tasks are gone" fails prints . engine 0 ps -q
 echo swarmorleans swarmorleans/remove-state boolean true | guest debconf-set-selections
 guest dpkg --purge swarmorleans > /dev/null
 is "nothing is left" "$(guest sh -c 'docker network ls; ip link; nft list tables; iptables -S; cat /proc/[0-9]*/comm; find /run /var/lib /var/cache /etc/systemd -maxdepth 3' | grep -E 'swarm[a-z-]|so-up')" ''
+
+echo '== takeover'
+unit_state() { guest systemctl show -P ActiveState -P UnitFileState swarmd | sort | xargs; }
+stock_service() { engine 0 service create --detach --no-resolve-image --network shop --endpoint-mode dnsrr --name "$@" "$image" > /dev/null; }
+stock_works() { answers 0 8080 && asks 0 proxy web && lists_services; }
+migrate() { guest swarmd migrate "$@" --yes | sed 's/^/    | /'; }
+guest systemctl stop firewalld
+guest systemctl restart docker
+engine 0 swarm init --advertise-addr "$(address 0)" > /dev/null
+engine 0 network create --driver overlay shop > /dev/null
+stock_service web --publish mode=host,published=8080,target=80
+stock_service proxy --constraint node.role==manager --mount type=bind,src=/var/run/docker.sock,dst=/docker.sock
+until_true 120 "Docker's swarm works" stock_works
+before=$(container 0 web)
+install_package "$new"
+echo 'a long passphrase' > "$root/root/passphrase"
+migrate from-docker --passphrase-file /root/passphrase
+is "swarmd runs, and starts at boot" "$(unit_state)" 'active enabled'
+until_true 120 "the services work" stock_works
+is "the container is the same" "$(container 0 web)" "$before"
+halt
+boot
+until_true 180 "and after a reboot" stock_works
+
+echo '== handback'
+before=$(container 0 web)
+# shellcheck disable=SC2016 # The guest's shell expands it.
+guest sh -c 'swarmd migrate to-docker --yes > /dev/null & until grep -qs Stopped /var/lib/swarmd/migration.json; do kill -0 $! || exit; done; kill -KILL $!'
+migrate to-docker --undo
+is "an undo starts swarmd again" "$(unit_state)" 'active enabled'
+until_true 60 "the engine has reconnected" ready 2
+migrate to-docker
+is "swarmd is stopped, also at boot" "$(unit_state)" 'disabled inactive'
+until_true 120 "the services work" stock_works
+is "the container is the same" "$(container 0 web)" "$before"
+halt
+boot
+until_true 180 "and after a reboot" stock_works

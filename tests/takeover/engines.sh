@@ -24,6 +24,16 @@ part_gossip() {
   until_true 240 "and heals the overlay" reaches_all 1
 }
 
+part_stored() {
+  form 2 1
+  migrate 0 from-docker > /dev/null
+  engine 0 save any:1 | swarm image push --archive - --as own:1 > /dev/null 2>&1
+  swarm service create --name own --image own:1 > /dev/null
+  until_true 30 "a stored image waits for an agent" prints 'PENDING' swarm task ls
+  is "task explain says why" "$(swarm task explain "$(swarm task ls -q)" | tee /dev/stderr)" '*image store*'
+  refused 'Docker cannot pull the images of own' 0 to-docker > /dev/null
+}
+
 deploy_real() { V=$1 "${@:2}" stack deploy --detach --resolve-image never -c "$here/real.yml" shop > /dev/null; }
 database_host() { local host; for host in 0 1 2; do [ -z "$(container $host shop_db)" ] || echo $host; done; }
 stored_rows() { inside "$(database_host)" shop_db '/usr/lib/postgresql/15/bin/psql -h /tmp -Atc "select count(*) || chr(32) || max(i) from t"'; }
