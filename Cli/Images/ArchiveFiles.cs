@@ -25,7 +25,8 @@ internal static class ArchiveFiles
         return start is [0x1f, 0x8b, ..] ? await SpoolAsync(new GZipStream(archive, CompressionMode.Decompress), cancellationToken) : archive;
     }
 
-    private static async Task<Stream> SpoolAsync(Stream source, CancellationToken cancellationToken)
+    /// <summary>Copies the stream to a temporary file, and closes it.</summary>
+    public static async Task<Stream> SpoolAsync(Stream source, CancellationToken cancellationToken)
     {
         await using (source)
         {

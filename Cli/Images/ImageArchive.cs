@@ -12,7 +12,8 @@ internal sealed class ImageArchive
     private const int MaxManifests = 1000;
     private const string BlobPrefix = "blobs/sha256/";
 
-    private readonly TarIndex _tar;
+    private readonly IArchiveContent _tar;
+    private readonly IReadOnlyDictionary<string, ImageBlob> _stored;
     private readonly Dictionary<string, TarFile> _files = new(StringComparer.Ordinal);
     private int _manifests;
 
@@ -20,8 +21,16 @@ internal sealed class ImageArchive
     /// <param name="name">Selects one of several images.</param>
     /// <exception cref="InvalidDataException">It is incomplete or invalid, or does not have exactly one such image.</exception>
     public ImageArchive(Stream archive, string? name)
+        : this(new TarIndex(archive), name, new Dictionary<string, ImageBlob>())
     {
-        _tar = new TarIndex(archive);
+    }
+
+    /// <param name="content">The files.</param>
+    /// <param name="name">Selects one of several images.</param>
+    /// <param name="stored">By digest, the layers that the files may lack.</param>
+    public ImageArchive(IArchiveContent content, string? name, IReadOnlyDictionary<string, ImageBlob> stored)
+    {
+        (_tar, _stored) = (content, stored);
         try
         {
             var image = Select(_tar.Find("manifest.json") is not null ? DockerImages() : _tar.Find("index.json") is not null ? OciImages(Json("index.json"), []) : null, name);
@@ -40,7 +49,10 @@ internal sealed class ImageArchive
     /// <summary>The blobs and the platform, without name and tag.</summary>
     public PushImageRequest Request { get; }
 
-    public void Read(ImageBlob blob, long position, Span<byte> buffer) => _tar.Read(_files[blob.Digest], position, buffer);
+    public bool Has(ImageBlob blob) => _files.ContainsKey(blob.Digest);
+
+    public void Read(ImageBlob blob, long position, Span<byte> buffer) =>
+        _tar.Read(_files.GetValueOrDefault(blob.Digest) ?? throw new InvalidDataException("the managers have lost one of its layers meanwhile; push it again"), position, buffer);
 
     private static Entry Select(List<Entry>? images, string? name)
     {
@@ -92,13 +104,8 @@ internal sealed class ImageArchive
             Config = Add(file, ImageManifest.DigestOf(content), Compression.None),
             Platform = new Contracts.Platform { Os = Text(config.GetProperty("os")), Architecture = Text(config.GetProperty("architecture")) },
         };
-        if (ImageManifest.Sha256 + Path.GetFileNameWithoutExtension(file.Name) is var claimed && ImageManifest.IsDigest(claimed) && claimed != request.Config.Digest)
-        {
-            throw new InvalidDataException("the image's config does not match its digest");
-        }
-
         request.Layers.AddRange(diffIds.Count == image.Layers.Count
-            ? image.Layers.Select(Require).Zip(diffIds, Layer)
+            ? image.Layers.Zip(diffIds, (path, diffId) => _stored.GetValueOrDefault(ImageManifest.Sha256 + Path.GetFileName(path)) ?? Layer(Require(path), diffId))
             : throw new InvalidDataException($"the manifest has {image.Layers.Count} layers, and the config {diffIds.Count}"));
         return request;
     }
@@ -143,7 +150,9 @@ internal sealed class ImageArchive
         var file = Require(name);
         var content = file.Length <= MaxJsonBytes ? new byte[file.Length] : throw new InvalidDataException($"{name} is larger than {MaxJsonBytes >> 20} MiB");
         _tar.Read(file, 0, content);
-        return content;
+        return ImageManifest.Sha256 + Path.GetFileNameWithoutExtension(file.Name) is var claimed && ImageManifest.IsDigest(claimed) && claimed != ImageManifest.DigestOf(content)
+            ? throw new InvalidDataException($"the image's config or manifest {name} does not match its digest")
+            : content;
     }
 
     private sealed record Entry(List<string> Names, string Config, List<string> Layers);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.CommandLine;
 using System.IO.Compression;
+using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
@@ -29,7 +30,11 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
             return await CommitAsync(known, sent: 0, cancellationToken);
         }
 
-        return await ReadAsync($"image {image}", () => LocalDocker.SaveAsync(image, cancellationToken), null, archive => PushAsync(archive, target, cancellationToken));
+        return await ReadLocalAsync(image, target, IsEnoughAsync, archive => PushAsync(archive, target, cancellationToken), cancellationToken);
+
+        // After a restore, for one, the managers list layers that they do not have.
+        async Task<bool> IsEnoughAsync(ImageArchive archive) =>
+            (await _client.PreparePushAsync(Named(archive, target), cancellationToken: cancellationToken)).Uploads.All(upload => archive.Has(upload.Blob));
     }
 
     /// <summary>The reference that a push of a local image would give, if the managers already have that image.</summary>
@@ -37,7 +42,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     {
         var stored = await ListAsync(target, cancellationToken);
         var request = await FindPushedAsync(id, target, cancellationToken)
-            ?? (stored.Count == 0 ? null : await ReadAsync($"image {image}", () => LocalDocker.SaveAsync(image, cancellationToken), null, archive => Task.FromResult(Named(archive, target))));
+            ?? (stored.Count == 0 ? null : await ReadLocalAsync(image, target, _ => Task.FromResult(true), archive => Task.FromResult(Named(archive, target)), cancellationToken));
         return request?.Reference is { } reference && stored.Exists(i => i.Id == reference.Id) ? reference : null;
     }
 
@@ -79,6 +84,30 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     }
 
     private static PushImageRequest Named(ImageArchive archive, SwarmImage target) => new(archive.Request) { Name = target.Name, Tag = target.Tag ?? ImageReference.DefaultTag };
+
+    // With the containerd image store, docker push is several times faster than docker save, and skips stored layers. It fails if the engine has another
+    // loopback interface, as on Docker Desktop. The classic store would compress each layer anew.
+    private async Task<T> ReadLocalAsync<T>(string image, SwarmImage target, Func<ImageArchive, Task<bool>> isEnough, Func<ImageArchive, Task<T>> use, CancellationToken cancellationToken)
+    {
+        if (await LocalDocker.HasContainerdStoreAsync(cancellationToken))
+        {
+            var stored = (await ListAsync(target, cancellationToken)).SelectMany(found => found.Layers).DistinctBy(layer => layer.Digest).ToDictionary(layer => layer.Digest);
+            try
+            {
+                await using var receiver = new PushReceiver(stored);
+                if (await LocalDocker.TryPushAsync(image, receiver.Reference, cancellationToken) is { } digest && receiver.Open(digest) is var archive && await isEnough(archive))
+                {
+                    return await use(archive);
+                }
+            }
+            catch (Exception e) when (e is HttpListenerException or InvalidDataException or IOException)
+            {
+                // The export below reports a fault of the image itself.
+            }
+        }
+
+        return await ReadAsync($"image {image}", () => LocalDocker.SaveAsync(image, cancellationToken), null, use);
+    }
 
     private async Task<List<StoredImage>> ListAsync(SwarmImage target, CancellationToken cancellationToken) =>
         [.. (await _client.ListImagesAsync(new ListImagesRequest { Name = target.Name }, cancellationToken: cancellationToken)).Images.Select(status => status.Image)];

@@ -1,12 +1,13 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Building;
 
 namespace SwarmOrleans.Cli.Images;
 
 /// <summary>The user's <c>docker</c> command, with its own context, builder and credentials.</summary>
 /// <param name="progress">Gets the standard output of builds.</param>
-internal sealed class LocalDocker(TextWriter progress)
+internal sealed partial class LocalDocker(TextWriter progress)
 {
     /// <summary>The image's id; null if the engine does not have it, or not for this platform.</summary>
     public static async Task<string?> FindAsync(string image, string? platform, CancellationToken cancellationToken)
@@ -38,6 +39,25 @@ internal sealed class LocalDocker(TextWriter progress)
         return archive;
     }
 
+    public static async Task<bool> HasContainerdStoreAsync(CancellationToken cancellationToken) =>
+        (await RunAsync(["info", "--format={{.DriverStatus}}"], ReadTextAsync, cancellationToken)).Output.Contains("io.containerd.snapshotter", StringComparison.Ordinal);
+
+    /// <summary>Pushes the image under a temporary tag. Returns the digest of its manifest or index; null after a failure.</summary>
+    public static async Task<string?> TryPushAsync(string image, string tag, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await RunAsync(["tag", "--", image, tag], ReadTextAsync, CancellationToken.None)).IsOk
+                && await RunAsync(["push", "--", tag], ReadTextAsync, cancellationToken) is (true, var output, _) && PushedDigest().Match(output) is { Success: true } match
+                ? match.Groups[1].Value
+                : null;
+        }
+        finally
+        {
+            await RunAsync(["image", "rm", "--no-prune", "--", tag], ReadTextAsync, CancellationToken.None);
+        }
+    }
+
     public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo("docker", ["build", .. build.Arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
@@ -56,6 +76,9 @@ internal sealed class LocalDocker(TextWriter progress)
             throw new CommandException($"the build of service {build.Service} has failed with status {process.ExitCode}; nothing was deployed");
         }
     }
+
+    [GeneratedRegex("latest: digest: (sha256:[0-9a-f]{64})")]
+    private static partial Regex PushedDigest();
 
     private static async Task WriteAsync(StreamWriter input, string? text)
     {

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Cli.Images;
 internal sealed record TarFile(string Name, long Offset, long Length);
 
 /// <summary>Finds the files of an uncompressed, seekable tar archive without reading their content.</summary>
-internal sealed class TarIndex
+internal sealed class TarIndex : IArchiveContent
 {
     private const int MaxEntries = 100_000;
     private const int MaxLinks = 8;
@@ -39,7 +39,7 @@ internal sealed class TarIndex
         }
     }
 
-    /// <summary>Null if it is missing or empty. Links are followed: <c>docker save</c> writes them for repeated layers.</summary>
+    /// <summary>Links are followed: <c>docker save</c> writes them for repeated layers.</summary>
     public TarFile? Find(string name)
     {
         name = Normalize(name);
@@ -51,7 +51,6 @@ internal sealed class TarIndex
         return _files.GetValueOrDefault(name);
     }
 
-    /// <summary>Fills the buffer from a position in the file. Safe for concurrent use.</summary>
     public void Read(TarFile file, long position, Span<byte> buffer)
     {
         lock (_files)

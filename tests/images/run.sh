@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds, pushes and runs images from a fourth host, with no registry (see client.sh). As root.
-#   [STORE=containerd] tests/images/run.sh [PART...]    compose, archives, limits, corrupt, prefetch, deployer, cleanup or failover; without a name, all of them
+#   [STORE=containerd] tests/images/run.sh [PART...]    compose, archives, engines, limits, corrupt, prefetch, deployer, cleanup or failover; without a name, all of them
 # shellcheck source-path=SCRIPTDIR disable=SC2317 # The parts are called by name.
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-images}
@@ -93,6 +93,21 @@ part_archives() {
   ctl service create --name other --image other:1 --command none > /dev/null
   until_true 20 "its task is explained" prints 'linux/arm64' ctl task explain "$(swarm task ls --output json | jq -r 'select(.serviceAnnotations.name == "other") | .id')"
   ctl service rm other > /dev/null
+}
+
+# From h0, the client's engine has another loopback interface, as on Docker Desktop.
+part_engines() {
+  local reference host
+  make_random near:1 2
+  reference=$(engine "$user" save near:1 | ctl image push --archive - | tail -n 1)
+  is "a local engine gives the digest of its archive" "$(ctl image push near:1 | tail -n 1)" "$reference"
+  make_random far:1 2
+  is "a remote engine" "$(DOCKER_HOST=unix://$lab/engine$user/socket on 0 "$programs/Cli/$build/swarmctl" image push far:1 2>&1)" "*Pushed far:1: sent 2*MiB*"
+  is "no temporary tag is left" "$(engine "$user" images --format '{{.Repository}}' | grep -E 'swarmctl|near|far' | sort | xargs)" "far near"
+  until_true 30 "every manager has a copy" prints ' 3/3' copies near
+  for host in 0 1 2; do blobs $host -size +2M -size -4M -delete; done
+  is "a push replaces lost layers" "$(ctl image push near:1)" "*Pushed near:1: sent 2*MiB*$reference"
+  ctl image rm near:1 far:1 > /dev/null
 }
 
 part_limits() {
@@ -206,7 +221,7 @@ part_failover() {
   until_true 120 "promoted, it catches up" prints 'latest .* 3/3' copies shop/web
 }
 
-[ $# -gt 0 ] || set -- compose archives limits corrupt prefetch deployer cleanup failover
+[ $# -gt 0 ] || set -- compose archives engines limits corrupt prefetch deployer cleanup failover
 use_client
 for each; do
   echo "== $each"

@@ -54,9 +54,9 @@ internal static class Archives
         return Tar([.. layers.Concat([config, manifest, attestation, inner]).Select(blob => Entry($"./blobs/sha256/{ImageManifest.DigestOf(blob)[7..]}", blob)), Entry("index.json", index)]);
     }
 
-    private static object Descriptor(byte[] content, string os = "linux") => new { digest = ImageManifest.DigestOf(content), platform = new { os } };
+    public static object Descriptor(byte[] content, string os = "linux") => new { digest = ImageManifest.DigestOf(content), platform = new { os } };
 
-    private static byte[] Config(byte[][] layers, string architecture) => Json(new { os = "linux", architecture, rootfs = new { diff_ids = layers.Select(layer => ImageManifest.DigestOf(layer)) } });
+    public static byte[] Config(byte[][] layers, string architecture) => Json(new { os = "linux", architecture, rootfs = new { diff_ids = layers.Select(layer => ImageManifest.DigestOf(layer)) } });
 
     private static byte[] Json(object value) => Encoding.UTF8.GetBytes(JsonSerializer.Serialize(value));
 
