@@ -40,6 +40,8 @@ internal sealed class BlobDirectory(string path, Func<string, (long Total, long 
 
     public FileStream Open(ImageBlob blob) => new(FileOf(blob), FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0, FileOptions.SequentialScan);
 
+    public DateTime ModifiedAt(ImageBlob blob) => File.GetLastWriteTimeUtc(FileOf(blob));
+
     public void Delete(ImageBlob blob) => File.Delete(FileOf(blob));
 
     /// <summary>Refuses to add bytes that the Raft log may need.</summary>

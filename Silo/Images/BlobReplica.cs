@@ -16,6 +16,8 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
 
     public BlobLeases Leases { get; } = new(time);
 
+    public VerifiedBlobs Verified { get; } = new(time);
+
     /// <summary>Orders the operations on each digest.</summary>
     public KeyedGate Gate { get; } = new();
 
@@ -32,17 +34,25 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
     }
 
     /// <summary>Deletes the blob's file if its content has another digest.</summary>
-    public Task VerifyAsync(ImageBlob blob, CancellationToken cancellationToken) => Gate.RunAsync(
+    public Task VerifyAsync(ImageBlob blob, CancellationToken cancellationToken) => Gate.RunAsync(blob.Digest, () => CheckAsync(blob, cancellationToken), cancellationToken);
+
+    /// <summary>
+    /// Returns when the blob is on this manager's disk, and was intact within the last minutes. An engine must not get corrupt bytes: the containerd image store
+    /// keeps them, and fails every further pull until its garbage collector runs.
+    /// </summary>
+    /// <exception cref="UseCaseException">No manager has an intact copy.</exception>
+    public Task PrepareForPullAsync(ImageBlob blob, CancellationToken cancellationToken) => IsVerified(blob) ? Task.CompletedTask : Gate.RunAsync(
         blob.Digest,
         async () =>
         {
-            if (directory.Has(blob) && !await directory.IsIntactAsync(blob, cancellationToken))
-            {
-                LogCorrupt(blob.Digest);
-                directory.Delete(blob);
-            }
+            // Not cancelled: an engine that times out on a huge layer finds the result at its next attempt.
+            await (IsVerified(blob) ? Task.CompletedTask : CheckAsync(blob, CancellationToken.None));
+            await (directory.Has(blob) ? Task.CompletedTask : CopyAsync(blob, cancellationToken));
         },
         cancellationToken);
+
+    /// <summary>Turns an upload into a blob. False if it has another digest. The caller holds the digest's gate.</summary>
+    public async Task<bool> FinishUploadAsync(ImageBlob blob, CancellationToken cancellationToken) => Record(blob, await directory.FinishUploadAsync(blob, cancellationToken));
 
     /// <summary>What each manager has, this one included.</summary>
     public async Task<IReadOnlyList<Inventory>> ListAllAsync(CancellationToken cancellationToken) =>
@@ -94,6 +104,27 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
 
     public string NameOf(string managerId) => store.Current.Find<Node>(managerId)?.Description?.Hostname ?? managerId;
 
+    private bool IsVerified(ImageBlob blob) => Verified.Contains(blob.Digest, directory.ModifiedAt(blob));
+
+    private bool Record(ImageBlob blob, bool isIntact)
+    {
+        if (isIntact)
+        {
+            Verified.Add(blob.Digest, directory.ModifiedAt(blob));
+        }
+
+        return isIntact;
+    }
+
+    private async Task CheckAsync(ImageBlob blob, CancellationToken cancellationToken)
+    {
+        if (directory.Has(blob) && !Record(blob, await directory.IsIntactAsync(blob, cancellationToken)))
+        {
+            LogCorrupt(blob.Digest);
+            directory.Delete(blob);
+        }
+    }
+
     private async Task<Inventory> ListAsync(Manager manager, CancellationToken cancellationToken)
     {
         try
@@ -127,8 +158,9 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
             try
             {
                 // After a mismatch the source checks its file, and deletes it if the fault is there.
-                if (await directory.ReceiveAsync(blob, peers.ReadAsync(manager, blob, verify: false, cancellationToken))
-                    || await directory.ReceiveAsync(blob, peers.ReadAsync(manager, blob, verify: true, cancellationToken)))
+                var isIntact = await directory.ReceiveAsync(blob, peers.ReadAsync(manager, blob, verify: false, cancellationToken))
+                    || await directory.ReceiveAsync(blob, peers.ReadAsync(manager, blob, verify: true, cancellationToken));
+                if (Record(blob, isIntact))
                 {
                     return;
                 }

@@ -66,7 +66,7 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
         ImageCatalog.Validate(blob);
         replica.Leases.Renew([blob.Digest]);
         var isIntact = false;
-        await replica.Gate.RunAsync(blob.Digest, async () => isIntact = _directory.Has(blob) || await _directory.FinishUploadAsync(blob, cancellationToken), cancellationToken);
+        await replica.Gate.RunAsync(blob.Digest, async () => isIntact = _directory.Has(blob) || await replica.FinishUploadAsync(blob, cancellationToken), cancellationToken);
         return isIntact;
     }
 

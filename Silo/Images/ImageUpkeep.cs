@@ -95,6 +95,7 @@ internal sealed partial class ImageUpkeep(ISwarmStore store, BlobReplica replica
 
     private async Task SweepAsync(CancellationToken cancellationToken)
     {
+        replica.Verified.RemoveExpired();
         replica.DeleteUploadsIdleFor(ImageCatalog.GracePeriod);
         var files = replica.Directory.List().ToDictionary(blob => blob.Digest, StringComparer.Ordinal);
         if (replica.Leases.Sweep(files.Keys.ToHashSet(), ReferencedIn(store.Current)) is not { Count: > 0 } unused)

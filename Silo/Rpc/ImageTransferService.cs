@@ -31,7 +31,7 @@ internal sealed class ImageTransferService(ISwarmStore store, BlobReplica replic
 
         // A peer that lacks the blob must not wait here: this manager may be asking it for the same.
         await (request.Verify && replica.Directory.Has(request.Blob) ? replica.VerifyAsync(request.Blob, context.CancellationToken) : Task.CompletedTask);
-        await (isPeer || replica.Directory.Has(request.Blob) ? Task.CompletedTask : replica.FetchAsync([request.Blob], context.CancellationToken));
+        await (isPeer ? Task.CompletedTask : replica.PrepareForPullAsync(request.Blob, context.CancellationToken));
         await using var file = replica.Directory.Has(request.Blob) ? replica.Directory.Open(request.Blob) : throw UseCaseException.NotFound("blob", request.Blob.Digest);
         file.Position = request.Offset;
         using var buffer = MemoryPool<byte>.Shared.Rent(BlobDirectory.PartSize);

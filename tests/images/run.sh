@@ -50,7 +50,7 @@ part_compose() {
   is "its plan" "$(compose up --dry-run)" "*Nothing has changed."
   is "a forced build of the same source" "$(compose up --build)" "*Building web*Nothing has changed.*"
   is "nothing has restarted" "$(tasks shop_web)" "$before"
-  is "only the changed layer travels" "$(release 2 | grep 'Pushed shop/web' | tee /dev/stderr)" "*sent [0-9]*KiB of *MiB"
+  is "only the changed layer travels" "$(release 2 | grep 'Pushed shop/web' | shown)" "*sent [0-9]*KiB of *MiB"
   for host in 0 1 2; do until_true 10 "h$host serves it" serves $host 2; done
   is "the other service has not restarted" "$(tasks shop_worker)" "$worker"
   until_true 30 "every manager has a copy" prints 'latest .* 3/3 +shop_web' copies shop/web
@@ -82,7 +82,7 @@ part_archives() {
   pid=$!
   until [ "$(du -smc "$lab"/node?/images/uploads | awk 'END { print $1 }')" -gt 30 ]; do kill -0 $pid; sleep 0.05; done
   kill -KILL $pid
-  is "an interrupted push resumes" "$(ctl --context first image push large:1 | tee /dev/stderr)" "*resuming after*Pushed large:1: sent [0-9]*MiB of 3*"
+  is "an interrupted push resumes" "$(ctl --context first image push large:1 | shown)" "*resuming after*Pushed large:1: sent [0-9]*MiB of 3*"
   ctl context rm first > /dev/null
   ctl image rm large:1 > /dev/null
   for host in 0 1 2; do until_true 90 "h$host has deleted its layer" fails prints . blobs $host -size +200M; done

@@ -31,6 +31,9 @@ until_true() {
 
 is() { if [[ "$2" == $3 ]]; then echo "  $1"; else echo "FAILED: $1: expected $3, got \"$2\""; return 1; fi; }
 
+# Copies its input to standard error. tee /dev/stderr would truncate a log file.
+shown() { local text; text=$(cat); echo "$text" >&2; echo "$text"; }
+
 # detach HOST PID-FILE LOG COMMAND...
 detach() {
   setsid nsenter -t "$(cat "$lab/host$1.pid")" -m -n -u "${@:4}" >> "$3" 2>&1 < /dev/null &

@@ -96,6 +96,23 @@ public sealed class BlobReplicationTests : IAsyncLifetime, IBlobPeers
         Assert.Equal(Content, await File.ReadAllBytesAsync(FileOf(corrupt), Stop));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Pull_GetsNoCorruptCopy(bool isBitRot)
+    {
+        _down.Add("c");
+        await PushAsync();
+        var modified = File.GetLastWriteTimeUtc(FileOf("a"));
+        await File.WriteAllBytesAsync(FileOf("a"), Archives.Layer(2), Stop);
+        File.SetLastWriteTimeUtc(FileOf("a"), isBitRot ? modified : modified.AddSeconds(1));
+        _time.Advance(isBitRot ? VerifiedBlobs.Lifetime : TimeSpan.Zero);
+
+        await _managers["a"].Replica.PrepareForPullAsync(Blob, Stop);
+
+        Assert.Equal(Content, await File.ReadAllBytesAsync(FileOf("a"), Stop));
+    }
+
     [Fact]
     public async Task BlobsOfARemovedImage_GoAtOnce_AndUnknownOnesAfterTheGracePeriod()
     {
