@@ -98,9 +98,9 @@ public sealed class SwarmctlCommand
             await _globals.Error.WriteLineAsync($"Error: {_globals.Manager.Describe(e)}");
             return Failure;
         }
-        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException)
+        catch (Exception e) when (e is CommandException or InvalidValueException or StackFileException or MountException or OperationCanceledException)
         {
-            await _globals.Error.WriteLineAsync($"Error: {e.Message}");
+            await _globals.Error.WriteLineAsync($"Error: {(e is OperationCanceledException ? "interrupted" : e.Message)}");
             return Failure;
         }
     }

@@ -60,6 +60,15 @@ part_compose() {
   sed -i '$d' "$project/web/Dockerfile"
 }
 
+# By hand, because Docker 20.10 ignores the platform of an import.
+arm64_archive() (
+  cd "$lab/random"
+  tar -cf layer.tar Dockerfile
+  echo "{\"os\": \"linux\", \"architecture\": \"arm64\", \"rootfs\": {\"diff_ids\": [\"sha256:$(sha256sum < layer.tar | cut -c1-64)\"]}}" > config.json
+  echo '[{"Config": "config.json", "RepoTags": ["other:1"], "Layers": ["layer.tar"]}]' > manifest.json
+  tar -c layer.tar config.json manifest.json
+)
+
 part_archives() {
   local pid
   make_random app:1 8
@@ -87,9 +96,7 @@ part_archives() {
   ctl image rm large:1 > /dev/null
   for host in 0 1 2; do until_true 90 "h$host has deleted its layer" fails prints . blobs $host -size +200M; done
 
-  echo 'FROM scratch' > "$lab/random/Dockerfile"
-  tar -C "$lab/random" -c Dockerfile | engine "$user" import --platform linux/arm64 - other:1 > /dev/null
-  is "another platform" "$(ctl image push other:1)" "*Warning: image other is for linux/arm64, and no node has that platform*"
+  is "another platform" "$(arm64_archive | ctl image push --archive -)" "*Warning: image other is for linux/arm64, and no node has that platform*"
   ctl service create --name other --image other:1 --command none > /dev/null
   until_true 20 "its task is explained" prints 'linux/arm64' ctl task explain "$(swarm task ls --output json | jq -r 'select(.serviceAnnotations.name == "other") | .id')"
   ctl service rm other > /dev/null

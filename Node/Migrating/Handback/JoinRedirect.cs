@@ -91,7 +91,6 @@ internal sealed class JoinRedirect(string joinAddress)
         }
     }
 
-    // Never cancelled: the table must go after Ctrl-C too.
     private async Task NftAsync(string flag, string script)
     {
         using var process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", $"printf %s \"$0\" | PATH=$PATH:/usr/sbin:/sbin nft {flag} -f -", script]) { RedirectStandardError = true })!;

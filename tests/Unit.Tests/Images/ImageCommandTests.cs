@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using SwarmOrleans.Cli;
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.Images;
@@ -55,6 +56,15 @@ public sealed class ImageCommandTests(DeployerWorld world) : IClassFixture<Deplo
 
         Assert.Contains("it is corrupt", await PushAsync(archive, succeeds: false), StringComparison.Ordinal);
         Assert.Empty(world.View.ImagesNamed("corrupt"));
+    }
+
+    [Fact]
+    public async Task CancelledPush_IsAnError()
+    {
+        using var output = new StringWriter();
+        var command = SwarmctlCommand.Create(output, output, _ => world.Admin, () => throw new OperationCanceledException());
+
+        Assert.Equal((SwarmctlCommand.Failure, "Error: interrupted"), (await command.RunAsync(["image", "push", "--archive", "-"]), output.ToString().Trim()));
     }
 
     [Fact]
