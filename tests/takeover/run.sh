@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Takes over swarms of stock Docker engines, and hands them back (see ../networks/hosts.sh). As root. Needs jq and openssl; "real" needs what real-stack/image.sh does.
-#   tests/takeover/run.sh [PART...]    single, locked, three, follower, crash, undo, faults, backup, large, gossip, stored or real; without a name, all of them
+#   tests/takeover/run.sh [PART...]    single, locked, three, follower, crash, rejoin, undo, faults, backup, large, gossip, stored or real; without a name, all of them
 # Traffic uses dnsrr and host ports, so the kernel needs no IPVS.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
@@ -17,7 +17,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=engines.sh
 . "$here/engines.sh"
 
-[ $# -gt 0 ] || set -- single locked three follower crash undo faults backup large gossip stored real
+[ $# -gt 0 ] || set -- single locked three follower crash rejoin undo faults backup large gossip stored real
 for part; do [ "$(type -t "part_$part")" = function ] || { echo "run.sh: no part \"$part\"" >&2; exit 2; }; done
 use_lab
 for part; do
