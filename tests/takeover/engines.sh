@@ -30,7 +30,7 @@ part_stored() {
   engine 0 save any:1 | swarm image push --archive - --as own:1 > /dev/null 2>&1
   swarm service create --name own --image own:1 > /dev/null
   until_true 30 "a stored image waits for an agent" prints 'PENDING' swarm task ls
-  is "task explain says why" "$(swarm task explain "$(swarm task ls -q)" | shown)" '*image store*'
+  is "task explain says why" "$(swarm task explain "$(swarm task ls -q)" | shown)" '*stock Docker engine*image store*node convert*'
   refused 'Docker cannot pull the images of own' 0 to-docker > /dev/null
 }
 

@@ -24,7 +24,9 @@ internal sealed class CapabilityFilter(IReadOnlyList<NodeCapability> required)
 
     /// <summary>Null if the node can run the task.</summary>
     public string? Refusal(Node? node) =>
-        Features(required.Where(c => !c.IsSupportedBy(node))) is { Length: > 0 } missing ? $"its agent does not support {missing}; run a current swarmd on it" : null;
+        Features(required.Where(c => !c.IsSupportedBy(node))) is not { Length: > 0 } missing ? null
+        : node.IsEngine() ? $"it is a stock Docker engine, which does not support {missing}; run swarmd on it (swarmctl node convert)"
+        : $"its agent does not support {missing}; run a current swarmd on it";
 
     private static string Features(IEnumerable<NodeCapability> capabilities) => string.Join(", ", capabilities.Select(c => c.Feature));
 }
