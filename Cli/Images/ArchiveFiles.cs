@@ -7,6 +7,8 @@ internal static class ArchiveFiles
 {
     private const int BufferSize = 1 << 20;
 
+    private static readonly Lock MemoryLock = new();
+
     /// <summary>Takes over the stream.</summary>
     /// <exception cref="InvalidDataException">Its compression is unsupported or damaged.</exception>
     public static async Task<Stream> OpenAsync(Stream source, CancellationToken cancellationToken)
@@ -23,6 +25,26 @@ internal static class ArchiveFiles
         }
 
         return start is [0x1f, 0x8b, ..] ? await SpoolAsync(new GZipStream(archive, CompressionMode.Decompress), cancellationToken) : archive;
+    }
+
+    /// <summary>Fills the buffer from a position in a file, or in a stream in memory. Safe for concurrent use.</summary>
+    public static void ReadAt(Stream source, long position, Span<byte> buffer)
+    {
+        if (source is not FileStream file)
+        {
+            lock (MemoryLock)
+            {
+                source.Position = position;
+                source.ReadExactly(buffer);
+            }
+
+            return;
+        }
+
+        for (var done = 0; done < buffer.Length;)
+        {
+            done += RandomAccess.Read(file.SafeFileHandle, buffer[done..], position + done) is > 0 and var length ? length : throw new EndOfStreamException();
+        }
     }
 
     /// <summary>Copies the stream to a temporary file, and closes it.</summary>

@@ -46,15 +46,7 @@ internal sealed class PushReceiver : IArchiveContent, IAsyncDisposable
 
     public TarFile? Find(string name) => _files.TryGetValue(name, out var file) && file.Length > 0 ? new TarFile(name, 0, file.Length) : null;
 
-    public void Read(TarFile file, long position, Span<byte> buffer)
-    {
-        var stream = _files[file.Name];
-        lock (_files)
-        {
-            stream.Position = position;
-            stream.ReadExactly(buffer);
-        }
-    }
+    public void Read(TarFile file, long position, Span<byte> buffer) => ArchiveFiles.ReadAt(_files[file.Name], position, buffer);
 
     public async ValueTask DisposeAsync()
     {

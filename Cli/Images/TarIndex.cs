@@ -51,14 +51,7 @@ internal sealed class TarIndex : IArchiveContent
         return _files.GetValueOrDefault(name);
     }
 
-    public void Read(TarFile file, long position, Span<byte> buffer)
-    {
-        lock (_files)
-        {
-            _archive.Position = file.Offset + position;
-            _archive.ReadExactly(buffer);
-        }
-    }
+    public void Read(TarFile file, long position, Span<byte> buffer) => ArchiveFiles.ReadAt(_archive, file.Offset + position, buffer);
 
     private static string Normalize(string name) => string.Join('/', name.Split('/').Aggregate(new List<string>(), (path, part) => part switch
     {

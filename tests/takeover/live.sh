@@ -151,21 +151,24 @@ part_crash() {
   use_under_docker
 }
 
+has_tried_to_rejoin() { prints 'failed to rejoin' tail -n "+$(($1 + 1))" "$lab/engine0/log" || engine 0 node ls; }
+
 # Killed when the engine has just been promoted, with the redirect of its join address in place.
 part_rejoin() {
-  local pid
+  local pid lines
   founder=1 form 2 2
   create engine 0 web --mode global any:1
   until_true 120 "the services run" settled engine 0
   remember
   migrate 0 from-docker > /dev/null
+  lines=$(wc -l < "$lab/engine0/log")
   arguments 0 to-docker
   "${line[@]}" > /dev/null < /dev/null &
   pid=$!
   until prints swarm-manager openssl x509 -noout -subject -in "$(swarm_directory 0)/certificates/swarm-node.crt"; do kill -0 $pid; done
   kill -KILL $pid
   prints swarm_handback on 0 nft list tables
-  sleep 20
+  until_true 60 "the engine has tried to start its manager" has_tried_to_rejoin "$lines"
   migrate 0 to-docker
   until_true 60 "Docker has 2 managers" managers 2 engine 0
   is "no redirect is left" "$(on 0 nft list tables | grep -c handback || true)" 0
