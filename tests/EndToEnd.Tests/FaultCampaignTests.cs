@@ -20,7 +20,7 @@ public sealed class FaultCampaignTests
 
     private static async Task RunAsync(params string[] arguments)
     {
-        var result = await Cli.Wrap(BuiltPrograms.Campaign)
+        var result = await Cli.Wrap(BuiltPrograms.Find("Campaign", "campaign"))
             .WithArguments(arguments)
             .WithValidation(CommandResultValidation.None)
             .ExecuteBufferedAsync(TestContext.Current.CancellationToken);

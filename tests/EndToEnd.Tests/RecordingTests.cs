@@ -12,7 +12,7 @@ public sealed class RecordingTests
     {
         DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
         ImageRegistry.Require();
-        var result = await Cli.Wrap(BuiltPrograms.Recordings)
+        var result = await Cli.Wrap(BuiltPrograms.Find("Recordings", "recordings"))
             .WithArguments(["run", "--client", DockerDaemon.Clients[0], "--until", "node-ls-filter"])
             .WithValidation(CommandResultValidation.None)
             .ExecuteBufferedAsync(TestContext.Current.CancellationToken);

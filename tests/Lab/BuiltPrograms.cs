@@ -1,0 +1,19 @@
+namespace SwarmOrleans.Lab;
+
+/// <summary>The programs under test, built in the same configuration as the running one.</summary>
+public static class BuiltPrograms
+{
+    public static string Swarmd { get; } = Find("Node", "swarmd");
+
+    public static string Swarmctl { get; } = Find("Cli", "swarmctl");
+
+    /// <summary>The tree that they were built from.</summary>
+    public static string Repository { get; } = Path.GetFullPath("../../../..", AppContext.BaseDirectory);
+
+    /// <summary>The path of a project's program.</summary>
+    public static string Find(string project, string name)
+    {
+        var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar));
+        return Path.Combine(own.Parent!.Parent!.FullName, project, own.Name, name);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Diagnostics;
+
+namespace SwarmOrleans.Lab.Commands;
+
+/// <summary>A lab lives as long as its owner process, so <c>lab up</c> leaves one in the background.</summary>
+internal static class UpCommand
+{
+    private const string Ready = "The lab is up.";
+    private const int MaxHosts = 200;
+
+    public static async Task<int> DetachAsync(string[] arguments)
+    {
+        string[] command = ["sh", "-c", """exec "$@" 2>&1 < /dev/null""", "sh", Environment.ProcessPath!];
+        var start = new ProcessStartInfo("setsid", [.. command, .. arguments, "--foreground"])
+        {
+            RedirectStandardOutput = true,
+        };
+        using var owner = Process.Start(start)!;
+        while (await owner.StandardOutput.ReadLineAsync() is { } line)
+        {
+            Console.WriteLine(line);
+            if (line == Ready)
+            {
+                return 0;
+            }
+        }
+
+        return 1;
+    }
+
+    public static async Task<int> HoldAsync(LabOptions options, CancellationToken cancellationToken)
+    {
+        if (options.Hosts is < 1 or > MaxHosts)
+        {
+            throw new LabException($"--hosts must be between 1 and {MaxHosts}");
+        }
+
+        if (options.Managers < 0 || options.Managers > options.Hosts)
+        {
+            throw new LabException("--managers must be between 0 and the number of hosts");
+        }
+
+        await using var lab = await TestLab.StartAsync(options);
+        foreach (var host in lab.Hosts.Append(lab.Client))
+        {
+            Console.WriteLine($"{host.Name,-7} {host.Address}");
+        }
+
+        Console.WriteLine(Ready);
+        await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return 0;
+    }
+}

@@ -1,0 +1,69 @@
+using CliWrap.Buffered;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
+
+namespace SwarmOrleans.Lab.Engines;
+
+/// <summary>A host's Docker engine: the first dockerd on the PATH, with its default socket and directories.</summary>
+public sealed class Engine
+{
+    private readonly Host _host;
+
+    internal Engine(Host host)
+    {
+        _host = host;
+        Process = new HostProcess(host, "dockerd");
+        Flags = [.. host.Lab.Options.EngineFlags];
+    }
+
+    /// <summary>Stops, kills or freezes the engine.</summary>
+    public HostProcess Process { get; }
+
+    /// <summary>More flags for the next start.</summary>
+    public List<string> Flags { get; }
+
+    /// <summary>Starts the engine, and waits until it answers.</summary>
+    public async Task StartAsync()
+    {
+        // The watchdog finds the cgroups by the name of the lab's directory.
+        var cgroup = $"/{Path.GetFileName(_host.Lab.Directory)}.{_host.Name}";
+        await _host.WriteAsync("/run/lab.json", "{}");
+        await Process.StartAsync(["dockerd", "--config-file=/run/lab.json", $"--cgroup-parent={cgroup}", .. Flags]);
+
+        using var client = new HttpClient(UnixSocketHandler.To(_host.PathOf("/run/docker.sock")));
+        await Wait.UntilAsync(
+            $"the engine of {_host} answers",
+            async () => !Process.IsRunning || await client.GetStringAsync(new Uri("http://localhost/_ping")) == "OK");
+        if (!Process.IsRunning)
+        {
+            var reason = string.Join('\n', Process.Log.Lines().TakeLast(5));
+            throw new LabException($"the engine of {_host} exited:\n{reason}");
+        }
+    }
+
+    /// <summary>Stops the engine, which stops its containers, and starts it again.</summary>
+    public async Task RestartAsync()
+    {
+        await Process.StopAsync();
+        await StartAsync();
+    }
+
+    /// <summary>Runs the docker CLI against this engine. It must succeed.</summary>
+    public Task<string> DockerAsync(params IEnumerable<string> arguments) => _host.RunAsync("docker", arguments);
+
+    public Task<BufferedCommandResult> TryDockerAsync(params IEnumerable<string> arguments) =>
+        _host.TryAsync("docker", arguments);
+
+    /// <summary>The full ids of the running containers, of one service or of all.</summary>
+    public async Task<string[]> ContainersAsync(string? service = null)
+    {
+        string[] filter = service is null ? [] : ["--filter", $"label=com.docker.swarm.service.name={service}"];
+        return (await DockerAsync(["ps", "--quiet", "--no-trunc", .. filter])).Lines();
+    }
+
+    public async Task ImportAsync(LabImage image)
+    {
+        var changes = image.Instructions.Select(instruction => $"--change={instruction}");
+        await DockerAsync(["import", .. changes, await image.ArchiveAsync(_host.Lab), image.Name]);
+    }
+}

@@ -1,0 +1,126 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace SwarmOrleans.Lab.Hosts;
+
+/// <summary>A host's /var/lib. Its faults need <see cref="LabOptions.DiskMegabytes"/>.</summary>
+public sealed partial class Disk
+{
+    private const string MountPoint = "/var/lib";
+    private const string Ballast = "/var/lib/ballast";
+    private const long BlockSize = 4096;
+    private const int CloseOnExec = 0x80000;
+
+    // EXT4_IOC_SHUTDOWN, and its flag that discards the journal's unwritten transactions.
+    private const nuint Shutdown = 0x8004587D;
+    private const uint WithoutFlush = 2;
+
+    private readonly Host _host;
+    private readonly long _length;
+    private readonly string _path;
+
+    internal Disk(Host host, int megabytes)
+    {
+        _host = host;
+        _length = megabytes * 1024L * 1024;
+        _path = Path.Combine(host.Directory, "disk");
+    }
+
+    private bool IsImage => _length > 0;
+
+    /// <summary>Takes all free space.</summary>
+    public void Fill()
+    {
+        if (!IsImage)
+        {
+            throw new LabException($"{_host} has no disk of its own: set {nameof(LabOptions.DiskMegabytes)}");
+        }
+
+        var directory = Directory.CreateDirectory(_host.PathOf(Ballast)).FullName;
+        var length = _length;
+        while (length >= BlockSize)
+        {
+            var file = Path.Combine(directory, Path.GetRandomFileName());
+            try
+            {
+                File.OpenHandle(file, FileMode.CreateNew, FileAccess.Write, preallocationSize: length).Dispose();
+            }
+            catch (IOException)
+            {
+                File.Delete(file);
+                length /= 2;
+            }
+        }
+    }
+
+    /// <summary>Undoes <see cref="Fill"/>.</summary>
+    public void Free()
+    {
+        if (Directory.Exists(_host.PathOf(Ballast)))
+        {
+            Directory.Delete(_host.PathOf(Ballast), recursive: true);
+        }
+    }
+
+    /// <summary>Returns the directory or image to mount.</summary>
+    internal async Task<string> PrepareAsync()
+    {
+        if (!IsImage)
+        {
+            return Directory.CreateDirectory(_path).FullName;
+        }
+
+        if (File.Exists(_path))
+        {
+            // Otherwise mount would find the file system of the last boot, which is shut down.
+            await Wait.UntilAsync(
+                $"the disk of {_host} is detached",
+                async () => await Tools.RunAsync("losetup", "--associated", _path) == "");
+            return _path;
+        }
+
+        using (var file = File.OpenHandle(_path, FileMode.CreateNew, FileAccess.Write))
+        {
+            RandomAccess.SetLength(file, _length);
+        }
+
+        await Tools.RunAsync("mkfs.ext4", "-q", "-m", "0", "-E", "lazy_journal_init=1,nodiscard", _path);
+        return _path;
+    }
+
+    internal void DropUnflushedData()
+    {
+        if (IsImage)
+        {
+            Control(Shutdown, WithoutFlush);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
+    private static partial int Ioctl(SafeFileHandle file, nuint request, ref uint argument);
+
+    private void Control(nuint request, uint argument)
+    {
+        // The request must never reach this machine's own file system.
+        if (!File.ReadLines($"/proc/{_host.Namespaces.InitId}/mounts").Any(IsOwnMount))
+        {
+            throw new LabException($"the disk of {_host} is not mounted");
+        }
+
+        using var directory = new SafeFileHandle(Open(_host.PathOf(MountPoint), CloseOnExec), ownsHandle: true);
+        if (directory.IsInvalid || Ioctl(directory, request, ref argument) != 0)
+        {
+            throw new LabException($"ioctl {request:x} on the disk of {_host}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
+
+    private bool IsOwnMount(string line)
+    {
+        var fields = line.Split(' ');
+        var backingFile = $"/sys/block/{Path.GetFileName(fields[0])}/loop/backing_file";
+        return fields[1] == MountPoint && File.Exists(backingFile) && File.ReadAllText(backingFile).Trim() == _path;
+    }
+}

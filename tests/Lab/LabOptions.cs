@@ -1,0 +1,67 @@
+using SwarmOrleans.Lab.Engines;
+
+namespace SwarmOrleans.Lab;
+
+/// <summary>What <see cref="TestLab.StartAsync"/> starts.</summary>
+public sealed record LabOptions
+{
+    /// <summary>Names the lab's directories and cgroups. Null for a unique name.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Number of hosts, named h0, h1 and so on, besides the client.</summary>
+    public int Hosts { get; init; } = 3;
+
+    /// <summary>The first hosts are managers and the others workers. With 0, swarmd is not started.</summary>
+    public int Managers { get; init; } = 1;
+
+    /// <summary>Without engines, tasks are processes.</summary>
+    public bool Engines { get; init; } = true;
+
+    /// <summary>Starts an engine on the client too, for builds.</summary>
+    public bool ClientEngine { get; init; }
+
+    /// <summary>The images that every engine has.</summary>
+    public IReadOnlyList<LabImage> Images { get; init; } = [LabImage.Tiny];
+
+    /// <summary>
+    /// Gives each host a file system of this size, which can fill up and loses unflushed data in a power cut.
+    /// With 0, a host's files are a directory of this machine.
+    /// </summary>
+    public int DiskMegabytes { get; init; }
+
+    /// <summary>The build of swarmd that hosts start with.</summary>
+    public string Swarmd { get; init; } = BuiltPrograms.Swarmd;
+
+    public IReadOnlyList<string> SwarmdFlags { get; init; } = [];
+
+    public IReadOnlyList<string> EngineFlags { get; init; } = [];
+
+    /// <summary>Says why this machine cannot run such a lab, or returns null.</summary>
+    /// <param name="moreTools">Other programs that the caller needs.</param>
+    public string? FindMissing(params IEnumerable<string> moreTools)
+    {
+        if (!Environment.IsPrivilegedProcess)
+        {
+            return "only root can create test hosts";
+        }
+
+        if (BuiltPrograms.Repository.StartsWith("/var/lib/", StringComparison.Ordinal))
+        {
+            return "test hosts have their own /var/lib, which hides this checkout";
+        }
+
+        List<string> tools = ["bash", "dnsmasq", "flock", "ip", "nsenter", "setsid", "unshare", .. moreTools];
+        if (Engines || ClientEngine)
+        {
+            tools.AddRange(["docker", "dockerd", "iptables", "nft", .. Images.SelectMany(image => image.Programs)]);
+        }
+
+        if (DiskMegabytes > 0)
+        {
+            tools.AddRange(["losetup", "mkfs.ext4"]);
+        }
+
+        var missing = tools.Distinct().Where(tool => Tools.Find(tool) is null).ToList();
+        return missing.Count == 0 ? null : $"not installed: {string.Join(", ", missing)}";
+    }
+}
