@@ -35,7 +35,7 @@ internal static class BackupCommands
                     stream.Flush(flushToDisk: true);
                 }
 
-                File.Move(partial, path, overwrite: true);
+                DurableFile.Move(partial, Path.GetFullPath(path));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

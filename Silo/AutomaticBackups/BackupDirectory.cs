@@ -18,7 +18,12 @@ internal sealed class BackupDirectory(string path, string clusterId)
     /// <summary>Writes a backup atomically and durably.</summary>
     public async Task<BackupFile> WriteAsync(StoreView view, BackupKey key, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+        if (!Directory.Exists(path))
+        {
+            var created = Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+            DurableFile.FlushDirectory(created.Parent!.FullName);
+        }
+
         var file = Path.Combine(path, $"{clusterId}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{key.Fingerprint[..KeyIdLength]}.backup");
 
         // A fixed name, so that crashes leave at most one partial file.

@@ -28,6 +28,12 @@ internal sealed class ArchiveWriter : IDisposable
     {
         (Content as GZipStream)?.Dispose();
         (_file as FileStream)?.Flush(flushToDisk: true);
+        if (_partial is null && _file is FileStream { CanSeek: true } && File.Exists(_path) && !IsDevice(_path))
+        {
+            // An empty file is written in place, and may just have been created.
+            DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
+        }
+
         _file.Dispose();
         if (_partial is not null)
         {
@@ -44,11 +50,13 @@ internal sealed class ArchiveWriter : IDisposable
         }
     }
 
+    private static bool IsDevice(string path) => Path.GetDirectoryName(path) is "/dev" or "/dev/fd" or "/proc/self/fd";
+
     // Pipes and devices must not be replaced by a rename.
     private static FileStream? OpenInPlace(string path)
     {
         var existing = Path.Exists(path) ? new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0) : null;
-        if (existing is { CanSeek: true, Length: > 0 } && Path.GetDirectoryName(Path.GetFullPath(path)) is not ("/dev" or "/dev/fd"))
+        if (existing is { CanSeek: true, Length: > 0 } && !IsDevice(Path.GetFullPath(path)))
         {
             existing.Dispose();
             return null;

@@ -74,6 +74,13 @@ internal static class SavedCopy
             Directory.CreateDirectory(path.StartsWith(root + "/", StringComparison.Ordinal) ? Path.GetDirectoryName(path)! : throw new InvalidDataException($"{files.Root}: {name} is outside the directory"));
             DurableFile.Write(path, content, JsonFile.OwnerOnly);
         }
+
+        foreach (var written in Directory.EnumerateDirectories(root, "*", SearchOption.AllDirectories).Append(root))
+        {
+            DurableFile.FlushDirectory(written);
+        }
+
+        DurableFile.FlushDirectory(Path.GetDirectoryName(root) ?? root);
     }
 
     private static AesGcm CipherOf(byte[] copy, string passphrase) =>

@@ -20,6 +20,12 @@ public abstract class CommandLineTest : IAsyncDisposable
 
     private protected TestDirectories Directories { get; } = new();
 
+    /// <summary>Further gRPC services that a test needs.</summary>
+    private protected List<object> OtherServices { get; } = [];
+
+    /// <summary>What the last command wrote to standard output.</summary>
+    private protected string LastOutput { get; private set; } = "";
+
     public virtual async ValueTask DisposeAsync()
     {
         await World.DisposeAsync();
@@ -54,10 +60,11 @@ public abstract class CommandLineTest : IAsyncDisposable
         var explainer = new ExplainerService(World.Explanations, planner);
         var stacks = new StackService(new StackDeployments(World.Store, _stackIds, World.Time), new StackRemovals(World.Store), planner);
         var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), null!);
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker(service, explainer, stacks, ingress, Logs, Directories) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, ingress, Logs, Directories, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();
+        LastOutput = output.ToString();
         return (exitCode == SwarmctlCommand.Failure ? error : output).ToString().TrimEnd('\n');
     }
 }
