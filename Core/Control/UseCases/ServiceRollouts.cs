@@ -54,6 +54,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
         {
             ManagerCapabilities.Require(view, service.Spec, next.Spec);
             ServiceChange.Begin(service, next, isRollback: true, Timestamp.FromDateTimeOffset(time.GetUtcNow()));
+            SplitVolumes.Require(view, next);
             ServiceDependencies.Link(transaction, view, next);
             RouteOwnership.Require(transaction, view, next);
             PublishedPorts.Take(transaction, view, next, PublishedPorts.OtherCursor(view, next));

@@ -27,6 +27,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         if (!ServiceReferences.Any(spec) && store.Current.Services.HoldingKey(StoreKeys.WaitsFor(spec.Annotations.Name)).Count == 0)
         {
             requireSupported?.Invoke(store.Current, null, spec);
+            SplitVolumes.Require(store.Current, service);
             service.Endpoint = ServicePorts.EndpointWith(null, spec.Endpoint, []);
             if (await store.TryAsync(new StoreTransaction().Create(service), cancellationToken) is { } conflict)
             {
@@ -48,6 +49,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
                 }
 
                 requireSupported?.Invoke(view, null, spec);
+                SplitVolumes.Require(view, service);
                 var next = service.Clone();
                 var transaction = new StoreTransaction();
                 ServiceDependencies.Link(transaction, view, next);
@@ -172,6 +174,7 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         var next = ServiceChange.Apply(stored, spec, request.Rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
         ManagerCapabilities.Require(view, stored.Spec, next.Spec);
         requireSupported?.Invoke(view, stored.Spec, next.Spec);
+        SplitVolumes.Require(view, next);
         return next;
     }
 

@@ -86,6 +86,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         var written = plan.Services.Select(s => s.Stored is null ? ServiceChange.Create(s.Id, s.Spec, now) : ServiceChange.Apply(s.Stored, s.Spec, isRollback: false, now)).ToList();
         var removed = plan.Removed.Select(ServiceChange.MarkForRemoval).ToList();
         ServiceDependencies.Link(transaction, view, [.. written, .. removed]);
+        SplitVolumes.Require(view, written);
         FixedAddresses.Require(view, [.. written, .. removed]);
         RouteOwnership.Require(transaction, view, [.. written, .. removed]);
         foreach (var ((stored, spec, _), next) in plan.Services.Zip(written))
