@@ -231,6 +231,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
 
     private async Task CreateVolumesAsync(CancellationToken cancellationToken)
     {
+        await Errors.TranslateAsync(() => BoundVolumeCheck.RequireAsync(engine.Client, _spec, _name));
         foreach (var mount in _spec.Mounts)
         {
             if (mount is { Type: Contracts.Mount.Types.Type.Volume, Source.Length: > 0, VolumeOptions.DriverConfig: { } driver })

@@ -57,7 +57,7 @@ internal sealed class ProjectFiles : IProjectFiles
         var (path, entryName) = (Path.Join(root, name), Path.Join(ShippedArchive.Root, name).Replace(Path.DirectorySeparatorChar, '/'));
         if (name.Length > 0 && new FileInfo(path).LinkTarget is { } target)
         {
-            return new GnuTarEntry(TarEntryType.SymbolicLink, entryName) { LinkName = target, ModificationTime = DateTimeOffset.UnixEpoch };
+            return new GnuTarEntry(TarEntryType.SymbolicLink, entryName) { LinkName = ProjectPaths.WithSlashes(target), ModificationTime = DateTimeOffset.UnixEpoch };
         }
 
         if (LocalFiles.StatusOf(path) is not { } status)

@@ -26,7 +26,7 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     public async Task<(Stack Stack, IReadOnlyList<PlacementNote> Notes)> PlanAsync(CancellationToken cancellationToken)
     {
         var (stack, files) = (project.Stack, new ProjectFiles());
-        var record = new MountRecord(Relocates ? null : (await FindRecordAsync(_client, project.Name, cancellationToken))?.Spec.Annotations.Labels);
+        var record = await ReadRecordAsync(cancellationToken);
         var mounts = BindMount.Of(project, record, files);
         if (mounts.Count == 0 && NodePinning.EngineUser(stack.Services) is null)
         {
@@ -35,7 +35,10 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
         var nodes = (await _client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, StringComparer.Ordinal);
         var isPlaced = record.NodeId is not null;
-        var site = SiteOf(record, nodes, await LocateAsync(record, mounts, nodes, cancellationToken));
+        var site = SiteOf(record, nodes, await LocateAsync(record, mounts, nodes, cancellationToken)) with
+        {
+            PlacedVolumes = await PlacedVolumesAsync(record, mounts, cancellationToken),
+        };
         var (secrets, notes) = new MountPlanner(project, mounts, record, site, files).Plan();
         if (record.NodeId is { } id && !IsUsable(nodes.GetValueOrDefault(id)))
         {
@@ -53,6 +56,30 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     private static bool IsUsable(Node? node) => node is { Status.State: NodeStatus.Types.State.Ready, Spec.Availability: NodeSpec.Types.Availability.Active };
 
     private static string NameOf(Dictionary<string, Node> nodes, string id) => nodes.TryGetValue(id, out var node) ? Lookup.NameOf(node) : id;
+
+    private async Task<MountRecord> ReadRecordAsync(CancellationToken cancellationToken)
+    {
+        var config = await FindRecordAsync(_client, project.Name, cancellationToken);
+        var stored = new MountRecord(config?.Spec.Annotations.Labels);
+        var record = Relocates ? new MountRecord() : stored;
+        WindowsNames.Keep(project, stored, record, deployed.Select(s => s.Service.Spec));
+        return record;
+    }
+
+    // Volumes that bind a directory can be in use without being in the record: earlier releases left them out.
+    private async Task<HashSet<string>> PlacedVolumesAsync(
+        MountRecord record, List<BindMount> mounts, CancellationToken cancellationToken)
+    {
+        if (Relocates || !mounts.Exists(m => m.IsVolume && record[m.Name] is null))
+        {
+            return [];
+        }
+
+        var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
+        var listed = await client.ListLocalVolumesAsync(new ListLocalVolumesRequest(), cancellationToken: cancellationToken);
+        var mounted = deployed.SelectMany(s => s.Service.Spec.Task.Container?.Mounts ?? []).Select(m => m.Source);
+        return [.. mounted, .. listed.Volumes.Where(v => v.Claims.Count > 0).Select(v => v.Name)];
+    }
 
     // A guess could put an empty volume in the place of a node's data, so every node that is asked must answer.
     private async Task<IReadOnlyList<DirectoryReport>> LocateAsync(MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using SwarmOrleans.Compose.Services;
+using SwarmOrleans.Compose.Shipping;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Yaml;
 
@@ -17,10 +18,23 @@ internal static class LongMounts
             return value;
         }
 
-        mount = mount.Rewrite("target", t => t.AsText() is ['/', ..] target ? t.NewText(directory.PathOf(target)) : t);
+        mount = mount.Rewrite("target", t => t.AsText() is ['/', ..] target ? t.NewText(ProjectPaths.CleanTarget(target)) : t);
         return mount["type"].AsText() == "bind" && mount["source"].AsText() is { Length: > 0 } source && !MountReader.IsAbsolute(source)
             ? mount.With("source", mount.NewText(directory.PathOf(source))).With(RelativeKey, source[0] == '~' ? null : LongSyntax.True(mount))
             : mount;
+    }
+
+    /// <summary>Makes the path of a volume that binds a directory absolute, under the same conditions as Compose.</summary>
+    public static StackValue ApplyToVolume(StackValue volume, StackDirectory directory)
+    {
+        var isBind = volume.Child("driver").AsText() == "local" && volume.Child("driver_opts").Child("o").AsText() == "bind";
+        if (!isBind || volume.Child("driver_opts").Child("device").AsText() is not { Length: > 0 } device)
+        {
+            return volume;
+        }
+
+        var path = MountReader.IsAbsolute(device) ? device : directory.PathOf(device);
+        return ((StackMap)volume).Rewrite("driver_opts.device", value => value.NewText(path));
     }
 
     private static StackMap FromShort(StackScalar value, Warnings warnings)

@@ -28,7 +28,8 @@ internal sealed class LongSyntax(StackDirectory directory, LoadLimits limits, Wa
             .Rewrite("services.*.extra_hosts", v => v is StackMap ? v.NewList(v.Children().SelectMany(h => h.Value.AsItems().Select(a => a.NewText($"{h.Key}={a.AsText()}")))) : v)
             .Rewrite("services.*.security_opt.*", v => v.AsText()?.Split(['=', ':'], 2) is ["seccomp", not ("unconfined" or "") and var path] ? v.NewText($"seccomp={directory.PathOf(path)}") : v)
             .Rewrite("services.*.ports", v => v is StackList list ? v.NewList(list.Items.SelectMany(ToPorts).Select(limits.Count)) : v)
-            .Rewrite("services.*.volumes.*", v => LongMounts.Apply(v, directory, warnings));
+            .Rewrite("services.*.volumes.*", v => LongMounts.Apply(v, directory, warnings))
+            .Rewrite("volumes.*", v => LongMounts.ApplyToVolume(v, directory));
         file = Paths.Aggregate(file, (map, path) => map.Rewrite(path, v => v.AsText() is { } text ? v.NewText(directory.PathOf(text)) : v));
         return Keyed.Aggregate(file, (map, key) => map.Rewrite($"services.*.{key}", v => v is StackList list ? v.NewList(ProjectMerge.Unique(key, list.Items)) : v));
     }

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Compose.Shipping;
 
-/// <summary>A bind mount of a project's service.</summary>
+/// <summary>A bind mount of a project's service, or the mount of a volume that binds a directory of its node.</summary>
 /// <param name="Service">The spec that has the mount.</param>
 /// <param name="Mount">The mount in that spec.</param>
 /// <param name="Source">The absolute source.</param>
@@ -15,6 +15,8 @@ internal sealed record BindMount(ServiceSpec Service, Mount Mount, string Source
     private static readonly string[] SystemPaths = ["/etc/localtime", "/etc/timezone", "/etc/machine-id", "/usr/share/zoneinfo", "/lib/modules", "/proc", "/sys", "/dev"];
 
     public bool IsOfProject => Name[0] == '.';
+
+    public bool IsVolume { get; } = Mount.Type == Mount.Types.Type.Volume;
 
     public bool IsWritableDirectory => !Mount.Readonly && Type is SourceType.Directory or SourceType.Missing;
 
@@ -33,17 +35,25 @@ internal sealed record BindMount(ServiceSpec Service, Mount Mount, string Source
                let type = relative.Contains(source) || IsWithin(source, project.Directory) ? files.TypeOf(source) : SourceType.Missing
                let isOwn = relative.Contains(source) || record[name] is not null || (type != SourceType.Missing && record[source] is null)
                select new BindMount(service, mount, source, isOwn ? name : source, type),
+
+            // The engine resolves such a volume's path, so it is always one of the node.
+            .. from service in project.Stack.Services
+               from mount in service.Task.Container.Mounts
+               let source = LocalMounts.BoundDirectoryOf(mount) is { } path ? ProjectPaths.CleanTarget(path) : null
+               where source is not null && !SystemPaths.Any(p => IsWithin(source, p))
+               select new BindMount(service, mount, source, source, SourceType.Missing),
         ];
     }
 
-    public static bool IsWithin(string path, string directory) => path == directory || path.StartsWith($"{directory}/", StringComparison.Ordinal);
+    public static bool IsWithin(string path, string directory) =>
+        $"{ProjectPaths.WithSlashes(path)}/".StartsWith($"{ProjectPaths.WithSlashes(directory)}/", StringComparison.Ordinal);
 
     public bool Overlaps(BindMount other) => IsWithin(Source, other.Source) || IsWithin(other.Source, Source);
 
     public MountException Refusal(string reason) => new($"cannot mount {Name} in service {Service.Annotations.Name}: {reason}");
 
     public static string RelativeName(string directory, string source) =>
-        Path.GetRelativePath(directory, source) switch { ("." or ".." or ['.', '.', '/', ..]) and var outside => outside, var inside => $"./{inside}" };
+        ProjectPaths.NameOf(Path.GetRelativePath(directory, source), Path.DirectorySeparatorChar);
 }
 
 /// <summary>A bind mount cannot be deployed without risk to its data.</summary>

@@ -9,7 +9,7 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
     private const string Relocate = "pass --relocate-mounts, which does not move data";
     private const string ChangedLabel = "swarmorleans.sources-changed";
 
-    private readonly MountShipper _shipper = new(project.Name, site.Deployed, files);
+    private readonly MountShipper _shipper = new(project.Name, site.Deployed, record, files);
     private readonly HashSet<string> _pinned = new(StringComparer.Ordinal);
     private readonly bool _bindsNew = site.HasDirectory && !record.HasCopies;
 
@@ -62,7 +62,8 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
         var isShared = mounts.Any(m => !ReferenceEquals(m.Service, mount.Service) && m.Overlaps(mount) && !(m.Mount.Readonly && mount.Mount.Readonly))
             || (!mount.Mount.Readonly && mount.Service.Replicated?.Replicas > 1);
         var isPlaced = mount.Service is { Global: not null } or { GlobalJob: not null } or { Task.Placement.Constraints.Count: > 0 };
-        var runsElsewhere = mounts.Any(m => m.Overlaps(mount) && DeployedBind(m) is not null && site.Elsewhere.Contains(m.Service.Annotations.Name));
+        var runsElsewhere = mounts.Any(m => m.Overlaps(mount) && DeployedBind(m) is not null && site.Elsewhere.Contains(m.Service.Annotations.Name))
+            || mounts.Any(m => m.IsVolume && m.Overlaps(mount) && site.PlacedVolumes.Contains(m.Mount.Source));
         return isPlaced ? MountKind.AnyNode : record[mount.Name] ?? ((_bindsNew || isShared || site.OnlyHere.Contains(mount.Source)) && !runsElsewhere ? MountKind.Bound : MountKind.AnyNode);
     }
 

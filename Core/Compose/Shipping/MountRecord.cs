@@ -13,6 +13,7 @@ internal sealed class MountRecord(IDictionary<string, string>? stored = null)
     private const string MountPrefix = "mount:";
 
     private readonly Dictionary<string, string> _labels = new(stored ?? new Dictionary<string, string>(), StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _spellings = new(StringComparer.Ordinal);
 
     /// <summary>The node of the services that cannot move.</summary>
     public string? NodeId
@@ -33,14 +34,30 @@ internal sealed class MountRecord(IDictionary<string, string>? stored = null)
     /// <summary>Some source was copied to the cluster.</summary>
     public bool HasCopies => _labels.ContainsValue(nameof(MountKind.Shipped)) || _labels.ContainsValue(nameof(MountKind.Volume));
 
+    /// <summary>The recorded sources, as they are stored.</summary>
+    public IEnumerable<string> Sources =>
+        _labels.Keys.Where(key => key.StartsWith(MountPrefix, StringComparison.Ordinal)).Select(key => key[MountPrefix.Length..]);
+
     /// <param name="source">A path relative to the project, or an absolute one of the host.</param>
     public MountKind? this[string source]
     {
-        get => Enum.TryParse<MountKind>(_labels.GetValueOrDefault(MountPrefix + source), out var kind) ? kind : null;
-        set => _labels[MountPrefix + source] = $"{value}";
+        get => Enum.TryParse<MountKind>(_labels.GetValueOrDefault(MountPrefix + SpellingOf(source)), out var kind) ? kind : null;
+        set => _labels[MountPrefix + SpellingOf(source)] = $"{value}";
     }
 
     public static string NameOf(string project) => StackNames.Scoped(project, "bind-mounts");
+
+    /// <summary>How a source is stored. The names of its volume and secrets derive from that.</summary>
+    public string SpellingOf(string source) => _spellings.GetValueOrDefault(source, source);
+
+    /// <summary>Keeps a source under the spelling that an earlier client gave it, and under no other.</summary>
+    public void KeepSpelling(string source, string spelling)
+    {
+        _spellings[source] = spelling;
+        Forget(source);
+    }
+
+    public void Forget(string spelling) => _labels.Remove(MountPrefix + spelling);
 
     public ConfigSpec ToSpec(string project)
     {

@@ -7,7 +7,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Compose.Shipping;
 
 /// <summary>Replaces bind mounts with archives in secrets. Each method returns its line of the plan.</summary>
-internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> deployed, IProjectFiles files)
+internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> deployed, MountRecord record, IProjectFiles files)
 {
     // Every manager holds all secrets in memory.
     private const int MaxProjectBytes = 4 << 20;
@@ -41,12 +41,12 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
     public string ToVolume(BindMount mount, string name, string source, IEnumerable<BindMount> missing)
     {
         var seed = new ShippedArchive(IsSeed: true, NameOf(name));
-        var subpath = mount.Source == source ? "" : Path.GetRelativePath(source, mount.Source);
+        var subpath = mount.Source == source ? "" : ProjectPaths.WithSlashes(Path.GetRelativePath(source, mount.Source));
         (mount.Mount.Type, mount.Mount.Source, mount.Mount.BindOptions) = (Mount.Types.Type.Volume, seed.Destination, null);
 
         // A bind mount hides the image's files.
         mount.Mount.VolumeOptions = new Mount.Types.VolumeOptions { Nocopy = true, Subpath = subpath };
-        StackNames.Label(mount.Mount.VolumeOptions.Labels, project, [(ShippedArchive.SourceLabel, name)]);
+        StackNames.Label(mount.Mount.VolumeOptions.Labels, project, [(ShippedArchive.SourceLabel, record.SpellingOf(name))]);
         var volume = subpath.Length > 0 ? $"{subpath} in volume {seed.Destination} (needs Docker 26)" : $"volume {seed.Destination}";
 
         // A new seed would restart the services and change nothing.
@@ -75,7 +75,7 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
         {
             _archives[name] = parts = [.. Bounded(mount, pack).Chunk(PartBytes).Select((part, i) => new SecretSpec
             {
-                Annotations = StackNames.Annotations(project, $"{NameOf(name)}.{i}", [(ShippedArchive.SourceLabel, name)]),
+                Annotations = StackNames.Annotations(project, $"{NameOf(name)}.{i}", [(ShippedArchive.SourceLabel, record.SpellingOf(name))]),
                 Data = ByteString.CopyFrom(part),
             })];
         }
@@ -97,8 +97,10 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
         }
     }
 
+    private string NameOf(string source) => NameOf(project, record.SpellingOf(source));
+
     // The hash keeps ./a/b, ./a-b and a named volume a-b apart. Volumes are found by this name, so it must never change.
-    private string NameOf(string source)
+    public static string NameOf(string project, string source)
     {
         var stem = StackNames.Scoped(project, string.Concat(source.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')).Trim('-'));
         return $"{stem[..Math.Min(stem.Length, MaxStemLength)]}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{project}/{source}")))[..8]}";

@@ -14,6 +14,9 @@ internal sealed record ProjectSite(string NodeId, string NodeName, bool HasDirec
     /// <summary>The names of the deployed services that have tasks on other nodes.</summary>
     public IReadOnlyCollection<string> Elsewhere { get; init; } = [];
 
+    /// <summary>The volumes that a deployed service mounts or a claim holds. They stay on their nodes.</summary>
+    public IReadOnlyCollection<string> PlacedVolumes { get; init; } = [];
+
     /// <summary>The paths at which this node has data, and no other.</summary>
     public IReadOnlyCollection<string> OnlyHere { get; init; } = [];
 

@@ -23,7 +23,21 @@ public static partial class LocalMounts
 
     /// <summary>Whether a volume with this driver and these options stores its data on the node.</summary>
     public static bool IsLocalDriver(string? driver, IDictionary<string, string>? options) =>
-        driver is null or "" or "local" && (options is null || !options.TryGetValue("type", out var type) || DiskTypes.Contains(type));
+        driver is null or "" or "local"
+        && (options is null || !options.TryGetValue("type", out var type) || DiskTypes.Contains(type) || Binds(options));
+
+    /// <summary>The node's directory that a named volume stands for, through the option <c>o=bind</c>; otherwise null.</summary>
+    public static string? BoundDirectoryOf(Mount mount)
+    {
+        ArgumentNullException.ThrowIfNull(mount);
+        var driver = mount is { Type: Mount.Types.Type.Volume, Source.Length: > 0 } ? mount.VolumeOptions?.DriverConfig : null;
+        if (driver is not { Name: "" or "local" } || !Binds(driver.Options))
+        {
+            return null;
+        }
+
+        return driver.Options.TryGetValue("device", out var device) && IsBind(device) ? device : null;
+    }
 
     /// <summary>Whether a claim's volume is a bind mount's path.</summary>
     public static bool IsBind(string volume) => volume is ['/', ..];
@@ -51,6 +65,10 @@ public static partial class LocalMounts
             return mount.Source;
         }
     }
+
+    // The kernel ignores the type of a bind mount.
+    private static bool Binds(IDictionary<string, string> options) =>
+        options.TryGetValue("o", out var flags) && flags.Split(',').Any(flag => flag is "bind" or "rbind");
 
     [GeneratedRegex(@"\A[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}\z")]
     private static partial Regex VolumeName();
