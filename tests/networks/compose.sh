@@ -98,7 +98,7 @@ part_shipped() {
   compose up -q
   is "it is seeded once" "$(compose logs reader)" "* seed run run"
   compose down -v
-  is "down -v deletes the volumes" "$(volumes shipped)" ""
+  is "down -v keeps the volumes of directories" "$(volumes shipped)" "*shipped_data-*"
   for host in 0 1 2; do
     until_true 30 "h$host has no tmpfs of a task left" fails on $host grep -q ' /run/swarmorleans-[0-9a-f]*/' /proc/self/mounts
     on $host mount -o remount,exec /run
