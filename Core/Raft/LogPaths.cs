@@ -13,4 +13,7 @@ internal readonly record struct LogPaths(string Directory)
     public string Members => Path.Combine(Directory, "members");
 
     public string Guard => Path.Combine(Directory, "guard");
+
+    /// <summary>Written to find out whether the disk hangs, and never read.</summary>
+    public string Probe => Path.Combine(Directory, "probe");
 }

@@ -11,6 +11,7 @@ using SwarmOrleans.Raft.FailureDetection;
 using SwarmOrleans.Raft.Group;
 using SwarmOrleans.Raft.Journaling;
 using SwarmOrleans.Raft.Snapshots;
+using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Store.Log;
 using NotLeaderException = SwarmOrleans.Store.Log.NotLeaderException;
 
@@ -35,6 +36,8 @@ public sealed class RaftLog : IConsensusLog
     private readonly PartsAgreement _parts;
     private readonly ReplicationTrigger _trigger;
     private readonly FailureDetector? _detector;
+    private readonly RaftListener _listener;
+    private readonly DiskStallMonitor _disk;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -53,6 +56,12 @@ public sealed class RaftLog : IConsensusLog
         _changes = new MemberChanges(_cluster, _leadership, peers, () => _wal.AppliedIndex);
         _parts = new PartsAgreement(() => Members, peers, options.Address.ToString(), TimeSpan.FromMilliseconds(options.ElectionTimeoutMs));
         _detector?.Attach(_cluster, wal, _leadership);
+        _listener = options.Listener;
+        _disk = new DiskStallMonitor(wal, _cluster, _listener, options.Paths.Probe, _logger)
+        {
+            PeerTimeout = _detector?.Timeout,
+            IsLeader = () => Leadership.IsLeader,
+        };
     }
 
     /// <inheritdoc />
@@ -66,6 +75,9 @@ public sealed class RaftLog : IConsensusLog
 
     /// <summary>The term as the engine counts, stored before anybody hears of it: this member has voted in no later one.</summary>
     internal long EngineTerm => ((IPersistentState)_wal).Term;
+
+    /// <summary>True while this member takes no part in elections and replication, because its disk hangs.</summary>
+    internal bool IsWithdrawn => _listener.IsRefusing;
 
     /// <summary>Fails, with the cause, when the log cannot go on in this process: an entry could not be applied or stored.</summary>
     public Task Failed => _wal.Failed;
@@ -250,6 +262,9 @@ public sealed class RaftLog : IConsensusLog
 
     internal FileStream OpenSnapshot(long index, long term) => _snapshots.Open(index, term);
 
+    /// <inheritdoc cref="Journal.RunOnDiskThreadAsync"/>
+    internal Task RunOnDiskThreadAsync(Action write) => _wal.RunOnDiskThreadAsync(write);
+
     private async Task StartAsync(CancellationToken cancellationToken)
     {
         await _cluster.StartAsync(cancellationToken);
@@ -259,7 +274,7 @@ public sealed class RaftLog : IConsensusLog
             ("commit notification", _trigger.RunAsync),
             ("term checkpoint", _guard.RunAsync),
             ("failure detector", stop => _detector?.RunAsync(stop) ?? Task.Delay(Timeout.Infinite, stop)),
-            ("disk monitor", new DiskStallMonitor(_wal, HandOverAsync, _logger, _detector?.Timeout).RunAsync));
+            ("disk monitor", _disk.RunAsync));
     }
 
     // Written when it has changed alone: a full disk must not keep the member from starting.

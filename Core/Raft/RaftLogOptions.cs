@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
@@ -30,7 +31,7 @@ public sealed class RaftLogOptions
     public required ILogConsumer Consumer { get; init; }
 
     /// <summary>Where connections of other members come in.</summary>
-    public required IConnectionListenerFactory Listener { get; init; }
+    public required RaftListener Listener { get; init; }
 
     /// <summary>How other members are dialled.</summary>
     public required IConnectionFactory Connector { get; init; }

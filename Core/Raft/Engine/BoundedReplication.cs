@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
@@ -19,8 +20,20 @@ namespace SwarmOrleans.Raft.Engine;
 internal sealed class BoundedReplication<TResult>(
     ILogEntryConsumer<IRaftLogEntry, TResult> inner, RequestSizeLimit bound, SlowFollowerProbe late, Action goOn)
 {
+    // Supports the leader, and acknowledges nothing.
+    private static TResult StillFollowing => (TResult)(object)new Result<ReplicationStatus>
+    {
+        Term = 0,
+        Value = new ReplicationStatus { Result = HeartbeatResult.Replicated, LastIndex = 0 },
+    };
+
     public async ValueTask<TResult> SendAsync(JournalEntry[] entries, bool isWhole, CancellationToken token)
     {
+        if (await late.IsWithdrawnAsync(inner, token).ConfigureAwait(false))
+        {
+            return StillFollowing;
+        }
+
         TResult result;
         var started = Stopwatch.GetTimestamp();
         var sending = SendAllAsync(entries, token);
@@ -38,14 +51,15 @@ internal sealed class BoundedReplication<TResult>(
 
             // A member answers when its disk has the entries, or hangs up first. A leader whose followers' disks are slow at the same moment would take that
             // for the loss of its majority, and resign.
-            if (e is not MemberUnavailableException { InnerException: OperationCanceledException or EndOfStreamException } lost
+            if (e is not MemberUnavailableException lost
+                || !IsTimeoutOrHangUp(lost.InnerException)
                 || !(await asking.ConfigureAwait(false) ?? await late.AskAsync(lost.Member.EndPoint, token).ConfigureAwait(false)))
             {
                 throw;
             }
 
             // What it lacks of them it will say when it is sent the next ones.
-            return (TResult)(object)new Result<ReplicationStatus> { Term = 0, Value = new ReplicationStatus { Result = HeartbeatResult.Replicated, LastIndex = 0 } };
+            return StillFollowing;
         }
 
         if (entries.Length > 0)
@@ -63,8 +77,23 @@ internal sealed class BoundedReplication<TResult>(
         return isWhole ? result : NotCounted(result);
     }
 
-    public async ValueTask<TResult> SendSnapshotAsync(ISnapshot snapshot, CancellationToken token) =>
-        NotCounted(await inner.ReadAsync<ISnapshot, ISnapshot[]>([snapshot], snapshot.Index, token).ConfigureAwait(false));
+    public async ValueTask<TResult> SendSnapshotAsync(ISnapshot snapshot, CancellationToken token)
+    {
+        if (await late.IsWithdrawnAsync(inner, token).ConfigureAwait(false))
+        {
+            return StillFollowing;
+        }
+
+        return NotCounted(await inner.ReadAsync<ISnapshot, ISnapshot[]>([snapshot], snapshot.Index, token).ConfigureAwait(false));
+    }
+
+    private static bool IsTimeoutOrHangUp(Exception? cause) => cause
+        is OperationCanceledException
+        or EndOfStreamException
+        or IOException
+        {
+            InnerException: SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown },
+        };
 
     private async Task<TResult> SendAllAsync(JournalEntry[] entries, CancellationToken token) =>
         await inner.ReadAsync<JournalEntry, JournalEntry[]>(entries, null, token).ConfigureAwait(false);

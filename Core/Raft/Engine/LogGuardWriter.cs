@@ -19,9 +19,10 @@ internal sealed partial class LogGuardWriter(LogGuard guard, JournaledLog log, R
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Period);
+        using var disk = new DiskThread();
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            TrySave();
+            await disk.RunAsync(TrySave);
             try
             {
                 _ = cluster.LeadershipToken;

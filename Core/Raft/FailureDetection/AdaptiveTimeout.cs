@@ -20,6 +20,9 @@ internal sealed class AdaptiveTimeout(TimeProvider time)
     private TimeSpan _windowStart;
     private (TimeSpan Current, TimeSpan Previous) _longest;
 
+    /// <summary>False if only the stalls given to <see cref="Observe"/> count.</summary>
+    public bool LearnsFromPauses { get; init; } = true;
+
     /// <summary>The time for which this process has been able to run. A gap between readings is a pause, and counts as a stall.</summary>
     public TimeSpan Now
     {
@@ -35,7 +38,11 @@ internal sealed class AdaptiveTimeout(TimeProvider time)
                     (_windowStart, _longest) = (_running, (default, _longest.Current));
                 }
 
-                Observe(gap);
+                if (LearnsFromPauses)
+                {
+                    Observe(gap);
+                }
+
                 return _running;
             }
         }

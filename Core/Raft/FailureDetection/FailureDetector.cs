@@ -20,6 +20,10 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
     // Long enough for a whole election, so that followers do not split the vote.
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(200);
 
+    // Long enough for an election and the new leader's first round.
+    private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<EndPoint, TimeSpan> _refusedAt = new();
     private readonly ConcurrentDictionary<MemberLink, bool> _links = new();
     private readonly ConcurrentDictionary<EndPoint, Suspect> _suspects = new();
     private Contact _contact = new(null, default);
@@ -101,6 +105,13 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
 
         return suspect is not null;
     }
+
+    /// <summary>The member has closed a new connection instead of voting, as one does whose disk hangs.</summary>
+    public void NoteRefusal(EndPoint member) => _refusedAt[member] = Timeout.Now;
+
+    /// <summary>If so, requests fail at once: each would cost the election a handshake with an ailing machine.</summary>
+    public bool HasJustRefused(EndPoint member) =>
+        _refusedAt.TryGetValue(member, out var time) && Timeout.Now - time < RefusalLifetime;
 
     public void Forget(MemberLink link) => _links.TryRemove(link, out _);
 

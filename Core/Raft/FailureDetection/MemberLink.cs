@@ -22,6 +22,7 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
     private TimeSpan _usedAt;
     private byte _kind;
     private bool _isWriting;
+    private bool _isNewConnection;
 
     public override bool CanRead => true;
 
@@ -68,6 +69,11 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
         _isWriting = false;
         var count = await WaitAsync(stop => Transport.Input.AsStream().ReadAsync(buffer, stop), cancellationToken);
         _expired.CancelAfter(Timeout.InfiniteTimeSpan);
+        if (count == 0)
+        {
+            NoteHangUp();
+        }
+
         return count;
     }
 
@@ -93,6 +99,15 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
         base.Dispose(disposing);
     }
 
+    // An older connection may simply have outlived the member's process.
+    private void NoteHangUp()
+    {
+        if (_isNewConnection && (_kind is PreVote or Vote))
+        {
+            detector.NoteRefusal(member);
+        }
+    }
+
     private async Task BeginRequestAsync(CancellationToken cancellationToken)
     {
         if (_kind == PreVote)
@@ -106,13 +121,14 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
             }
         }
 
-        if (detector.IsSuspect(member))
+        if (detector.IsSuspect(member) || detector.HasJustRefused(member))
         {
             throw new IOException($"{member} is not responding");
         }
 
         // A candidate needs a result from every member within the engine's own election timeout.
         _expired.CancelAfter(_kind == Vote ? EngineConfiguration.RequestTimeout(options) : Timeout.InfiniteTimeSpan);
+        _isNewConnection = _connection is null;
         _connection ??= await WaitAsync(stop => options.Connector.ConnectAsync(member, stop), cancellationToken);
     }
 
@@ -138,6 +154,11 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
             }
 
             throw new OperationCanceledException($"{member} timed out", e);
+        }
+        catch (IOException) when (_connection is not null)
+        {
+            NoteHangUp();
+            throw;
         }
         finally
         {

@@ -31,12 +31,14 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
         (await CallAsync(address, c => c.ReadIndexAsync(new ReadIndexRequest(), Options(cancellationToken)))).Index;
 
     /// <summary>The term that the manager's log is in; null when it does not answer within <paramref name="timeout"/>.</summary>
-    public async Task<long?> GetTermAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<GetTermResponse?> GetTermAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + timeout;
         try
         {
-            return (await CallAsync(address, c => c.GetTermAsync(new GetTermRequest(), deadline: deadline, cancellationToken: cancellationToken))).Term;
+            return await CallAsync(
+                address,
+                c => c.GetTermAsync(new GetTermRequest(), deadline: deadline, cancellationToken: cancellationToken));
         }
         catch (NotLeaderException)
         {

@@ -37,7 +37,7 @@ public sealed class ManagerGroupService(RaftLog log, ILogConsumer consumer, Keyr
 
     /// <inheritdoc />
     public override Task<GetTermResponse> GetTerm(GetTermRequest request, ServerCallContext context) =>
-        Task.FromResult(new GetTermResponse { Term = log.EngineTerm });
+        Task.FromResult(new GetTermResponse { Term = log.EngineTerm, Withdrawn = log.IsWithdrawn });
 
     /// <inheritdoc />
     public override async Task PullSnapshot(

@@ -95,6 +95,9 @@ internal sealed partial class Journal : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs a write of the caller's in turn with the journal's own.</summary>
+    public Task RunOnDiskThreadAsync(Action write) => _disk.RunAsync(write);
+
     /// <summary>Closes the file in use, so that it can be deleted as soon as nothing in it is needed.</summary>
     /// <returns>Highest index of an entry in any file; 0 when there is none.</returns>
     public async ValueTask<long> CloseFileAsync(CancellationToken cancellationToken)

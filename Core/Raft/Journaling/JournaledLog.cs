@@ -3,6 +3,7 @@ using System.Net;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Raft.Engine;
 using NotLeaderException = SwarmOrleans.Store.Log.NotLeaderException;
 
@@ -41,7 +42,8 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     }
 
     /// <summary>Asks a member that did not answer a request in time for its term; null when it does not answer that either.</summary>
-    public Func<EndPoint, CancellationToken, Task<long?>> AskTerm { get; init; } = (_, _) => Task.FromResult<long?>(null);
+    public Func<EndPoint, CancellationToken, Task<GetTermResponse?>> AskTerm { get; init; } =
+        (_, _) => Task.FromResult<GetTermResponse?>(null);
 
     /// <summary>
     /// How long a leader waits for a disk: for its own, then the round goes on without a commit, which the next one tries again; for another member's, then that
@@ -81,7 +83,7 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// <summary>Index of the last entry known to be committed.</summary>
     public long CommittedIndex => _applier.Committed.Value;
 
-    private SlowFollowerProbe Late => field ??= new SlowFollowerProbe(IsFollowingAsync, DiskTimeout);
+    private SlowFollowerProbe Late => field ??= new SlowFollowerProbe(ProbeAsync, DiskTimeout);
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
@@ -111,6 +113,13 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// </summary>
     /// <exception cref="IOException">The snapshot could not be written; nothing is lost.</exception>
     public Task CompactAsync(CancellationToken cancellationToken) => _applier.CompactAsync(cancellationToken);
+
+    /// <summary>Returns when the entries appended so far are on stable storage.</summary>
+    public Task FlushQueuedAsync(CancellationToken cancellationToken) =>
+        FlushAsync(_entries.LastTicket, cancellationToken).AsTask();
+
+    /// <inheritdoc cref="Journal.RunOnDiskThreadAsync"/>
+    public Task RunOnDiskThreadAsync(Action write) => _journal.RunOnDiskThreadAsync(write);
 
     /// <summary>Replays what is known to be committed.</summary>
     public override async Task InitializeAsync(CancellationToken token = default)
@@ -224,10 +233,16 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     }
 
     // The last entry is of the term that this member leads in, also while it is about to follow somebody else.
-    private async Task<bool> IsFollowingAsync(EndPoint member, CancellationToken token)
+    private async Task<FollowerStatus> ProbeAsync(EndPoint member, CancellationToken token)
     {
         var term = _entries.TermOf(_entries.LastIndex);
-        return await AskTerm(member, token).ConfigureAwait(false) <= term;
+        var answer = await AskTerm(member, token).ConfigureAwait(false);
+        if (answer is null || answer.Term > term)
+        {
+            return FollowerStatus.Lost;
+        }
+
+        return answer.Withdrawn ? FollowerStatus.Withdrawn : FollowerStatus.Following;
     }
 
     /// <inheritdoc />

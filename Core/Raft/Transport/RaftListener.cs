@@ -17,9 +17,13 @@ public sealed class RaftListener(EndPoint endPoint) : IConnectionListenerFactory
     private readonly Channel<ConnectionContext> _accepted = Channel.CreateUnbounded<ConnectionContext>();
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<ConnectionContext, string> _callers = new();
+    private volatile bool _isRefusing;
 
     /// <inheritdoc />
     public EndPoint EndPoint => endPoint;
+
+    /// <summary>True between <see cref="RefuseConnections"/> and <see cref="AcceptConnections"/>.</summary>
+    internal bool IsRefusing => _isRefusing;
 
     /// <summary>Whether the member at host:port has a connection open.</summary>
     public bool IsConnectedFrom(string address) => _callers.Any(caller => caller.Value == address);
@@ -29,18 +33,33 @@ public sealed class RaftListener(EndPoint endPoint) : IConnectionListenerFactory
     {
         ArgumentNullException.ThrowIfNull(connection);
         var owned = new OwnedConnection(connection);
-        if (!_accepted.Writer.TryWrite(owned))
+
+        // Listed first, so that a refusal which begins now finds it.
+        _callers[owned] = address;
+        if (_isRefusing || !_accepted.Writer.TryWrite(owned))
         {
+            _callers.TryRemove(owned, out _);
             return;
         }
 
         using (_stopping.Token.Register(() => owned.Abort(new ConnectionAbortedException("the manager is shutting down"))))
         {
-            _callers[owned] = address;
             await owned.Ended;
             _callers.TryRemove(owned, out _);
         }
     }
+
+    /// <summary>Closes the open connections, and each new one until <see cref="AcceptConnections"/>.</summary>
+    internal void RefuseConnections()
+    {
+        _isRefusing = true;
+        foreach (var connection in _callers.Keys)
+        {
+            connection.Abort(new ConnectionAbortedException("the manager's disk hangs"));
+        }
+    }
+
+    internal void AcceptConnections() => _isRefusing = false;
 
     /// <inheritdoc />
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) => new(this);

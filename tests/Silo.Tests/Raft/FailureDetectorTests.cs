@@ -52,6 +52,16 @@ public sealed class FailureDetectorTests : IConnectionFactory
     }
 
     [Fact]
+    public void TimeoutForTheDisk_LearnsNothingFromAPause()
+    {
+        var timeout = new AdaptiveTimeout(_time) { LearnsFromPauses = false };
+        _time.Advance(TimeSpan.FromSeconds(2));
+        _ = timeout.Now;
+
+        Assert.Equal(AdaptiveTimeout.Min, timeout.Value);
+    }
+
+    [Fact]
     public void PreVote_IsHeldForASilentLeader_UntilTheTimeout()
     {
         Run(1.4);
@@ -104,6 +114,28 @@ public sealed class FailureDetectorTests : IConnectionFactory
     }
 
     [Fact]
+    public async Task MemberThatRefusesAPreVote_IsLeftOutOfThatElection()
+    {
+        var closed = new Pipe();
+        await closed.Writer.CompleteAsync();
+        _connected.SetResult(new DefaultConnectionContext { Transport = new Duplex(closed.Reader, new Pipe().Writer) });
+        _isLeaderConnected = false;
+
+        Assert.True((await RequestAsync(MemberLink.PreVote)).IsCompleted);
+        await Assert.ThrowsAsync<IOException>(() => RequestAsync(MemberLink.Vote));
+
+        Run(1);
+        Assert.False(_detector.HasJustRefused(Leader));
+
+        async Task<ReadResult> RequestAsync(byte kind)
+        {
+            var link = (await _detector.ConnectAsync(Leader, Stop)).Transport;
+            await link.Output.WriteAsync(new[] { kind }, Stop);
+            return await link.Input.ReadAsync(Stop);
+        }
+    }
+
+    [Fact]
     public void RequestKinds_AreThoseOfTheEngine()
     {
         var kinds = typeof(DotNext.Net.Cluster.Consensus.Raft.RaftCluster).Assembly.GetType("DotNext.Net.Cluster.Consensus.Raft.NetworkTransport.MessageType")!;
@@ -121,4 +153,6 @@ public sealed class FailureDetectorTests : IConnectionFactory
             _ = _detector.Timeout.Now;
         }
     }
+
+    private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

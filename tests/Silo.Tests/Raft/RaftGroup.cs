@@ -57,6 +57,15 @@ internal sealed class RaftGroup : IAsyncDisposable
             {
                 // Ask whoever leads now.
             }
+            finally
+            {
+                // The leader may need its vote before it can tell it the members.
+                var members = leader.Log.Members.Select(m => m.Address).ToList();
+                if (members.Contains(member.Address.ToString()))
+                {
+                    await member.Log.LearnMembersAsync(members, Stop);
+                }
+            }
         }
     }
 

@@ -59,7 +59,7 @@ public sealed class BoundedReplicationTests
     public async Task MemberThatLacksMore_GetsTheNextRequestAtOnce(bool isWhole, HeartbeatResult answer, int expected)
     {
         var continued = 0;
-        var late = new SlowFollowerProbe((_, _) => Task.FromResult(false), Timeout.InfiniteTimeSpan);
+        var late = new SlowFollowerProbe((_, _) => Task.FromResult(FollowerStatus.Lost), Timeout.InfiniteTimeSpan);
         var replication = new BoundedReplication<Result<ReplicationStatus>>(new Follower(answer), new RequestSizeLimit(TimeSpan.Zero), late, () => continued++);
         await replication.SendAsync(Entries, isWhole, Stop);
         Assert.Equal(expected, continued);
@@ -104,7 +104,7 @@ public sealed class BoundedReplicationTests
             (member, _) =>
             {
                 asked.SetResult(member);
-                return Task.FromResult(true);
+                return Task.FromResult(FollowerStatus.Following);
             },
             TimeSpan.FromMilliseconds(1));
         var sending = new BoundedReplication<Result<ReplicationStatus>>(slow, new RequestSizeLimit(TimeSpan.Zero), late, () => { }).SendAsync(Entries, true, Stop).AsTask();
@@ -112,6 +112,29 @@ public sealed class BoundedReplicationTests
         Assert.False(sending.IsCompleted);
         slow.Answer.SetException(new MemberUnavailableException(slow.Receiver, null, new OperationCanceledException()));
         Assert.Equal(HeartbeatResult.Replicated, (await sending).Value.Result);
+    }
+
+    [Fact]
+    public async Task MemberThatHasWithdrawn_IsOnlyProbed_UntilItReturns()
+    {
+        var status = FollowerStatus.Withdrawn;
+        var late = new SlowFollowerProbe((_, _) => Task.FromResult(status), Timeout.InfiniteTimeSpan);
+        var follower = new Slow();
+        var replication = new BoundedReplication<Result<ReplicationStatus>>(
+            follower, new RequestSizeLimit(TimeSpan.Zero), late, () => { });
+        var reset = new IOException("reset", new SocketException((int)SocketError.ConnectionReset));
+        follower.Answer.SetException(new MemberUnavailableException(follower.Receiver, null, reset));
+
+        for (var round = 0; round < 3; round++)
+        {
+            Assert.Equal(HeartbeatResult.Replicated, (await replication.SendAsync(Entries, true, Stop)).Value.Result);
+        }
+
+        Assert.Equal(1, follower.Requests);
+
+        status = FollowerStatus.Following;
+        await replication.SendAsync(Entries, true, Stop);
+        Assert.Equal(2, follower.Requests);
     }
 
     // Where the engine keeps it elsewhere, members are asked only when a request has failed.
@@ -123,7 +146,12 @@ public sealed class BoundedReplicationTests
     private static BoundedReplication<Result<ReplicationStatus>> Replication(
         ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>> follower, RequestSizeLimit? bound = null, bool isFollowing = false) =>
         new(
-            follower, bound ?? new RequestSizeLimit(TimeSpan.Zero), new SlowFollowerProbe((_, _) => Task.FromResult(isFollowing), Timeout.InfiniteTimeSpan), () => { });
+            follower,
+            bound ?? new RequestSizeLimit(TimeSpan.Zero),
+            new SlowFollowerProbe(
+                (_, _) => Task.FromResult(isFollowing ? FollowerStatus.Following : FollowerStatus.Lost),
+                Timeout.InfiniteTimeSpan),
+            () => { });
 
     private sealed class Member : IClusterMember
     {
@@ -157,9 +185,15 @@ public sealed class BoundedReplicationTests
 
         public Member Receiver => member;
 
+        public int Requests { get; private set; }
+
         public ValueTask<Result<ReplicationStatus>> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken token)
             where TEntry : IRaftLogEntry
-            where TList : IReadOnlyList<TEntry> => new(Answer.Task);
+            where TList : IReadOnlyList<TEntry>
+        {
+            Requests++;
+            return new(Answer.Task);
+        }
     }
 
     private sealed class Broken(Exception failure) : ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>>
