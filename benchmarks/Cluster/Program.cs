@@ -18,6 +18,12 @@ var preferences = new Option<bool>("--preferences") { Description = "services ar
 var withStore = new Option<bool>("--store") { Description = "also commit the placements to a store whose log is in memory" };
 var noPlaintext = new Option<bool>("--no-plaintext") { Description = "compare with TLS only" };
 var stackServices = new Option<int>("--services") { Description = "services of the stack", DefaultValueFactory = _ => 200 };
+var faults = new Option<LeaderFault[]>("--faults")
+{
+    Description = "what happens to the leader; HungDisk needs root",
+    DefaultValueFactory = _ => FailoverLoad.DefaultFaults,
+    AllowMultipleArgumentsPerToken = true,
+};
 var output = new Option<string>("--output") { Description = "table, or json for one object on the last line", DefaultValueFactory = _ => "table" };
 output.AcceptOnlyFromAmong("table", "json");
 
@@ -37,9 +43,10 @@ return await new RootCommand("Load programs: each starts what it measures, print
             new SchedulerSamples(
                 given.GetValue(nodes), given.GetValue(tasks), given.GetValue(serviceTasks), given.GetValue(constraints), given.GetValue(preferences)),
             given.GetValue(rounds), given.GetValue(withStore), report)),
-    Load("failover", "from the death of the leader to the next accepted write", [managers, agents, tasks, rounds, disk], (given, report) =>
+    Load("failover", "from the death of the leader to the next accepted write", [managers, agents, tasks, rounds, faults, disk], (given, report) =>
         FailoverLoad.RunAsync(
-            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!, report)),
+            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds),
+            given.GetValue(faults)!, given.GetValue(disk)!, report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
         RotationLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(disk)!, report)),
     Load("sessions", "what idle agents cost the managers, and a reconnect storm", [managers, agents, seconds, disk], (given, report) =>

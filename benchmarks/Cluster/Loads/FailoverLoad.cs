@@ -10,16 +10,27 @@ using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
 
 namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 
-/// <summary>The leader is killed or suspended; when is a write accepted again, beside etcd with its defaults, and did any task or node suffer.</summary>
+/// <summary>The leader fails; when is a write accepted again, beside etcd with its defaults, and did any task or node suffer.</summary>
 internal static class FailoverLoad
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(5);
 
-    public static async Task RunAsync(int managerCount, int agentCount, int tasks, int rounds, string disk, Report report)
+    /// <summary>Every fault that this user can cause.</summary>
+    public static LeaderFault[] DefaultFaults => Environment.IsPrivilegedProcess
+        ? Enum.GetValues<LeaderFault>()
+        : [LeaderFault.Killed, LeaderFault.Suspended];
+
+    public static async Task RunAsync(
+        int managerCount, int agentCount, int tasks, int rounds, LeaderFault[] faults, string disk, Report report)
     {
         using var directories = new LoadDirectories(disk);
-        await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk);
+        var needsDisks = faults.Contains(LeaderFault.HungDisk);
+        await using var disks = needsDisks ? await LoopDisks.CreateAsync(directories.Disk, managerCount) : null;
+        await using var etcdDisks = needsDisks
+            ? await LoopDisks.CreateAsync(directories.Disk, EtcdProcesses.Members)
+            : null;
+        await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk, disks: disks);
         await LoadServices.DrainManagersAsync(managers);
         await using var fleet = await AgentFleet.StartAsync(managers, agentCount, directories.Memory);
         using (var channel = managers.Open(managers.Addresses[0]))
@@ -28,71 +39,93 @@ internal static class FailoverLoad
         }
 
         await Task.Delay(Settle);
-        foreach (var isSilent in (bool[])[false, true])
+        report.Line($"{managerCount} managers, {agentCount} agents, {tasks} tasks");
+        report.Row("round", "fault", "write s", "etcd s", "sessions s", "tasks moved", "nodes down");
+        var results = new List<FailoverRound>();
+        for (var round = 1; round <= rounds; round++)
         {
-            report.Line($"{managerCount} managers, {agentCount} agents, {tasks} tasks; the leader is {(isSilent ? "suspended" : "killed")}");
-            await RunRoundsAsync(managers, fleet, isSilent, rounds, directories.Disk, report);
+            // The faults alternate, so that each meets the same load on the machine.
+            foreach (var fault in faults)
+            {
+                var result = await RunRoundAsync(
+                    managers, fleet, fault, $"write-{results.Count}", () => EtcdAsync(directories.Disk, etcdDisks, fault));
+                results.Add(result);
+                report.Row(
+                    round, fault, result.WriteSeconds, result.EtcdSeconds, (object?)result.SessionsSeconds ?? "-",
+                    result.TasksMoved, result.NodesDown);
+            }
         }
 
+        FailoverSummary.Write(results, report);
         var pause = await GracefulStopAsync(managers);
         report.Line($"slowest write while the leader shuts down on SIGTERM: {pause:F2} s");
         report.Set("gracefulStopWriteMaxSeconds", pause);
     }
 
-    private static async Task RunRoundsAsync(ManagerProcesses managers, AgentFleet fleet, bool isSilent, int rounds, string disk, Report report)
+    private static async Task<FailoverRound> RunRoundAsync(
+        ManagerProcesses managers, AgentFleet fleet, LeaderFault fault, string name, Func<Task<double>> measureEtcd)
     {
-        var (before, name) = (await LoadServices.RunningIdsAsync(managers, 0), isSilent ? "silentFailover" : "failover");
-        report.Row("round", "write s", "etcd s", "sessions s", "tasks moved", "nodes down");
-        var (writes, etcd, sessions) = (new List<double>(), new List<double>(), new List<double>());
-        var (moved, down) = (0, 0);
-        for (var round = 1; round <= rounds; round++)
+        var before = await LoadServices.RunningIdsAsync(managers, 0);
+        var failed = await managers.LeaderAsync();
+        double write;
+        double? sessions = null;
+        if (fault == LeaderFault.HungDisk)
         {
-            var failed = await managers.LeaderAsync();
-            managers[failed].Fail(isSilent);
+            // Its process goes on serving its agents.
+            write = await managers.Disks!.WhileFrozenAsync(failed, () => WriteAsync(managers, failed, name));
+        }
+        else
+        {
+            managers[failed].Fail(isSilent: fault == LeaderFault.Suspended);
             var connected = ConnectedAsync(fleet, managers.Addresses[failed]);
-            writes.Add(await WriteAsync(managers, failed, $"{name}-{round}"));
-            sessions.Add(await connected);
-            await managers[failed].KillAsync();
-            etcd.Add(await EtcdAsync(disk, isSilent));
-            var (lost, nodes) = (before.Except(await LoadServices.RunningIdsAsync(managers, failed + 1)).Count(), await DownAsync(managers, failed));
-            (moved, down) = (moved + lost, down + nodes);
-            report.Row(round, writes[^1], etcd[^1], sessions[^1], lost, nodes);
-            managers.Restart(failed);
-            await managers.ReadyAsync();
-
-            // Agents stay with those that stayed up: the next leader would be killed with none.
-            await fleet.SpreadAsync(managers.Addresses);
-            await Task.Delay(Settle);
+            write = await WriteAsync(managers, failed, name);
+            sessions = await connected;
         }
 
-        var ratio = Report.Median(writes) / Report.Median(etcd);
-        report.Line($"write accepted again: median {Report.Median(writes):F2} s, longest {writes.Max():F2} s; etcd {Report.Median(etcd):F2} s; ratio {ratio:F2}");
-        report.Line($"every agent has a session again: median {Report.Median(sessions):F2} s, longest {sessions.Max():F2} s");
-        report.Set($"{name}SessionsMaxSeconds", sessions.Max());
-        report.Set($"{name}WriteP50Seconds", Report.Median(writes));
-        report.Set($"{name}WriteMaxSeconds", writes.Max());
-        report.Set($"{name}RatioToEtcd", ratio);
-        report.Set(isSilent ? "silentTasksMoved" : "tasksMoved", moved);
-        report.Set(isSilent ? "silentNodesDown" : "nodesDown", down);
+        await managers[failed].KillAsync();
+        var etcd = await measureEtcd();
+        var moved = before.Except(await LoadServices.RunningIdsAsync(managers, failed + 1)).Count();
+        var down = await DownAsync(managers, failed);
+        managers.Restart(failed);
+        await managers.ReadyAsync();
+
+        // Agents stay with those that stayed up: the next leader would be killed with none.
+        await fleet.SpreadAsync(managers.Addresses);
+        await Task.Delay(Settle);
+        return new FailoverRound(fault, write, etcd, sessions, moved, down);
     }
 
-    // etcd loses a write that it has forwarded to the dead leader, so each attempt has a short deadline.
-    private static async Task<double> EtcdAsync(string disk, bool isSilent)
+    private static async Task<double> EtcdAsync(string disk, LoopDisks? disks, LeaderFault fault)
     {
-        await using var etcd = await EtcdProcesses.StartAsync(disk, isSecure: true);
+        await using var etcd = await EtcdProcesses.StartAsync(disk, isSecure: true, disks);
         using var channel = etcd.Open(etcd.Follower);
         var (client, put) = (new KV.KVClient(channel), new PutRequest { Key = ByteString.CopyFromUtf8("key") });
         await client.PutAsync(put);
         await Task.Delay(Settle / 2);
-        etcd.LeaderProcess.Fail(isSilent);
+        double seconds;
+        if (fault == LeaderFault.HungDisk)
+        {
+            seconds = await disks!.WhileFrozenAsync(etcd.LeaderIndex, () => PutAsync(client, put));
+        }
+        else
+        {
+            etcd.LeaderProcess.Fail(isSilent: fault == LeaderFault.Suspended);
+            seconds = await PutAsync(client, put);
+        }
+
+        await etcd.KillAllAsync();
+        return seconds;
+    }
+
+    // etcd loses a write that it has forwarded to the dead leader, so each attempt has a short deadline.
+    private static async Task<double> PutAsync(KV.KVClient client, PutRequest put)
+    {
         var watch = Stopwatch.StartNew();
         while (!(await Task.WhenAny(client.PutAsync(put, deadline: DateTime.UtcNow.AddMilliseconds(50)).ResponseAsync)).IsCompletedSuccessfully)
         {
             await (watch.Elapsed < WaitTimeout ? Task.Delay(1) : throw new TimeoutException($"etcd accepted no write within {WaitTimeout}"));
         }
 
-        watch.Stop();
-        await etcd.KillAllAsync();
         return watch.Elapsed.TotalSeconds;
     }
 

@@ -11,13 +11,14 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 /// <summary>Debian's etcd with three members on loopback, with or without TLS for clients and peers: what our store is measured against.</summary>
 internal sealed class EtcdProcesses : IAsyncDisposable
 {
-    private const int Members = 3;
+    public const int Members = 3;
 
     private readonly string _directory;
     private readonly bool _isSecure;
     private readonly List<ChildProcess> _processes = [];
     private readonly List<string> _addresses = [];
     private X509Certificate2? _client;
+    private LoopDisks? _disks;
 
     private EtcdProcesses(string directory, bool isSecure) => (_directory, _isSecure) = (directory, isSecure);
 
@@ -26,13 +27,16 @@ internal sealed class EtcdProcesses : IAsyncDisposable
     /// <summary>The member that leads.</summary>
     public string Leader { get; private set; } = "";
 
-    public ChildProcess LeaderProcess => _processes[_addresses.IndexOf(Leader)];
+    public int LeaderIndex => _addresses.IndexOf(Leader);
+
+    public ChildProcess LeaderProcess => _processes[LeaderIndex];
 
     public string Follower => _addresses.First(a => a != Leader);
 
-    public static async Task<EtcdProcesses> StartAsync(string directory, bool isSecure)
+    public static async Task<EtcdProcesses> StartAsync(string directory, bool isSecure, LoopDisks? disks = null)
     {
         var etcd = new EtcdProcesses(Directory.CreateDirectory(Path.Combine(directory, $"etcd-{Guid.NewGuid():N}")).FullName, isSecure);
+        etcd._disks = disks;
         try
         {
             etcd.StartAll();
@@ -68,8 +72,15 @@ internal sealed class EtcdProcesses : IAsyncDisposable
     {
         await Task.WhenAll(_processes.Select(p => p.DisposeAsync().AsTask()));
         _client?.Dispose();
+        foreach (var data in Enumerable.Range(0, Members).Select(DataDirectoryOf).Where(Directory.Exists))
+        {
+            Directory.Delete(data, recursive: true);
+        }
+
         Directory.Delete(_directory, recursive: true);
     }
+
+    private string DataDirectoryOf(int index) => Path.Combine(_disks?.PathOf(index) ?? _directory, $"e{index}");
 
     private void StartAll()
     {
@@ -87,7 +98,7 @@ internal sealed class EtcdProcesses : IAsyncDisposable
             _processes.Add(new ChildProcess(
                 "etcd",
                 [
-                    "--name", $"e{i}", "--data-dir", Path.Combine(_directory, $"e{i}"), "--initial-cluster", cluster, "--log-level", "error",
+                    "--name", $"e{i}", "--data-dir", DataDirectoryOf(i), "--initial-cluster", cluster, "--log-level", "error",
                     "--listen-client-urls", $"{Scheme}://{_addresses[i]}", "--advertise-client-urls", $"{Scheme}://{_addresses[i]}",
                     "--listen-peer-urls", $"{Scheme}://{peers[i]}", "--initial-advertise-peer-urls", $"{Scheme}://{peers[i]}", .. security,
                 ]));

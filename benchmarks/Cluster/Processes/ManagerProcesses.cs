@@ -18,6 +18,9 @@ internal sealed class ManagerProcesses : IAsyncDisposable
 
     private ManagerProcesses(string directory, string[] consoles) => (_directory, Consoles) = (directory, consoles);
 
+    /// <summary>A file system for each manager; null when they share that of the directory.</summary>
+    public LoopDisks? Disks { get; private set; }
+
     /// <summary>The identity of the first manager: whoever can read its state directory may act as it.</summary>
     public SecurityConfig Security { get; private set; } = null!;
 
@@ -28,10 +31,12 @@ internal sealed class ManagerProcesses : IAsyncDisposable
 
     public IReadOnlyList<string> Addresses => [.. _members.Select(m => m.Address)];
 
-    public static async Task<ManagerProcesses> StartAsync(int count, string directory, bool servesConsole = false)
+    public static async Task<ManagerProcesses> StartAsync(
+        int count, string directory, bool servesConsole = false, LoopDisks? disks = null)
     {
         string[] consoles = [.. Enumerable.Range(0, servesConsole ? count : 0).Select(_ => FreeAddress())];
         var managers = new ManagerProcesses(Directory.CreateDirectory(Path.Combine(directory, $"managers-{Guid.NewGuid():N}")).FullName, consoles);
+        managers.Disks = disks;
         try
         {
             await managers.StartAllAsync(count);
@@ -90,7 +95,7 @@ internal sealed class ManagerProcesses : IAsyncDisposable
     public double CpuSeconds => _members.Where(m => !m.Process.HasExited).Sum(m => m.Process.CpuSeconds);
 
     /// <summary>State directory of a manager.</summary>
-    public string DirectoryOf(int index) => Path.Combine(_directory, $"m{index}");
+    public string DirectoryOf(int index) => Path.Combine(Disks?.PathOf(index) ?? _directory, $"m{index}");
 
     /// <summary>Starts a manager again that was killed or stopped.</summary>
     public void Restart(int index) => _members[index] = _members[index] with { Process = Start(index, _members[index].Address, []) };
