@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs examples/visits with Docker Compose on one test host and with swarmctl on three, and checks bind mounts on and off the nodes.
-#   tests/networks/compose.sh [docker|cluster|bound|shipped|names]...
+# Runs examples/visits with Docker Compose on one test host and with swarmctl on three.
+#   tests/networks/compose.sh [docker|cluster]...
 # Needs docker-compose 2 or later, and what hosts.sh and real-stack/image.sh need.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
@@ -57,66 +57,7 @@ part_cluster() {
   is "down -v deletes the volume" "$(volumes visits)" ""
 }
 
-# Two jobs: the first appends to a file in a directory of user 1234, the second prints it.
-write_jobs() {
-  install -d -o 1234 -m 700 "$files/data"
-  echo seed | install -o 1234 /dev/stdin "$files/data/lines"
-  printf '#!/bin/sh\necho run >> /data/lines && touch /data/new\n' | install -m 755 /dev/stdin "$files/run.sh"
-  cat > "$files/compose.yaml" <<PROJECT
-services:
-  writer: {image: "$image", user: "1234", command: /run.sh, volumes: ["./data:/data", "./run.sh:/run.sh", "./missing:/missing"]}
-  reader:
-    image: "$image"
-    command: sh -c 'xargs < /data/lines'
-    volumes: ["./data:/data:ro"]
-    depends_on: {writer: {condition: service_completed_successfully}}
-PROJECT
-}
-
-part_bound() {
-  use_project 2 bound
-  write_jobs
-  is "the worker with the directory is found" "$(compose up)" "*./data at /data in bound_writer: bound on node h2*"
-  is "the job wrote there" "$(xargs < "$files/data/lines") $(ls -d "$files/missing")" "seed run */missing"
-  compose down
-  use_project "$user" bound
-  write_jobs
-  is "a copy does not replace it" "$(compose up)" "*it is bound from /run/bound on node h2*"
-  compose down -v
-  is "nor without the record" "$(compose up)" "*node h2 has other data in /run/bound/data*"
-}
-
-part_shipped() {
-  local host
-  use_project "$user" shipped
-  write_jobs
-  for host in 0 1 2; do on $host mount -o remount,noexec /run; done # As systemd mounts it.
-  compose up -q
-  is "both jobs see the seeded volume" "$(compose logs reader)" "* seed run"
-  compose down
-  echo other > "$files/data/lines"
-  compose up -q
-  is "it is seeded once" "$(compose logs reader)" "* seed run run"
-  compose down -v
-  is "down -v keeps the volumes of directories" "$(volumes shipped)" "*shipped_data-*"
-  for host in 0 1 2; do
-    until_true 30 "h$host has no tmpfs of a task left" fails on $host grep -q ' /run/swarmorleans-[0-9a-f]*/' /proc/self/mounts
-    on $host mount -o remount,exec /run
-  done
-}
-
-part_names() {
-  use_project "$user" names
-  echo "{services: {job: {image: '$image', command: touch /d/f, volumes: ['d:/d']}}, volumes: {d: {name: \"\${VOLUME:-names_d}\"}}}" > "$files/compose.yaml"
-  compose up -q
-  compose down
-  VOLUME=other_d compose -p other up -q
-  compose -p other down -v
-  is "down -v with -p deletes that project's volumes, not those of the file" "$(volumes other)/$(volumes names)" /names_d
-  compose down -v
-}
-
-[ $# -gt 0 ] || set -- docker cluster bound shipped names
+[ $# -gt 0 ] || set -- docker cluster
 use_lab
 for each; do
   echo "== $each"

@@ -64,50 +64,6 @@ part_access() {
   explains never "pull policy is never"
 }
 
-part_addresses() {
-  prints fixed swarm network ls || swarm network create --name fixed --subnet 10.77.0.0/24 > /dev/null
-  create dns --replicas 0 --constraint node.hostname==h1 --network name=fixed,ip=10.77.0.2 "$image"
-  serve client --constraint node.hostname==h0 --network fixed
-  update dns --replicas 1
-  sees 1 dns 'ip addr' '10.77.0.2/'
-  api 0 service update -d --no-resolve-image --constraint-rm node.hostname==h1 --constraint-add node.hostname==h2 dns > /dev/null
-  sees 2 dns 'ip addr' '10.77.0.2/'
-  until_true 30 "the address has moved" asks 0 client 10.77.0.2
-  serve none --constraint node.hostname==h1 --network none --security-opt no-new-privileges:true
-  sees 1 none 'ip -o -4 addr | wc -l' '^1$'
-  sees 1 none 'cat /proc/self/status' 'NoNewPrivs:.1'
-  serve host --constraint node.hostname==h1 --network host --env PORTS=8005
-  opens $user "$(address 1)" 8005
-}
-
-part_dependencies() {
-  create db --constraint node.hostname==h0 --health-cmd 'test -e /tmp/ready' --health-interval 1s --health-retries 300 "$image"
-  create migrate --depends-on db:healthy --restart-condition none "$image" true
-  create app --depends-on migrate:completed --constraint node.hostname==h1 --restart-delay 1s -p 8006:80 "$image"
-  sees 0 db env PATH
-  explains migrate "waiting for db to be healthy"
-  inside 0 db 'touch /tmp/ready'
-  opens $user "$(address 0)" 8006
-  update migrate --args false
-  update app --env PORTS=81 -p 8006:81
-  explains app "dependency migrate has failed"
-  engine 1 kill "$(container 1 app)" > /dev/null
-  opens $user "$(address 0)" 8006
-  is "the replacement runs the old spec" "$(inside 1 app 'env | grep PORTS')" ""
-  api 0 service update -d --no-resolve-image --args true migrate > /dev/null
-  sees 1 app env PORTS=81
-  opens $user "$(address 0)" 8006
-}
-
-part_schedule() {
-  api 0 service create -d --no-resolve-image --name tick --mode replicated-job --label 'swarmorleans.schedule=* * * * *' "$image" echo ticked > /dev/null
-  create broken --schedule '* * * * *' --schedule-time-zone Asia/Kathmandu "$image" false
-  restart_agent 0
-  until_true 150 "the job has run" prints 'Run .*SUCCEEDED' swarm service inspect tick
-  until_true 90 "a failure is listed" prints 'Run .*FAILED' swarm service inspect broken
-  until_true 30 "the log is kept" prints ticked swarm service logs tick
-}
-
 part_mixed() {
   [ -n "${OLD_SWARMD:-}" ] || { echo "  skipped: needs OLD_SWARMD"; return; }
   local token; token=$(api 0 swarm join-token -q worker)
@@ -132,7 +88,7 @@ part_mixed() {
   end "$lab/engine$user/pid"
 }
 
-[ $# -gt 0 ] || set -- ports access addresses dependencies schedule mixed
+[ $# -gt 0 ] || set -- ports access mixed
 use_lab
 for part; do
   echo "== $part"

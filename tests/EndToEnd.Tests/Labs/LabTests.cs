@@ -83,7 +83,7 @@ public sealed class LabTests : LabTest
     }
 
     [Fact]
-    [Trait("Tier", "Extended")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Database_KeepsItsRow_ThroughEveryFault()
     {
         await StartAsync(new LabOptions { Hosts = 2, DiskMegabytes = 1024, Images = [LabImage.Postgres] });

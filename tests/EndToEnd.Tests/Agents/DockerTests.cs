@@ -7,6 +7,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class DockerTests
 {
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task DockerExecutor_WholeReadmeSession()
     {
         DockerDaemon.RequireDocker();

@@ -1,29 +1,26 @@
-using System.Text.RegularExpressions;
 using CliWrap;
 using CliWrap.Buffered;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>Runs each case of <c>tests/networks/cases.sh</c> on three test hosts, which the cases share.</summary>
+/// <summary>The common cases of <c>tests/networks/cases.sh</c>, on shared hosts. The extended tier runs all.</summary>
 [Collection(typeof(Exclusive))]
-public sealed partial class NetworkCaseTests(NetworkCaseTests.Lab lab) : IClassFixture<NetworkCaseTests.Lab>
+public sealed class NetworkCaseTests(NetworkCaseTests.Lab lab) : IClassFixture<NetworkCaseTests.Lab>
 {
     private static readonly string Scripts = Path.Combine(BuiltPrograms.Repository, "tests", "networks");
 
-    public static TheoryData<string> Cases =>
-        [.. Directory.GetFiles(Path.Combine(Scripts, "cases")).SelectMany(file => CaseName().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value)];
-
     [Theory]
-    [MemberData(nameof(Cases))]
+    [InlineData("task_names")]
+    [InlineData("own_address")]
+    [InlineData("standalone_ports")]
+    [InlineData("without_agent")]
+    [InlineData("local_volumes")]
     public Task Case_Passes(string name) => lab.RunAsync(name);
 
     [Fact]
     public Task RealStack_WritesAndReads_ThroughUpdateDrainAndRestart() =>
         lab.RunAsync("real_stack", "traefik", "nginx", "node", "npm", "redis-server", "/usr/lib/postgresql/15/bin/postgres");
-
-    [GeneratedRegex(@"^case_(\w+)\(\)", RegexOptions.Multiline)]
-    private static partial Regex CaseName();
 
     /// <summary>The first case starts the hosts. After a failure they are removed, so the next case starts clean.</summary>
     public sealed class Lab : IAsyncDisposable

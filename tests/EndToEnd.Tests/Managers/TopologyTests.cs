@@ -64,6 +64,7 @@ public sealed class TopologyTests
 
     [Fact]
     [Covers("TestRaftWipedState")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task AManagerThatLostItsLog_GetsItAnew()
     {
         await using var swarm = new TestSwarm();
@@ -79,6 +80,7 @@ public sealed class TopologyTests
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task AllManagersRestartedInTurn_AndOneSuspended_WritesAndTasksGoOn()
     {
         await using var swarm = new TestSwarm();

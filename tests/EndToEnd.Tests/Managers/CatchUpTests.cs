@@ -11,6 +11,7 @@ public sealed class CatchUpTests
     private static readonly int Backlog = int.Parse(Environment.GetEnvironmentVariable("CATCH_UP_BACKLOG") ?? "20000", CultureInfo.InvariantCulture);
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task FollowerSuspendedUnderLoad_CatchesUpWhileWritesGoOn()
     {
         await using var swarm = new TestSwarm();
@@ -35,6 +36,7 @@ public sealed class CatchUpTests
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task ManagerThatJoinsALargeSwarm_CatchesUpWhileWritesGoOn()
     {
         await using var swarm = new TestSwarm();

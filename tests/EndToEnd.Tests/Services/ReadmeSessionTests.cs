@@ -3,6 +3,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>The session of SwarmKit's README, step by step, with real processes.</summary>
+[Trait(Tier.Trait, Tier.Fast)]
 public sealed class ReadmeSessionTests(SharedSwarms shared)
 {
     [Fact]
