@@ -9,7 +9,10 @@ using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
-/// <summary>The <c>-v</c> of <c>compose down</c>: collects what <see cref="ProjectVolumes"/> needs, and carries out its verdicts.</summary>
+/// <summary>
+/// The <c>-v</c> of <c>compose down</c>: collects what <see cref="ProjectVolumes"/> needs, and carries out its
+/// verdicts.
+/// </summary>
 internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes volumes, Config? record)
 {
     private readonly LocalVolumeControl.LocalVolumeControlClient _client = new(invoker);
@@ -78,7 +81,8 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
         else
         {
             var removal = new RemoveConfigRequest { ConfigId = record.Id };
-            await new ControlRpc.ControlClient(invoker).RemoveConfigAsync(removal, cancellationToken: cancellationToken);
+            await new ControlRpc.ControlClient(
+                invoker).RemoveConfigAsync(removal, cancellationToken: cancellationToken);
             Add("config", record.Spec.Annotations.Name, "").Id = record.Id;
         }
     }

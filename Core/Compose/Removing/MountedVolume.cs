@@ -5,7 +5,9 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Compose.Removing;
 
-/// <summary>A named volume that a service mounts. A name with a template stands for those of all slots and nodes.</summary>
+/// <summary>
+/// A named volume that a service mounts. A name with a template stands for those of all slots and nodes.
+/// </summary>
 internal sealed class MountedVolume
 {
     // Stand for the values that differ between tasks, while a template is expanded.

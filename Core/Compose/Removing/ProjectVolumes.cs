@@ -72,7 +72,8 @@ internal sealed class ProjectVolumes
         var owner = OtherOwnerOf(volume);
         if (owner is null && DirectoryOf(volume) is { } directory)
         {
-            return new VolumeVerdict(volume, VolumeFate.KeepDirectory, $"it has the data of {directory}; {Hint(volume)}");
+            var explanation = $"it has the data of {directory}; {Hint(volume)}";
+            return new VolumeVerdict(volume, VolumeFate.KeepDirectory, explanation);
         }
 
         var isMeant = IsMeant(volume, hasAnswered);
@@ -80,7 +81,9 @@ internal sealed class ProjectVolumes
         if (!isMeant)
         {
             var isRelated = isOwn || WasUsed(volume) || (IsNamedOnly && owner is null && HasClaimByPrefix(volume));
-            var reason = IsNamedOnly ? "it lacks the project's label" : "no enabled service in the Compose files mounts it";
+            var reason = IsNamedOnly
+                ? "it lacks the project's label"
+                : "no enabled service in the Compose files mounts it";
             return isRelated ? Keep(volume, reason) : null;
         }
 

@@ -1,6 +1,8 @@
 namespace SwarmOrleans.Compose.Shipping;
 
-/// <summary>Spells paths of the client's machine with forward slashes, so that a project has the same names from every system.</summary>
+/// <summary>
+/// Spells paths of the client's machine with forward slashes, so that a project has the same names from every system.
+/// </summary>
 internal static class ProjectPaths
 {
     /// <summary>On Linux and macOS a backslash is part of a name, and stays.</summary>

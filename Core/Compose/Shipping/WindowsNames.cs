@@ -9,7 +9,9 @@ namespace SwarmOrleans.Compose.Shipping;
 /// </summary>
 internal static class WindowsNames
 {
-    /// <summary>Settles in <paramref name="record"/> the spelling of each source that is stored with backslashes.</summary>
+    /// <summary>
+    /// Settles in <paramref name="record"/> the spelling of each source that is stored with backslashes.
+    /// </summary>
     public static void Keep(Project project, MountRecord stored, MountRecord record, IEnumerable<ServiceSpec> deployed)
     {
         var literal = MountsOf(project.Stack.Services)

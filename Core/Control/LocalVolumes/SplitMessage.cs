@@ -34,9 +34,11 @@ internal static class SplitMessage
     private static string Verb(StoreView view, VolumeLocation location) => IsNew(view, location) ? "would be" : "is";
 
     private static bool IsNew(StoreView view, VolumeLocation location) =>
-        view.LocalVolumes.ClaimsOf(location.Volume).Count == 0 && view.LocalVolumes.CopiesOf(location.Volume).Count == 0;
+        view.LocalVolumes.ClaimsOf(
+            location.Volume).Count == 0 && view.LocalVolumes.CopiesOf(location.Volume).Count == 0;
 
-    private static List<Step> StepsTo(StoreView view, VolumeDemand demand, List<VolumeLocation> locations, string target) =>
+    private static List<Step> StepsTo(
+        StoreView view, VolumeDemand demand, List<VolumeLocation> locations, string target) =>
         [.. locations.Where(l => !l.NodeIds.Contains(target)).Select(l => StepOf(view, demand, l, target))];
 
     private static Step StepOf(StoreView view, VolumeDemand demand, VolumeLocation location, string target)

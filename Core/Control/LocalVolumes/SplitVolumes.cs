@@ -66,13 +66,15 @@ internal static class SplitVolumes
     // A service without replicas is checked for one, since scaling it up is never refused.
     private static IEnumerable<Slot> SlotsOf(StoreView view, Service service)
     {
-        var tasks = view.Tasks.OfService(service.Id).Where(t => t.IsWanted() && !t.HasEnded() && !t.IsCanary()).ToList();
+        var tasks = view.Tasks.OfService(service.Id)
+            .Where(t => t.IsWanted() && !t.HasEnded() && !t.IsCanary()).ToList();
         var input = VolumeWarnings.InputOf(view).Without(tasks.Select(t => t.Id).ToHashSet());
         var nodes = new PredictedEligibility(service, input);
         var old = view.Find<Service>(service.Id) is { } stored ? new PredictedEligibility(stored, input) : null;
         var count = service.Spec.Replicated?.Replicas ?? service.Spec.ReplicatedJob?.TotalCompletions ?? 1;
         var unused = Enumerable.Range(service.IsJob() ? 0 : 1, MaxSlots).Select(number => (ulong)number);
-        foreach (var number in tasks.Select(t => t.Slot).Order().Union(unused).Take((int)Math.Clamp(count, 1, MaxSlots)))
+        var numbers = tasks.Select(t => t.Slot).Order().Union(unused);
+        foreach (var number in numbers.Take((int)Math.Clamp(count, 1, MaxSlots)))
         {
             var key = SlotKey.Numbered(number);
             var before = old is null ? null : VolumeDemand.Of(old.Sample(key), view.Cluster);

@@ -56,7 +56,8 @@ public sealed class BackupFileTests : CommandLineTest
 
     private sealed class OnePart : Backups.BackupsBase
     {
-        public override Task Backup(BackupRequest request, IServerStreamWriter<BackupPart> responseStream, ServerCallContext context) =>
+        public override Task Backup(
+            BackupRequest request, IServerStreamWriter<BackupPart> responseStream, ServerCallContext context) =>
             responseStream.WriteAsync(new BackupPart { Content = ByteString.CopyFromUtf8("state") });
     }
 }

@@ -27,7 +27,8 @@ public sealed class BoundVolumeTests : ComposeTest
         var plan = await DoAsync(Up);
 
         var mount = Assert.Single(TaskOf("db").Container.Mounts);
-        Assert.Equal(binds, plan.Contains("Mount /srv/disk at /data in shop_db: bound on node n1", StringComparison.Ordinal));
+        Assert.Equal(
+            binds, plan.Contains("Mount /srv/disk at /data in shop_db: bound on node n1", StringComparison.Ordinal));
         Assert.Equal(binds ? "node.id==node1" : "", string.Concat(TaskOf("db").Placement.Constraints));
         Assert.Equal(binds, LocalMounts.IsLocal(mount));
         Assert.Equal("shop_data", mount.Source);

@@ -105,7 +105,8 @@ public sealed class ComposeDownTests : ComposeTest
     [Fact]
     public async Task AdoptedVolumeOfAGlobalService_IsRemovedWhereItsTaskRan()
     {
-        Services("db: {image: x, restart: always, volumes: ['data:/data'], deploy: {mode: global}}", "volumes: {data: }");
+        Services(
+            "db: {image: x, restart: always, volumes: ['data:/data'], deploy: {mode: global}}", "volumes: {data: }");
         await DoAsync(Up);
         var task = new SwarmTask { Id = "task", ServiceId = Stored("db").Id, NodeId = "node1", Spec = TaskOf("db") };
         task.Status = new() { State = TaskState.Running };
@@ -173,7 +174,8 @@ public sealed class ComposeDownTests : ComposeTest
     {
         foreach (var service in World.Store.Current.All<Service>().Where(s => s.PendingDelete))
         {
-            await World.Store.CommitAsync(new StoreTransaction().Remove(service), TestContext.Current.CancellationToken);
+            await World.Store.CommitAsync(
+                new StoreTransaction().Remove(service), TestContext.Current.CancellationToken);
         }
     }
 }

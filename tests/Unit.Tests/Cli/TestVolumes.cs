@@ -22,7 +22,8 @@ internal sealed class TestVolumes : LocalVolumeControl.LocalVolumeControlBase
         return volume;
     }
 
-    public override Task<ListLocalVolumesResponse> ListLocalVolumes(ListLocalVolumesRequest request, ServerCallContext context)
+    public override Task<ListLocalVolumesResponse> ListLocalVolumes(
+        ListLocalVolumesRequest request, ServerCallContext context)
     {
         var response = new ListLocalVolumesResponse { Volumes = { _volumes.Select(v => v.Clone()) } };
         foreach (var volume in response.Volumes.Where(v => v.NodeId == DownNode))

@@ -28,7 +28,8 @@ public sealed class SplitVolumeTests
     [Theory]
     [InlineData(VolumeAffinity.Require, "certs uploads:ro")]
     [InlineData(VolumeAffinity.Prefer, "certs uploads")]
-    public async Task UpdateThatAddsAVolumeOfAnotherNode_IsRefused_AndStopsNothing(VolumeAffinity affinity, string mounts)
+    public async Task UpdateThatAddsAVolumeOfAnotherNode_IsRefused_AndStopsNothing(
+        VolumeAffinity affinity, string mounts)
     {
         await DeployAsync(affinity);
         var task = Assert.Single(_world.Tasks("web"));
@@ -115,7 +116,8 @@ public sealed class SplitVolumeTests
     {
         await DeployAsync();
         var split = _world.Service("web").Clone();
-        split.Spec.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "uploads", Target = "/m1" });
+        split.Spec.Task.Container.Mounts.Add(
+            new Mount { Type = Mount.Types.Type.Volume, Source = "uploads", Target = "/m1" });
         _world.Commit(new StoreTransaction().Update(split));
         await _world.UpdateAsync("web", s => s.Task.ForceUpdate++);
         Assert.Equal("-", _world.NodesOf("web"));
@@ -126,7 +128,8 @@ public sealed class SplitVolumeTests
         Assert.Equal("b", _world.NodesOf("web"));
         var service = _world.Service("web");
         var rollback = UpdateServiceRequest.Types.Rollback.Previous;
-        await RefusalAsync(() => _world.Services.UpdateAsync(service.Id, service.Meta.Version, service.Spec, rollback, Stop));
+        await RefusalAsync(
+            () => _world.Services.UpdateAsync(service.Id, service.Meta.Version, service.Spec, rollback, Stop));
     }
 
     private static async Task<string> RefusalAsync(Func<Task> change)
