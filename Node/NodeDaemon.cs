@@ -1,14 +1,12 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
-using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Diagnosing;
-using SwarmOrleans.Agent.Docker;
-using SwarmOrleans.Agent.Images;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
+using SwarmOrleans.Daemon.Agents;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Metrics;
 using SwarmOrleans.EngineApi.Membership;
@@ -122,27 +120,13 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TimeProvider.System,
             _logger,
             cancellationToken);
-        (executor as DockerExecutor)?.Allow(options.HostAccess);
-        await using var images = (executor as DockerExecutor)?.ManageImages(
-            new ManagerImages(managers.Each, TimeProvider.System), state.WorkerDirectory, options.Engine.Scheme == "unix" ? options.ImageCleanupThreshold : 100, TimeProvider.System, _logger);
-        var docker = options.Engine.Scheme == "unix" ? executor as DockerExecutor : null;
         await using var ingress = new IngressAgent(state.Path, TimeProvider.System, loggers.CreateLogger<IngressAgent>());
-        await using var overlay = docker is null ? null : OverlayOf(state, security);
-        overlay?.OnBackends = ingress.SetOpenTasksAsync;
-        plugins.ListManaged = docker is null ? null : docker.ListCsiPluginsAsync;
+        await using var docker = new DockerFeatures(options, state, security, loggers);
+        docker.Attach(executor, managers, plugins, ingress);
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
-        startup.Step = "overlay networking";
-        await (docker?.UseOverlayAsync(overlay!, database.Load(), cancellationToken) ?? Task.CompletedTask);
-        startup.Step = "the container engine";
+        await docker.StartAsync(database, local, plugins, startup, cancellationToken);
         using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, await executor.DescribeAsync(cancellationToken), database);
-        if (executor is DockerExecutor containers && options.Engine.Scheme == "unix" && local.ApiSockets is { } sockets)
-        {
-            containers.MemberEngineSocket = options.IsMigrated ? await sockets.OpenTaskSocketAsync(cancellationToken) : "";
-            await containers.ApiMounts.AttachAsync(sockets, TimeProvider.System, cancellationToken);
-        }
-
-        using var localVolumes = docker?.CreateLocalVolumes(security.Current.Self.NodeId, TimeProvider.System, _logger);
         var usage = new UsageSampler(new HostUsageSource(executor, TimeProvider.System), TimeProvider.System);
         ingress.OnRequests = usage.Add;
         SwarmAgent? agent = null;
@@ -152,7 +136,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Database = database,
             Managers = managers,
             FilesDirectory = files,
-            ClusterVolumes = docker is null ? null : new VolumeMounter(plugins, new MountRecordFiles(state.WorkerDirectory), TimeProvider.System, loggers.CreateLogger<VolumeMounter>()),
+            ClusterVolumes = docker.ClusterVolumes,
             Hostname = options.Hostname,
             TlsInfo = () => security.Current.TlsInfo,
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
@@ -161,18 +145,17 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             {
                 // The proxy must know a task before the router opens it.
                 ingress.Apply(message);
-                overlay?.Apply(message);
+                docker.Overlay?.Apply(message);
             },
-            Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
-            LocalVolumes = localVolumes,
+            Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, docker.Overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
+            LocalVolumes = docker.LocalVolumes,
             Usage = usage,
             DisablesExec = options.DisablesExec,
             StreamHandlers =
             {
                 [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,
-                [DirectoryProbe.Protocol] = (stream, stop) => ProjectDirectoryHandler.ServeAsync(stream, docker, stop),
-                [VolumeStreams.Protocol] = (stream, stop) =>
-                    localVolumes?.ServeAsync(stream, stop) ?? throw new NodeStreamException("access to volumes needs a Docker engine on a unix socket"),
+                [DirectoryProbe.Protocol] = docker.ServeDirectoryProbeAsync,
+                [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
             },
             Security = security,
             Random = random,
@@ -195,23 +178,12 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         {
             MemoryDirectory.RemoveIfEmpty(files);
             await (options.StopTasksOnExit || running.Exception?.InnerException is NodeRemovedException ? ingress.RemoveAsync() : Task.CompletedTask);
-            if (options.StopTasksOnExit && overlay is not null)
+            if (options.StopTasksOnExit)
             {
-                await docker!.RemoveOverlayAsync(overlay, disconnects: true);
+                await docker.RemoveOverlayAsync();
             }
         }
     }
-
-    private OverlayNetworking OverlayOf(StateDirectory state, SecurityConfig security) => new(new OverlayOptions
-    {
-        NodeId = security.Current.Self.NodeId,
-
-        // A manager's own agent reaches it by a socket, which says nothing of an address.
-        Address = options.DataPathAddress.Length == 0 && security.Current.Self.Role == NodeRole.Manager ? options.AdvertiseRemoteApi.Address.ToString() : options.DataPathAddress,
-        Port = options.DataPathPort,
-        StateDirectory = state.Path,
-        Logger = loggers.CreateLogger<OverlayNetworking>(),
-    });
 
     [LoggerMessage(7001, LogLevel.Information, "node {NodeId} is a {Role} of cluster {ClusterId}")]
     private partial void LogIdentity(string nodeId, string role, string clusterId);

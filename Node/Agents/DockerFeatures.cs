@@ -1,0 +1,135 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.ClusterVolumes;
+using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Agent.Images;
+using SwarmOrleans.Agent.Ingress;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Csi;
+using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Security;
+
+namespace SwarmOrleans.Daemon.Agents;
+
+/// <summary>
+/// What an agent has only with a Docker engine: images and, if the engine is on this machine, overlay networks, volumes
+/// and API sockets for tasks. With another executor it has none of them.
+/// </summary>
+internal sealed class DockerFeatures(
+    NodeOptions options, StateDirectory state, SecurityConfig security, ILoggerFactory loggers)
+    : IAsyncDisposable
+{
+    private const int NeverCleanUp = 100;
+
+    private readonly ILogger _logger = loggers.CreateLogger<DockerFeatures>();
+    private readonly TimeProvider _time = TimeProvider.System;
+    private DockerExecutor? _localEngine;
+    private IAsyncDisposable? _images;
+
+    public OverlayNetworking? Overlay { get; private set; }
+
+    public LocalVolumeAgent? LocalVolumes { get; private set; }
+
+    public VolumeMounter? ClusterVolumes { get; private set; }
+
+    /// <summary>Sets up all that needs no call to the engine.</summary>
+    public void Attach(IExecutor executor, RemoteManagers managers, CsiPlugins plugins, IngressAgent ingress)
+    {
+        if (executor is not DockerExecutor docker)
+        {
+            return;
+        }
+
+        var isLocal = options.Engine.Scheme == "unix";
+        var threshold = isLocal ? options.ImageCleanupThreshold : NeverCleanUp;
+        docker.Allow(options.HostAccess);
+        _images = docker.ManageImages(
+            new ManagerImages(managers.Each, _time), state.WorkerDirectory, threshold, _time, _logger);
+        if (!isLocal)
+        {
+            return;
+        }
+
+        _localEngine = docker;
+        Overlay = CreateOverlay();
+        Overlay.OnBackends = ingress.SetOpenTasksAsync;
+        plugins.ListManaged = docker.ListCsiPluginsAsync;
+    }
+
+    /// <summary>
+    /// Takes up the networks of the tasks that are running, and opens the API sockets and the volumes.
+    /// </summary>
+    public async Task StartAsync(
+        TaskDatabase database,
+        LocalNode local,
+        CsiPlugins plugins,
+        StartupWatchdog startup,
+        CancellationToken cancellationToken)
+    {
+        if (_localEngine is null || Overlay is null)
+        {
+            return;
+        }
+
+        startup.Step = "overlay networking";
+        await _localEngine.UseOverlayAsync(Overlay, database.Load(), cancellationToken);
+        startup.Step = "the container engine";
+        if (local.ApiSockets is { } sockets)
+        {
+            _localEngine.MemberEngineSocket = options.IsMigrated ? await sockets.OpenTaskSocketAsync(
+                cancellationToken) : "";
+            await _localEngine.ApiMounts.AttachAsync(sockets, _time, cancellationToken);
+        }
+
+        LocalVolumes = _localEngine.CreateLocalVolumes(security.Current.Self.NodeId, _time, _logger);
+        var records = new MountRecordFiles(state.WorkerDirectory);
+        ClusterVolumes = new VolumeMounter(plugins, records, _time, loggers.CreateLogger<VolumeMounter>());
+    }
+
+    public Task ServeDirectoryProbeAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        ProjectDirectoryHandler.ServeAsync(stream, _localEngine, cancellationToken);
+
+    public Task ServeVolumesAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        if (LocalVolumes is null)
+        {
+            throw new NodeStreamException("access to volumes needs a Docker engine on a unix socket");
+        }
+
+        return LocalVolumes.ServeAsync(stream, cancellationToken);
+    }
+
+    /// <summary>For a node whose tasks stop with it.</summary>
+    public async Task RemoveOverlayAsync()
+    {
+        if (_localEngine is not null && Overlay is not null)
+        {
+            await _localEngine.RemoveOverlayAsync(Overlay, disconnects: true);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await using (_images)
+        await using (Overlay)
+        {
+            LocalVolumes?.Dispose();
+        }
+    }
+
+    private OverlayNetworking CreateOverlay()
+    {
+        // A manager's own agent reaches it by a socket, which says nothing of an address.
+        var usesApiAddress = options.DataPathAddress.Length == 0 && security.Current.Self.Role == NodeRole.Manager;
+        return new OverlayNetworking(new OverlayOptions
+        {
+            NodeId = security.Current.Self.NodeId,
+            Address = usesApiAddress ? options.AdvertiseRemoteApi.Address.ToString() : options.DataPathAddress,
+            Port = options.DataPathPort,
+            StateDirectory = state.Path,
+            Logger = loggers.CreateLogger<OverlayNetworking>(),
+        });
+    }
+}
