@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi;
 using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Security;
-using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Silo.ControlApi;
 
 namespace SwarmOrleans.Daemon.DockerApi;
 

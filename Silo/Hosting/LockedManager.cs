@@ -42,10 +42,8 @@ public sealed partial class LockedManager : Locking.LockingBase
         }
 
         locked.LogLocked(new NodeLockedException().Message);
-        ManagerApi.PrepareSocket(controlSocket);
         await using var api = locked.Build(controlSocket, loggers);
-        await api.StartAsync(cancellationToken);
-        ManagerApi.ProtectSocket(controlSocket);
+        await ManagerApi.StartAsync(api, controlSocket, cancellationToken);
         await locked._opened.Task.WaitAsync(cancellationToken);
         await api.StopAsync(cancellationToken);
         locked.LogOpened();

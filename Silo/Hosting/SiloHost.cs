@@ -8,6 +8,7 @@ using Orleans.Hosting;
 using Orleans.Runtime;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Grains;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.History;
@@ -28,7 +29,7 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <param name="cache">This manager's copy of the services' histories.</param>
 /// <param name="journal">Takes what the grains decide.</param>
 public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, PeerConnections? peers = null, SiloLink? link = null, HistoryCache? cache = null, DecisionJournal? journal = null)
-    : IAsyncDisposable
+    : IAsyncDisposable, ISiloGrains
 {
     private static readonly TimeSpan RebuildPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);

@@ -2,8 +2,8 @@ using System.Globalization;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
-using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Trying;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
 using SwarmOrleans.Benchmarks.Micro.StoreFigures;
-using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;

@@ -4,6 +4,7 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Silo.Managers;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using Orleans.Runtime;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Membership;
-using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Silo.Managers;

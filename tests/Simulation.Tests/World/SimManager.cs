@@ -1,6 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Csi;
 using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Membership;
 using SwarmOrleans.Silo.Reconciling;
@@ -12,7 +17,7 @@ using SwarmOrleans.Tests.Simulation.Sabotage;
 namespace SwarmOrleans.Tests.Simulation.World;
 
 /// <summary>A manager without Orleans, gRPC and disk: the same store, dispatcher, leader loops and reconcilers.</summary>
-internal sealed class SimManager(SimWorld world, string id)
+internal sealed class SimManager(SimWorld world, string id) : IManagerReachability
 {
     private readonly SimDisk _disk = new();
     private CancellationTokenSource _life = new();
@@ -58,18 +63,7 @@ internal sealed class SimManager(SimWorld world, string id)
             NullLogger<Waker>.Instance);
         var loops = new LeaderLoops(
             Store,
-            [
-                new AllocatorLoop(Store),
-                new SchedulerLoop(Store, Clock),
-                new LocalVolumeLoop(Store, world.LocalVolumes, Clock),
-                new ConstraintEnforcerLoop(Store, Clock),
-                new VolumeEnforcerLoop(Store, Clock),
-                new ReaperLoop(Store),
-                new NetworkReaperLoop(Store),
-                new ClusterVolumeLoop(Store, world.Storage.PluginOf(id), Clock, NullLogger.Instance),
-                new NodeMonitorLoop(Store, IsReachable, Clock),
-                new SimMembership(Store, world, IsReachable),
-            ],
+            [.. SimLoops.Create(LoopServices()), new SimMembership(Store, world, IsReachable)],
             Clock,
             NullLogger<LeaderLoops>.Instance);
         world.Watch(RunUnlessEndedAsync(EnterAsync));
@@ -87,7 +81,18 @@ internal sealed class SimManager(SimWorld world, string id)
         world.Watch(Store.DisposeAsync().AsTask());
     }
 
-    private bool IsReachable(string address) => world.Managers[address] is { IsUp: true } other && world.Group.Connected(Log, other.Log);
+    public bool IsReachable(string address) => world.Managers[address] is { IsUp: true } other && world.Group.Connected(Log, other.Log);
+
+    // All that the leader loops get here. It owns none of it, and so needs no disposal.
+    private ServiceProvider LoopServices() => new ServiceCollection()
+        .AddSingleton(new ManagerContext(Store, Store, Life))
+        .AddSingleton<TimeProvider>(Clock)
+        .AddSingleton<IIdSource>(world.Ids)
+        .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
+        .AddSingleton<IManagerReachability>(this)
+        .AddSingleton<IVolumeAgents>(world.LocalVolumes)
+        .AddSingleton<ICsiPlugins>(world.Storage.PluginOf(id))
+        .BuildServiceProvider();
 
     private async Task RunUnlessEndedAsync(Func<CancellationToken, Task> run)
     {

@@ -2,8 +2,11 @@ using System.Text;
 using SwarmOrleans.Cli;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.ControlApi;
+using SwarmOrleans.Silo.Deploying;
+using SwarmOrleans.Silo.Explaining;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
-using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Tests.Unit.Control;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;

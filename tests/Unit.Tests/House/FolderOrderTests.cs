@@ -7,7 +7,11 @@ public sealed partial class FolderOrderTests
 {
     private static readonly string[] Order =
     [
-        "Tracing", "Admission", "Serving", "Restoring", "AutomaticBackups", "History", "Reconciling", "Stats", "Grains", "Membership", "Group", "Keys", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images", "Loops", "Planning", "Auditing", "Rpc", "Hosting",
+        "Tracing", "Admission", "Serving", "Loops", "Rpc", "Features", "Restoring", "ClusterBackups", "History",
+        "Reconciling", "Membership", "Group", "Stats", "Grains", "Keys", "Certificates", "Networking", "ClusterVolumes",
+        "Autoscaling", "CanaryRollouts", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images",
+        "Managers", "Scheduling", "Planning", "Explaining", "Deploying", "Diagnosing", "Auditing", "Users", "ControlApi",
+        "Hosting",
     ];
 
     [Fact]
@@ -17,8 +21,8 @@ public sealed partial class FolderOrderTests
 
     [Fact]
     public void FolderThatUsesALaterOne_IsAFault() => Assert.Equal(
-        ["Silo/Keys/KeySource.cs: Keys uses Rpc, which comes after it"],
-        Against("Silo/Keys/KeySource.cs", "using SwarmOrleans.Silo.Group;\nusing SwarmOrleans.Silo.Rpc;\nnamespace SwarmOrleans.Silo.Keys;"));
+        ["Silo/Keys/KeySource.cs: Keys uses Hosting, which comes after it"],
+        Against("Silo/Keys/KeySource.cs", "using SwarmOrleans.Silo.Group;\nusing SwarmOrleans.Silo.Hosting;\nnamespace SwarmOrleans.Silo.Keys;"));
 
     [Fact]
     public void FileBesideTheFolders_UsesNoneOfThem() => Assert.Equal(

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Silo.AutomaticBackups;
+using SwarmOrleans.Silo.ClusterBackups;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Testing;
 

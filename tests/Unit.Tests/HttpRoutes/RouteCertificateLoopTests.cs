@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Ingress;
-using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 using SwarmOrleans.Tests.Unit.Agent;

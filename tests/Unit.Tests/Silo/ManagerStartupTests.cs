@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Hosting;
 
 namespace SwarmOrleans.Tests.Unit.Silo;

@@ -8,14 +8,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
-using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo;
 using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Group;
-using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Hosting;
-using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 
@@ -29,7 +27,6 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
     private readonly RootCa _root;
     private readonly WebApplication _api;
     private readonly PeerChannels _peers;
-    private readonly ImageServices _images;
     private readonly List<GrpcChannel> _channels = [];
 
     public RemoteApi()
@@ -50,18 +47,13 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
             LoggerFactory = NullLoggerFactory.Instance,
         };
         _peers = new PeerChannels(options.Security);
-        _api = ManagerApi.Build(
-            options,
-            Test.Store,
-            Dispatcher,
-            this,
-            new RaftListener(any),
-            () => throw new NotSupportedException(),
-            () => throw new NotSupportedException(),
-            new PeerConnections(Test.Store),
-            _peers,
-            history: new HistoryService(Store, new HistoryCache(), new DecisionJournal(TimeProvider.System, NullLogger<DecisionJournal>.Instance), () => null, TimeProvider.System),
-            images: _images = new ImageServices(options, Test.Store, CancellationToken.None));
+        _api = ManagerApi.Build(services =>
+        {
+            services.AddHost(options, new ManagerContext(Store, Store, CancellationToken.None), _peers);
+            ManagerHost.AddFeatures(services);
+            services.AddSingleton(Dispatcher);
+            services.AddSingleton<IManagerHealth>(this);
+        });
     }
 
     public TestStore Test { get; } = TestStore.Create(managerId: "m1");
@@ -71,6 +63,8 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
     public SwarmStore Store => Test.Store;
 
     public DispatcherCore Dispatcher { get; }
+
+    public IServiceProvider Services => _api.Services;
 
     public Task<GroupHealth> ObserveAsync(CancellationToken cancellationToken) => Task.FromResult(new GroupHealth(null, new HashSet<string>()));
 
@@ -113,7 +107,6 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
     {
         _channels.ForEach(c => c.Dispose());
         _peers.Dispose();
-        _images.Dispose();
         await _api.DisposeAsync();
         await Test.DisposeAsync();
         _state.Dispose();

@@ -1,7 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.Dispatching;
-using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;

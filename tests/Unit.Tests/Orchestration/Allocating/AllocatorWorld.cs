@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 

@@ -1,5 +1,5 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 using PublishState = SwarmOrleans.Contracts.VolumePublishStatus.Types.State;

@@ -1,6 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
-using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Testing;
 using Condition = SwarmOrleans.Contracts.RestartPolicy.Types.RestartCondition;
 

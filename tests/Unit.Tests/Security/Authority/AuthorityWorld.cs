@@ -4,8 +4,8 @@ using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Certificates;
 using SwarmOrleans.Silo.Loops;
-using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 

@@ -6,8 +6,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
-using SwarmOrleans.Silo.Loops;
-using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Silo.Certificates;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Unit.Security;

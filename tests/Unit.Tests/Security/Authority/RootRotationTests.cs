@@ -1,7 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Security;
-using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Certificates;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Contracts.IssuanceStatus.Types;
 

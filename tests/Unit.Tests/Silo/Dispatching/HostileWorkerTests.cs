@@ -5,7 +5,11 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.ClusterVolumes;
+using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Networking;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 

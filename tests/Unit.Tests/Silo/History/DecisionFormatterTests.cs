@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.History;
-using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Control;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
-using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Silo.Networking;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;

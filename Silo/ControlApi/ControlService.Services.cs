@@ -1,0 +1,74 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Orchestration;
+
+namespace SwarmOrleans.Silo.ControlApi;
+
+/// <summary>Services over gRPC.</summary>
+public sealed partial class ControlService
+{
+    /// <inheritdoc />
+    public override Task<CreateServiceResponse> CreateService(CreateServiceRequest request, ServerCallContext context) =>
+        AnswerAsync(async () =>
+        {
+            var before = services.Current;
+            var service = await services.CreateAsync(request.Spec, context.CancellationToken);
+            return new CreateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), VolumeWarnings.OfService(before, service) } };
+        });
+
+    /// <inheritdoc />
+    public override Task<GetServiceResponse> GetService(GetServiceRequest request, ServerCallContext context) =>
+        AnswerAsync(async () => new GetServiceResponse
+        {
+            Service = await services.GetAsync(request.ServiceId, request.InsertDefaults, context.CancellationToken),
+            Revisions = { await rollouts.ListRevisionsAsync(request.ServiceId, context.CancellationToken) },
+        });
+
+    /// <inheritdoc />
+    public override Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) => AnswerAsync(async () =>
+    {
+        var response = new ListServicesResponse();
+        response.Services.AddRange(await services.ListAsync(request.Filters, context.CancellationToken));
+        return response;
+    });
+
+    /// <inheritdoc />
+    public override Task<UpdateServiceResponse> UpdateService(UpdateServiceRequest request, ServerCallContext context) => AnswerAsync(async () =>
+    {
+        if (request.Rollout == RolloutAction.PlanRebalance)
+        {
+            return new UpdateServiceResponse { RebalancePlan = await rollouts.PlanRebalanceAsync(request.ServiceId, context.CancellationToken) };
+        }
+
+        var before = services.Current;
+        if (ServiceRollouts.Concerns(request))
+        {
+            var changed = await rollouts.ChangeAsync(request, context.CancellationToken);
+            return new UpdateServiceResponse { Service = changed, Warnings = { VolumeWarnings.OfService(before, changed) } };
+        }
+
+        var service = await services.UpdateAsync(request, context.CancellationToken);
+        string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
+        string[] scale = request is { KeepSettings: true, Rollback: UpdateServiceRequest.Types.Rollback.None } && !Equals(request.Spec.Replicated, service.Spec.Replicated)
+            ? [$"replicas: ignored, because the service is autoscaled; it has {service.Spec.Replicated.Replicas}"]
+            : [];
+        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), access, scale, VolumeWarnings.OfService(before, service) } };
+    });
+
+    /// <inheritdoc />
+    public override Task<RemoveServiceResponse> RemoveService(RemoveServiceRequest request, ServerCallContext context) => AnswerAsync(async () =>
+    {
+        await services.RemoveAsync(request.ServiceId, context.CancellationToken);
+        return new RemoveServiceResponse();
+    });
+
+    /// <inheritdoc />
+    public override Task<ListServiceStatusesResponse> ListServiceStatuses(ListServiceStatusesRequest request, ServerCallContext context) =>
+        AnswerAsync(async () =>
+        {
+            var response = new ListServiceStatusesResponse();
+            response.Statuses.AddRange(await services.ListStatusesAsync(request.Services, context.CancellationToken));
+            return response;
+        });
+}

@@ -1,0 +1,22 @@
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Rpc;
+using ControlRpc = SwarmOrleans.Contracts.Control;
+
+namespace SwarmOrleans.Silo.ControlApi;
+
+/// <summary>The Control API over gRPC, one file per object type. It calls the use cases and maps their errors to status codes.</summary>
+public sealed partial class ControlService(
+    Services services,
+    ServiceRollouts rollouts,
+    Tasks tasks,
+    Nodes nodes,
+    Clusters clusters,
+    Networks networks,
+    Secrets secrets,
+    Configs configs,
+    Volumes volumes,
+    Extensions extensions,
+    ExtensionResources resources) : ControlRpc.ControlBase
+{
+    private static Task<T> AnswerAsync<T>(Func<Task<T>> call) => UseCaseErrors.AnswerAsync(call);
+}

@@ -1,0 +1,19 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.Validation;
+using SwarmOrleans.Silo.Features;
+
+namespace SwarmOrleans.Silo.Deploying;
+
+/// <summary>Registers stacks and Compose projects.</summary>
+internal static class DeploymentServices
+{
+    public static void AddDeployments(this IServiceCollection services)
+    {
+        services.AddSingleton(s => new StackDeployments(
+            s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require, s.Get<ManagerOptions>().ResolveImage));
+        services.AddSingleton<StackRemovals>();
+        services.AddRpc<StackService>();
+        services.AddRpc<ProjectDirectoryService>();
+    }
+}

@@ -1,0 +1,25 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Planning;
+using SwarmOrleans.Silo.Rpc;
+
+namespace SwarmOrleans.Silo.Deploying;
+
+/// <summary>Stacks over gRPC.</summary>
+public sealed class StackService(StackDeployments stacks, StackRemovals removals, ServicePlanner planner) : Stacks.StacksBase
+{
+    /// <inheritdoc />
+    public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(async () =>
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
+        var before = stacks.Current;
+        var changes = request.DryRun ? await planner.PlanAsync(stacks, request, context.CancellationToken) : await stacks.DeployAsync(request, context.CancellationToken);
+        return new DeployStackResponse { Changes = { changes }, Warnings = { VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) } };
+    });
+
+    /// <inheritdoc />
+    public override Task<RemoveStackResponse> RemoveStack(RemoveStackRequest request, ServerCallContext context) =>
+        UseCaseErrors.AnswerAsync(async () => new RemoveStackResponse { Changes = { await removals.RemoveAsync(request.Name, context.CancellationToken) } });
+}

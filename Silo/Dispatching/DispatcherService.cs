@@ -1,0 +1,70 @@
+using Google.Protobuf.WellKnownTypes;
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Silo.Stats;
+
+namespace SwarmOrleans.Silo.Dispatching;
+
+/// <summary>The dispatcher over gRPC.</summary>
+public sealed class DispatcherService(DispatcherCore core, SecurityConfig security, UsageTable usages, UsageCollector collector) : Dispatcher.DispatcherBase
+{
+    /// <inheritdoc />
+    public override Task Session(SessionRequest request, IServerStreamWriter<SessionMessage> responseStream, ServerCallContext context) =>
+        AgentCalls.AnswerAsync(() =>
+        {
+            AgentInput.Check(request.Description);
+            if (request.Description is { } description)
+            {
+                description.IsEngine = CallerContext.IsEngine(context);
+            }
+
+            return AgentCalls.StreamAsync(
+                core.SessionAsync(CallerContext.NodeIdOf(context, security), CallerContext.AddressOf(context), request, context.CancellationToken),
+                responseStream,
+                context);
+        });
+
+    /// <inheritdoc />
+    public override Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context) => AgentCalls.AnswerAsync(() =>
+    {
+        var nodeId = CallerContext.NodeIdOf(context, security);
+        if (request.Usage is not null)
+        {
+            collector.Add(nodeId, new UsageReport { Host = request.Usage });
+        }
+
+        return Task.FromResult(new HeartbeatResponse
+        {
+            Period = Duration.FromTimeSpan(core.Heartbeat(nodeId, request.SessionId)),
+            ReportUsage = usages.Note(nodeId, request.Usage),
+        });
+    });
+
+    /// <inheritdoc />
+    public override Task<UpdateTaskStatusResponse> UpdateTaskStatus(UpdateTaskStatusRequest request, ServerCallContext context) =>
+        AgentCalls.AnswerAsync(async () =>
+        {
+            var node = CallerContext.NodeIdOf(context, security);
+            await core.UpdateTaskStatusAsync(node, request.SessionId, AgentInput.Clean(request.Updates), context.CancellationToken);
+            return new UpdateTaskStatusResponse();
+        });
+
+    /// <inheritdoc />
+    public override Task<UpdateVolumeStatusResponse> UpdateVolumeStatus(UpdateVolumeStatusRequest request, ServerCallContext context) =>
+        AgentCalls.AnswerAsync(async () =>
+        {
+            await core.UpdateVolumeStatusAsync(CallerContext.NodeIdOf(context, security), request, context.CancellationToken);
+            return new UpdateVolumeStatusResponse();
+        });
+
+    /// <inheritdoc />
+    public override Task Assignments(AssignmentsRequest request, IServerStreamWriter<AssignmentsMessage> responseStream, ServerCallContext context) =>
+        AgentCalls.StreamAsync(
+            core.AssignmentsAsync(CallerContext.NodeIdOf(context, security), request.SessionId, context.CancellationToken), responseStream, context);
+
+    /// <inheritdoc />
+    public override Task Tasks(TasksRequest request, IServerStreamWriter<TasksMessage> responseStream, ServerCallContext context) =>
+        AgentCalls.StreamAsync(core.TasksAsync(CallerContext.NodeIdOf(context, security), request.SessionId, context.CancellationToken), responseStream, context);
+}

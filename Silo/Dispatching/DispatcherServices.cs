@@ -1,0 +1,28 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Loops;
+
+namespace SwarmOrleans.Silo.Dispatching;
+
+/// <summary>Registers the sessions of agents, and the monitor of nodes that have none.</summary>
+internal static class DispatcherServices
+{
+    // Four thousand task states, each with a long error.
+    private const int LargestReport = 16 << 20;
+
+    public static void AddDispatcher(this IServiceCollection services)
+    {
+        services.AddSingleton(DispatcherOf);
+        services.AddRpc<DispatcherService>(LargestReport);
+        services.AddBackground((s, stop) => s.Get<DispatcherCore>().RunAsync(stop));
+        services.AddLeaderLoop((store, s) => new NodeMonitorLoop(
+            store, s.Get<IManagerReachability>().IsReachable, s.Time(), logger: s.Logger<NodeMonitorLoop>()));
+    }
+
+    private static DispatcherCore DispatcherOf(IServiceProvider s) => new(s.Replica(), s.Ids(), new DispatcherOptions
+    {
+        TimeProvider = s.Time(),
+        Logger = s.Logger<DispatcherCore>(),
+        Random = new Random(s.Replica().ManagerId.GetHashCode(StringComparison.Ordinal)),
+    });
+}

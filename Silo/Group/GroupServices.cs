@@ -1,0 +1,26 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Loops;
+
+namespace SwarmOrleans.Silo.Group;
+
+/// <summary>Registers what a manager knows of the others.</summary>
+internal static class GroupServices
+{
+    public static void AddGroup(this IServiceCollection services)
+    {
+        services.AddSingleton<RaftGroup>();
+        services.AddSingleton(s => new PeerConnections(s.Replica()));
+        services.AddSingleton(HealthOf);
+        services.AddSingleton<IManagerHealth>(s => s.Get<ManagerHealth>());
+        services.AddSingleton<IManagerReachability>(s => s.Get<ManagerHealth>());
+    }
+
+    private static ManagerHealth HealthOf(IServiceProvider s)
+    {
+        var group = s.Get<RaftGroup>();
+        return new ManagerHealth(
+            s.Replica(), () => group.Log, () => group.Members?.Joining, s.Get<PeerChannels>(), s.Time());
+    }
+}

@@ -1,0 +1,30 @@
+using Grpc.Core;
+using SwarmOrleans.Raft;
+
+namespace SwarmOrleans.Silo.Group;
+
+/// <summary>
+/// This manager's Raft log and its members. The API starts before them, since the log's peers come in through it.
+/// </summary>
+internal sealed class RaftGroup
+{
+    /// <summary>Null while the manager starts.</summary>
+    public RaftLog? Log { get; private set; }
+
+    /// <summary>Null while the manager starts.</summary>
+    public GroupMembers? Members { get; private set; }
+
+    public void Attach(RaftLog log, GroupMembers members)
+    {
+        Log = log;
+        Members = members;
+    }
+
+    /// <exception cref="RpcException">The manager is starting.</exception>
+    public RaftLog RequireLog() => Log ?? throw Starting();
+
+    /// <exception cref="RpcException">The manager is starting.</exception>
+    public GroupMembers RequireMembers() => Members ?? throw Starting();
+
+    private static RpcException Starting() => new(new Status(StatusCode.Unavailable, "this manager is starting"));
+}

@@ -1,0 +1,35 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control;
+using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Group;
+
+namespace SwarmOrleans.Silo.Images;
+
+/// <summary>Registers the image store.</summary>
+internal static class ImageServices
+{
+    private const int LargestRequest = 4 << 20;
+    private const string ChannelsKey = "images";
+
+    public static void AddImages(this IServiceCollection services)
+    {
+        // Connections of its own, so that layers do not delay forwarded proposals.
+        services.AddKeyedSingleton(ChannelsKey, (s, _) => new PeerChannels(s.Get<SecurityConfig>()));
+        services.AddSingleton(ReplicaOf);
+        services.AddSingleton<ImageCatalog>();
+        services.AddSingleton(s => new ImagePushes(
+            s.Store(), s.Get<BlobReplica>(), s.Get<ImageCatalog>(), s.Get<ManagerContext>().Stopping));
+        services.AddRpc<ImageService>(LargestRequest);
+        services.AddRpc<ImageTransferService>(LargestRequest);
+        services.AddBackground((s, stop) =>
+            new ImageUpkeep(s.Serving(), s.Get<BlobReplica>(), s.Time(), s.Logger<ImageUpkeep>()).RunAsync(stop));
+    }
+
+    private static BlobReplica ReplicaOf(IServiceProvider s)
+    {
+        var directory = new BlobDirectory(s.Get<ManagerOptions>().State.ImageDirectory);
+        var peers = new GrpcBlobPeers(s.GetRequiredKeyedService<PeerChannels>(ChannelsKey), s.Time());
+        return new BlobReplica(s.Serving(), directory, peers, s.Time(), s.Logger<BlobReplica>());
+    }
+}

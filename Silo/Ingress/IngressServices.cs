@@ -1,0 +1,20 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control;
+using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Features;
+
+namespace SwarmOrleans.Silo.Ingress;
+
+/// <summary>Registers HTTP routes and their certificates.</summary>
+internal static class IngressServices
+{
+    public static void AddIngress(this IServiceCollection services)
+    {
+        services.AddSingleton<IProxyStatuses, ProxyStatuses>();
+        services.AddSingleton<IngressSettings>();
+        services.AddSingleton<IngressDiagnostics>();
+        services.AddRpc<IngressService>();
+        services.AddLeaderLoop((store, s) => new RouteCertificateLoop(
+            store, s.Get<IProxyStatuses>(), AcmeClient.HandlerFor, s.Time(), s.Logger<RouteCertificateLoop>()));
+    }
+}

@@ -1,0 +1,25 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.History;
+
+namespace SwarmOrleans.Silo.LocalVolumes;
+
+/// <summary>Registers the inventory of local volumes, and their moves, backups and restores.</summary>
+internal static class LocalVolumeServices
+{
+    // Enough for the names of all of a node's volumes.
+    private const int LargestReport = 4 << 20;
+
+    public static void AddLocalVolumes(this IServiceCollection services)
+    {
+        services.AddSingleton<VolumeAgents>();
+        services.AddSingleton<IVolumeAgents>(s => s.Get<VolumeAgents>());
+        services.AddSingleton<LocalVolumeCatalog>();
+        services.AddSingleton<VolumeOperations>();
+        services.AddSingleton<VolumeArchives>();
+        services.AddRpc<LocalVolumeService>(LargestReport);
+        services.AddLeaderLoop((store, s) => new LocalVolumeLoop(
+            store, s.Get<IVolumeAgents>(), s.Time(), s.GetService<DecisionJournal>()));
+    }
+}

@@ -1,0 +1,53 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Raft.Group;
+using SwarmOrleans.Silo.ClusterBackups;
+using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.Images;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Managers;
+
+/// <summary>Registers the calls between managers, their status, and promotions and demotions.</summary>
+internal static class ManagerServices
+{
+    public static void AddManagers(this IServiceCollection services)
+    {
+        // These are built for each call, which fails until the log has started.
+        services.AddTransient(GroupServiceOf);
+        services.AddTransient(s => s.Get<RaftGroup>().RequireMembers());
+        services.AddTransient<RaftMembershipService>();
+        services.AddRpc<ManagerGroupService>();
+        services.AddRpc<RaftMembershipService>();
+
+        services.AddSingleton(s => new ClusterStatusService(
+            s.Store(), s.Get<PeerChannels>(), s.Time(), () => GroupServiceOf(s)));
+        services.AddRpc<ClusterStatusService>();
+        services.AddLeaderLoop(RoleManagerOf);
+    }
+
+    private static ManagerGroupService GroupServiceOf(IServiceProvider s)
+    {
+        var store = s.Replica();
+        var group = s.Get<RaftGroup>();
+        return new ManagerGroupService(
+            group.RequireLog(), store, store.Keyring, id => ManagerRanks.Of(store.Current, id))
+        {
+            AddStatus = status =>
+            {
+                status.Backup = s.Get<BackupLoop>().Status;
+                status.Joining = group.Members?.Joining ?? "";
+            },
+        };
+    }
+
+    private static RoleManagerLoop RoleManagerOf(ISwarmStore store, IServiceProvider s)
+    {
+        var group = s.Get<RaftGroup>();
+        return new RoleManagerLoop(
+            store, group.RequireMembers(), group.RequireLog().HandOverAsync, s.Time(), s.Logger<RoleManagerLoop>())
+        {
+            BeforeLeaving = s.Get<BlobReplica>().RequireCopiesBesidesAsync,
+        };
+    }
+}

@@ -1,0 +1,64 @@
+using System.Net;
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Store;
+using SwarmOrleans.Store.Log;
+
+namespace SwarmOrleans.Silo.Managers;
+
+/// <summary>Raft membership over gRPC (MGR-5). Only the leader admits a member.</summary>
+public sealed class RaftMembershipService(GroupMembers members, ISwarmStore store, Nodes nodes, SecurityConfig security) : RaftMembership.RaftMembershipBase
+{
+    /// <inheritdoc />
+    public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
+    {
+        if (ManagerCapabilities.AdmissionError(store.Current, request.Capabilities) is { } error)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"this node cannot join as a manager: {error}"));
+        }
+
+        var address = request.Addr;
+        if (IPEndPoint.TryParse(address, out var endPoint) && endPoint.Address.Equals(IPAddress.Any) && CallerContext.AddressOf(context) is { Length: > 0 } seen)
+        {
+            address = $"{seen}:{endPoint.Port}";
+        }
+
+        try
+        {
+            var joined = await members.JoinAsync(CallerContext.NodeIdOf(context, security), address, request.BootId, context.CancellationToken);
+            var response = new JoinResponse { RaftId = joined.RaftId };
+            response.Members.AddRange(store.Current.All<Manager>().Select(m => new RaftMember { RaftId = m.RaftId, NodeId = m.Id, Addr = m.Addr }));
+            return response;
+        }
+        catch (JoinRefusedException e)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, e.Message));
+        }
+        catch (Exception e) when (e is NotLeaderException or MembershipChangeException)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, e.Message));
+        }
+    }
+
+    /// <inheritdoc />
+    public override Task<LeaveResponse> Leave(LeaveRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(async () =>
+    {
+        var id = CallerContext.NodeIdOf(context, security);
+        var manager = store.Current.All<Manager>().FirstOrDefault(m => m.RaftId == request.Node?.RaftId) ?? throw new UseCaseException(
+            UseCaseError.NotFound, "raft: member unknown");
+        if (manager.Id != id)
+        {
+            throw new UseCaseException(UseCaseError.PermissionDenied, "a manager can remove only itself from the Raft group; demote other managers");
+        }
+
+        var node = await nodes.GetAsync(id, context.CancellationToken);
+        var spec = node.Spec.Clone();
+        spec.DesiredRole = NodeRole.Worker;
+        await nodes.UpdateAsync(id, node.Meta.Version, spec, context.CancellationToken);
+        return new LeaveResponse();
+    });
+}
