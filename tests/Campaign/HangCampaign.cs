@@ -29,7 +29,7 @@ internal static class HangCampaign
         }
         finally
         {
-            wedged.Disk.GoOn();
+            wedged.Disk.Resume();
         }
 
         Console.WriteLine(string.Create(

@@ -1,12 +1,13 @@
 using System.CommandLine;
 using SwarmOrleans.Campaign;
 using SwarmOrleans.Campaign.Managers;
+using SwarmOrleans.Lab;
 
 var minutes = new Option<double>("--minutes") { Description = "how long things go wrong", DefaultValueFactory = _ => 2 };
 var managers = new Option<int>("--managers") { Description = "manager processes, 3 to 5", DefaultValueFactory = _ => 3 };
 var clients = new Option<int>("--clients") { Description = "concurrent readers and writers", DefaultValueFactory = _ => 12 };
 var seed = new Option<int>("--seed") { Description = "decides what goes wrong and when", DefaultValueFactory = _ => Random.Shared.Next() };
-var directory = new Option<string>("--directory") { Description = "where the managers' disks and logs are; a directory made in it is left there after a failure", DefaultValueFactory = _ => Path.GetTempPath() };
+var directory = new Option<string>("--directory") { Description = "where the managers' state and logs are left after a failure", DefaultValueFactory = _ => Path.GetTempPath() };
 
 var election = new Option<int?>("--election-timeout") { Description = "a fixed one for the managers, in milliseconds" };
 
@@ -59,7 +60,7 @@ async Task<int> RunAsync(ParseResult given, Func<Swarm, Task<bool>> campaign)
         {
             isGood = await campaign(swarm);
         }
-        catch (CampaignException e)
+        catch (Exception e) when (e is CampaignException or LabException)
         {
             Console.WriteLine(e.Message);
         }
@@ -75,7 +76,7 @@ async Task<int> RunAsync(ParseResult given, Func<Swarm, Task<bool>> campaign)
         Directory.Delete(own, recursive: true);
         return 2;
     }
-    catch (CampaignException e)
+    catch (Exception e) when (e is CampaignException or LabException)
     {
         Console.WriteLine(e.Message);
     }

@@ -8,8 +8,14 @@ public sealed record LabOptions
     /// <summary>Names the lab's directories and cgroups. Null for a unique name.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Number of hosts, named h0, h1 and so on, besides the client.</summary>
+    /// <summary>Number of hosts besides the client.</summary>
     public int Hosts { get; init; } = 3;
+
+    /// <summary>Gives a host's name for its number.</summary>
+    public Func<int, string> HostName { get; init; } = number => $"h{number}";
+
+    /// <summary>The first three numbers of every address.</summary>
+    public string Subnet { get; init; } = "10.232.0";
 
     /// <summary>The first hosts are managers and the others workers. With 0, swarmd is not started.</summary>
     public int Managers { get; init; } = 1;

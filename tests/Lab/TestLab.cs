@@ -36,7 +36,8 @@ public sealed class TestLab : IAsyncDisposable
         System.IO.Directory.CreateDirectory(LogDirectory);
         Network = new Switch(this);
         Client = new Host(this, "client", ClientNumber, diskMegabytes: 0);
-        Hosts = [.. Enumerable.Range(0, options.Hosts).Select(i => new Host(this, $"h{i}", i, options.DiskMegabytes))];
+        var numbers = Enumerable.Range(0, options.Hosts);
+        Hosts = [.. numbers.Select(number => new Host(this, options.HostName(number), number, options.DiskMegabytes))];
         Dns = new DnsServer(this);
         Swarm = new Swarm(this);
     }

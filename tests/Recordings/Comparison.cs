@@ -15,7 +15,7 @@ internal sealed class Comparison(Lab lab, StepRunner steps, Dictionary<string, C
         Recording recording, string client, string version, string last, IReadOnlyCollection<string> shown, IReadOnlyCollection<string> engines, CancellationToken end)
     {
         await using var lab = await Lab.StartAsync(client, engines);
-        Console.WriteLine($"logs, kept after a failure: {lab.Logs}");
+        Console.WriteLine($"logs: {lab.Logs}");
         var circumstances = Circumstance.Load(version);
         var comparison = new Comparison(lab, new StepRunner(lab, circumstances, version), circumstances);
         var unexplained = 0;
@@ -32,7 +32,6 @@ internal sealed class Comparison(Lab lab, StepRunner steps, Dictionary<string, C
         comparison.CompareAnswers(recording.Answers);
         var compared = comparison._equal + comparison._different;
         Console.WriteLine($"{comparison._equal} of {compared} equal ({100.0 * comparison._equal / compared:F1}%), {comparison._different} different, {comparison._apart} not applicable");
-        lab.KeepsFiles = unexplained > 0;
         return unexplained == 0 ? 0 : 1;
     }
 

@@ -1,6 +1,7 @@
 using CliWrap;
 using CliWrap.Buffered;
-using SwarmOrleans.Campaign.Managers;
+using SwarmOrleans.Lab;
+using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Recordings;
 
@@ -16,28 +17,37 @@ internal sealed class Lab : IAsyncDisposable
     /// <summary>The nodes.</summary>
     public static readonly IReadOnlyList<string> Nodes = ["manager1", "worker1", "worker2"];
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("recordings-").FullName;
-    private readonly Dictionary<string, Machine> _machines = [];
     private readonly Dictionary<string, ApiRecorder> _recorders = [];
-    private readonly VirtualNetwork _network;
+    private readonly TestLab _lab;
+    private readonly string _directory;
     private readonly string _client;
-
     private readonly IReadOnlyCollection<string> _engines;
 
-    private Lab(VirtualNetwork network, string client, IReadOnlyCollection<string> engines) => (_network, _client, _engines) = (network, client, engines);
+    private Lab(TestLab lab, string client, IReadOnlyCollection<string> engines)
+    {
+        _lab = lab;
+        _directory = lab.Directory;
+        _client = client;
+        _engines = engines;
+    }
 
     /// <summary>What the programs wrote.</summary>
-    public string Logs => _directory;
-
-    /// <summary>False deletes the logs and all data at the end.</summary>
-    public bool KeepsFiles { get; set; } = true;
+    public string Logs => _lab.LogDirectory;
 
     /// <summary>Starts everything; no node belongs to a swarm.</summary>
     /// <param name="client">The docker command.</param>
     /// <param name="engines">The nodes that are engines alone.</param>
     public static async Task<Lab> StartAsync(string client, params IReadOnlyCollection<string> engines)
     {
-        var lab = new Lab(await VirtualNetwork.CreateAsync(Nodes.Count + 1), client, engines);
+        var options = new LabOptions
+        {
+            Hosts = Nodes.Count + 1,
+            HostName = number => number == 0 ? "registry" : Nodes[number - 1],
+            Subnet = Network,
+            Managers = 0,
+            Engines = false,
+        };
+        var lab = new Lab(await TestLab.StartAsync(options), client, engines);
         try
         {
             await lab.StartMachinesAsync();
@@ -74,8 +84,8 @@ internal sealed class Lab : IAsyncDisposable
     /// <summary>Ends a node's daemon and starts it again.</summary>
     public async Task RestartAsync(string node)
     {
-        await _machines[node].StopAsync();
-        _machines[node].Start();
+        var host = HostOf(node);
+        await (IsOurs(node) ? host.Swarmd.RestartAsync() : host.Engine.RestartAsync());
         await UntilAnswersAsync(node);
     }
 
@@ -86,15 +96,7 @@ internal sealed class Lab : IAsyncDisposable
             await recorder.DisposeAsync();
         }
 
-        // The nodes first: they end their tasks with their engines.
-        foreach (var machine in _machines.Reverse())
-        {
-            await machine.Value.DisposeAsync();
-        }
-
-        await ShellAsync($"umount {_directory}/*/exec/netns/* 2>/dev/null; true");
-        await _network.DisposeAsync();
-        await (KeepsFiles ? Task.CompletedTask : ShellAsync($"rm -rf --one-file-system {_directory}"));
+        await _lab.DisposeAsync();
     }
 
     private async Task StartMachinesAsync()
@@ -104,24 +106,8 @@ internal sealed class Lab : IAsyncDisposable
         var settings = Path.Combine(_directory, "registry.yml");
         await File.WriteAllTextAsync(
             settings, $"version: 0.1\nstorage: {{ filesystem: {{ rootdirectory: {_directory}/images }} }}\nhttp: {{ addr: '{Network}.1:5000' }}\n");
-        Add("registry", 0, "docker-registry", "serve", settings);
-        for (var i = 0; i < Nodes.Count; i++)
-        {
-            var (name, data) = (Nodes[i], Path.Combine(_directory, Nodes[i]));
-            var (isOurs, engine) = (IsOurs(name), EngineOf(name));
-            Add(
-                isOurs ? $"{name}-engine" : name, i + 1, "dockerd", "--data-root", $"{data}/data", "--exec-root", $"{data}/exec", "--pidfile", $"{data}/pid",
-                "-H", $"unix://{engine}", "--iptables=false", "--bip", "172.31.253.1/24", "--insecure-registry", $"{Network}.1:5000",
-                "--node-generic-resource", "GPU=UUID1", "--node-generic-resource", "GPU=UUID2", "--node-generic-resource", "SSD=2",
-                "--label", $"rack=r{i + 1}");
-            if (isOurs)
-            {
-                Add(
-                    name, i + 1, Swarmd, "--state-dir", $"{data}/state", "--hostname", name, "--standby", "--stop-tasks-on-exit", "--listen-docker-api", $"unix://{SocketOf(name)}",
-                    "--engine-addr", $"unix://{engine}", "--executor", "docker", "--election-timeout", "2000", "--docker-socket", $"unix://{engine}", "--insecure-registry", $"{Network}.1:5000");
-            }
-        }
-
+        await _lab.Hosts[0].StartAsync("registry", "docker-registry", "serve", settings);
+        await Task.WhenAll(Nodes.Select(node => StartNodeAsync(HostOf(node))));
         foreach (var node in Nodes)
         {
             await UntilAnswersAsync(node);
@@ -129,12 +115,31 @@ internal sealed class Lab : IAsyncDisposable
         }
     }
 
-    // The daemon, built beside this program.
-    private static string Swarmd { get; } = Path.Combine(
-        AppContext.BaseDirectory, "..", "..", "Node", Path.GetFileName(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar)), "swarmd");
+    private async Task StartNodeAsync(Host host)
+    {
+        // The recordings were made on hosts with private mounts, where a task with bind-propagation=rslave fails.
+        await host.RunAsync("mount", "--make-rprivate", "/");
+        string[] registry = ["--insecure-registry", $"{Network}.1:5000"];
+        host.Engine.Flags.AddRange(
+        [
+            "-H", "unix:///var/run/docker.sock", "-H", $"unix://{EngineOf(host.Name)}", .. registry,
+            "--iptables=false", "--bip", "172.31.253.1/24", "--label", $"rack=r{host.Number}",
+            "--node-generic-resource", "GPU=UUID1", "--node-generic-resource", "GPU=UUID2",
+            "--node-generic-resource", "SSD=2",
+        ]);
+        await host.Engine.StartAsync();
+        if (IsOurs(host.Name))
+        {
+            host.Swarmd.Flags.AddRange(
+            [
+                "--standby", "--stop-tasks-on-exit", "--election-timeout", "2000", .. registry,
+                "--listen-docker-api", $"unix://{SocketOf(host.Name)}",
+            ]);
+            await host.Swarmd.StartAsync();
+        }
+    }
 
-    private void Add(string name, int machine, string program, params IReadOnlyList<string> arguments) =>
-        _machines[name] = new Machine(name, _network.PathOf(machine), Path.Combine(_directory, $"{name}.log"), program, arguments).Start();
+    private Host HostOf(string node) => _lab.Hosts.Single(host => host.Name == node);
 
     private string SocketOf(string node) => Path.Combine(_directory, $"{node}.sock");
 

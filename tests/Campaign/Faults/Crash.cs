@@ -5,24 +5,9 @@ namespace SwarmOrleans.Campaign.Faults;
 /// <summary>Managers are killed, and started again.</summary>
 internal sealed class Crash(IReadOnlyList<Machine> machines) : IFault
 {
-    public Task BeginAsync()
-    {
-        foreach (var machine in machines)
-        {
-            machine.Kill();
-        }
+    public Task BeginAsync() => Task.WhenAll(machines.Select(machine => machine.KillAsync()));
 
-        return Task.CompletedTask;
-    }
-
-    public async Task EndAsync()
-    {
-        foreach (var machine in machines)
-        {
-            await machine.EndedAsync();
-            machine.Start();
-        }
-    }
+    public Task EndAsync() => Task.WhenAll(machines.Select(machine => machine.StartAsync()));
 
     public override string ToString() => $"kill -9 {Named.List(machines)}";
 }

@@ -1,4 +1,5 @@
 using SwarmOrleans.Campaign.Managers;
+using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Campaign.Faults;
 
@@ -11,5 +12,5 @@ internal sealed class FullDisk(IReadOnlyList<Machine> machines) : IFault
 
     public override string ToString() => $"full disk {Named.List(machines)}";
 
-    private Task ForAllAsync(Action<SmallDisk> change) => Task.WhenAll(machines.Select(m => Task.Run(() => change(m.Disk))));
+    private Task ForAllAsync(Action<Disk> change) => Task.WhenAll(machines.Select(m => Task.Run(() => change(m.Disk))));
 }

@@ -15,41 +15,34 @@ internal enum DiskLoss
     ReadOnly,
 }
 
-/// <summary>Managers' disks fail until somebody mounts them again and starts the manager anew.</summary>
+/// <summary>Managers' disks fail until their hosts are rebooted.</summary>
 internal sealed class LostDisk(IReadOnlyList<Machine> machines, DiskLoss loss) : IFault
 {
-    public Task BeginAsync()
-    {
-        foreach (var machine in machines)
-        {
-            switch (loss)
-            {
-                case DiskLoss.ReadOnly:
-                    machine.Disk.TurnReadOnly();
-                    break;
-                case DiskLoss.Dead:
-                    machine.Disk.CutPower();
-                    break;
-                default:
-                    machine.Disk.CutPower();
-                    machine.Kill();
-                    break;
-            }
-        }
+    public Task BeginAsync() => Task.WhenAll(machines.Select(LoseAsync));
 
-        return Task.CompletedTask;
-    }
-
-    public async Task EndAsync()
-    {
-        foreach (var machine in machines)
-        {
-            machine.Kill();
-            await machine.EndedAsync();
-            await machine.Disk.PowerOnAsync();
-            machine.Start();
-        }
-    }
+    public Task EndAsync() => Task.WhenAll(machines.Select(RebootAsync));
 
     public override string ToString() => $"{loss switch { DiskLoss.ReadOnly => "read-only disk", DiskLoss.Dead => "dead disk", _ => "power cut" }} {Named.List(machines)}";
+
+    private static async Task RebootAsync(Machine machine)
+    {
+        await machine.PowerOffAsync();
+        await machine.StartAsync();
+    }
+
+    private async Task LoseAsync(Machine machine)
+    {
+        switch (loss)
+        {
+            case DiskLoss.ReadOnly:
+                machine.Disk.TurnReadOnly();
+                break;
+            case DiskLoss.Dead:
+                machine.Disk.Fail();
+                break;
+            default:
+                await machine.PowerOffAsync();
+                break;
+        }
+    }
 }

@@ -1,12 +1,13 @@
 using SwarmOrleans.Campaign.Managers;
+using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Campaign.Faults;
 
 /// <summary>What some managers send to others is lost.</summary>
-internal sealed class Partition(VirtualNetwork network, IReadOnlyList<(Machine From, Machine To)> links, string description) : IFault
+internal sealed class Partition(Switch network, IReadOnlyList<(Machine From, Machine To)> links, string description) : IFault
 {
     /// <summary>Nothing passes between two groups, or only from the second to the first.</summary>
-    public static Partition Between(VirtualNetwork network, IReadOnlyList<Machine> some, IReadOnlyList<Machine> others, bool isOneWay)
+    public static Partition Between(Switch network, IReadOnlyList<Machine> some, IReadOnlyList<Machine> others, bool isOneWay)
     {
         var links = some.SelectMany(_ => others, (a, b) => (a, b)).ToList();
         return new Partition(
@@ -19,17 +20,11 @@ internal sealed class Partition(VirtualNetwork network, IReadOnlyList<(Machine F
     {
         foreach (var (from, to) in links)
         {
-            await network.CutAsync(from.Number, to.Number);
+            await network.CutAsync(from.Host, to.Host);
         }
     }
 
-    public async Task EndAsync()
-    {
-        foreach (var (from, to) in links)
-        {
-            await network.JoinAsync(from.Number, to.Number);
-        }
-    }
+    public Task EndAsync() => network.HealAsync();
 
     public override string ToString() => description;
 }

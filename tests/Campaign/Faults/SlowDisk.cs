@@ -1,5 +1,6 @@
 using System.Globalization;
 using SwarmOrleans.Campaign.Managers;
+using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Campaign.Faults;
 
@@ -43,14 +44,14 @@ internal sealed class SlowDisk(IReadOnlyList<Machine> machines, TimeSpan stall, 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture, $"disk stalls for {stall.TotalMilliseconds:F0} ms every {(stall + pause).TotalMilliseconds:F0} ms {Named.List(machines)}");
 
-    private void StallAgainAndAgain(SmallDisk disk)
+    private void StallAgainAndAgain(Disk disk)
     {
         do
         {
             var begin = TimeProvider.System.GetTimestamp();
             disk.Stall();
             _end.Token.WaitHandle.WaitOne(stall);
-            disk.GoOn();
+            disk.Resume();
             lock (_lock)
             {
                 _stalls.Add(TimeProvider.System.GetElapsedTime(begin));

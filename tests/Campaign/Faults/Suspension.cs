@@ -5,25 +5,9 @@ namespace SwarmOrleans.Campaign.Faults;
 /// <summary>Managers stand still and go on as if nothing had happened.</summary>
 internal sealed class Suspension(IReadOnlyList<Machine> machines) : IFault
 {
-    public Task BeginAsync()
-    {
-        foreach (var machine in machines)
-        {
-            machine.Suspend();
-        }
+    public Task BeginAsync() => Task.WhenAll(machines.Select(machine => machine.SuspendAsync()));
 
-        return Task.CompletedTask;
-    }
-
-    public Task EndAsync()
-    {
-        foreach (var machine in machines)
-        {
-            machine.Resume();
-        }
-
-        return Task.CompletedTask;
-    }
+    public Task EndAsync() => Task.WhenAll(machines.Select(machine => machine.ResumeAsync()));
 
     public override string ToString() => $"SIGSTOP {Named.List(machines)}";
 }

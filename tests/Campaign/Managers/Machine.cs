@@ -1,188 +1,99 @@
-using System.Diagnostics;
-using System.Globalization;
-using System.Runtime.InteropServices;
+using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Campaign.Managers;
 
-/// <summary>A manager on a machine of its own: a <c>swarmd</c> process with its disk and network, and whoever starts it again when it ends.</summary>
-internal sealed partial class Machine : IAsyncDisposable
+/// <summary>A manager's host, and the supervisor that restarts its swarmd, as systemd would.</summary>
+internal sealed class Machine : IAsyncDisposable
 {
-    private const int SigKill = 9;
-    private const int SigTerm = 15;
-    private const int SigCont = 18;
-    private const int SigStop = 19;
-    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SupervisionInterval = TimeSpan.FromSeconds(1);
 
-    private readonly string[] _arguments;
-    private readonly StreamWriter _log;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Lock _lock = new();
-    private Process? _process;
-    private Task _supervising = Task.CompletedTask;
+    private readonly PeriodicTimer _timer = new(SupervisionInterval);
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Task _supervising;
     private bool _isDown;
 
-    /// <param name="number">Its place in the network.</param>
-    /// <param name="networkNamespace">File of its namespace.</param>
-    /// <param name="disk">Where its state is.</param>
-    /// <param name="directory">Where its socket and log are: a full disk must not make it unreachable.</param>
-    /// <param name="arguments">The daemon's other arguments.</param>
-    public Machine(int number, string networkNamespace, SmallDisk disk, string directory, params IEnumerable<string> arguments)
+    public Machine(Host host)
     {
-        Name = string.Create(CultureInfo.InvariantCulture, $"m{number + 1}");
-        (Number, Disk) = (number, disk);
-        Socket = Path.Combine(directory, Name + ".sock");
-        LogFile = Path.Combine(directory, Name + ".log");
-        _log = new StreamWriter(LogFile) { AutoFlush = true };
-        _arguments =
-        [
-            $"--net={networkNamespace}", Swarmd, "--state-dir", Path.Combine(disk.Path, "state"), "--hostname", Name, "--listen-control-api", Socket,
-            "--listen-remote-api", Address, "--executor", "process", .. arguments,
-        ];
+        Host = host;
+        _supervising = SuperviseAsync();
     }
 
-    /// <summary>The daemon, built beside this program.</summary>
-    public static string Swarmd { get; } = Path.Combine(
-        AppContext.BaseDirectory, "..", "..", "Node", Path.GetFileName(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar)), "swarmd");
+    public Host Host { get; }
 
-    public int Number { get; }
+    public string Name => Host.Name;
 
-    public string Name { get; }
-
-    public SmallDisk Disk { get; }
-
-    /// <summary>Its control socket.</summary>
-    public string Socket { get; }
-
-    public string LogFile { get; }
+    public Disk Disk => Host.Disk;
 
     /// <summary>Where other managers reach it.</summary>
-    public string Address => VirtualNetwork.AddressOf(Number) + ":4242";
+    public string Address => Host.Swarmd.Address;
 
     /// <summary>How often it ended without being killed.</summary>
     public int Failures { get; private set; }
 
     /// <summary>How often it became the leader.</summary>
-    public int Elections { get; private set; }
+    public int Elections => Process.Log.AsSpan().Count("became the Raft leader in term");
 
-    /// <summary>Starts it, and again whenever it ends by itself.</summary>
-    public void Start()
+    private HostProcess Process => Host.Swarmd.Process;
+
+    /// <summary>Starts swarmd, and first the host if it is off.</summary>
+    public Task StartAsync() => InTurnAsync(() =>
     {
         _isDown = false;
-        _supervising = SuperviseAsync();
-    }
+        return Host.IsOn ? Host.Swarmd.StartAsync() : Host.PowerOnAsync();
+    });
 
-    /// <summary>kill -9; it stays down until <see cref="Start"/>.</summary>
-    public void Kill()
-    {
-        lock (_lock)
-        {
-            _isDown = true;
-        }
+    /// <summary>kill -9; it stays down until <see cref="StartAsync"/>.</summary>
+    public Task KillAsync() => TakeDownAsync(Process.KillAsync);
 
-        Signal(SigKill);
-    }
+    /// <summary>It stays off until <see cref="StartAsync"/>.</summary>
+    public Task PowerOffAsync() => TakeDownAsync(Host.PowerOffAsync);
 
-    /// <summary>Waits until a killed process is gone.</summary>
-    public Task EndedAsync() => _supervising;
+    public Task SuspendAsync() => SignalAsync("STOP");
 
-    public void Suspend() => Signal(SigStop);
-
-    public void Resume() => Signal(SigCont);
+    public Task ResumeAsync() => SignalAsync("CONT");
 
     public async ValueTask DisposeAsync()
     {
-        lock (_lock)
-        {
-            _isDown = true;
-        }
-
-        await _stop.CancelAsync();
-        Signal(SigCont);
-        Signal(SigTerm);
-        if (await Task.WhenAny(_supervising, Task.Delay(TimeSpan.FromSeconds(15))) != _supervising)
-        {
-            Signal(SigKill);
-        }
-
+        _timer.Dispose();
         await _supervising;
-        await _log.DisposeAsync();
-        _stop.Dispose();
+        _turn.Dispose();
     }
 
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int SysKill(int pid, int signal);
+    private Task TakeDownAsync(Func<Task> end) => InTurnAsync(() =>
+    {
+        _isDown = true;
+        return end();
+    });
+
+    private Task SignalAsync(string signal) => InTurnAsync(() => Process.SignalAsync(signal));
 
     private async Task SuperviseAsync()
     {
-        while (Launch() is { } process)
+        while (await _timer.WaitForNextTickAsync())
         {
-            await process.WaitForExitAsync();
-            lock (_lock)
-            {
-                _process = null;
-            }
-
-            if (!_isDown)
-            {
-                Failures++;
-                Write(string.Create(CultureInfo.InvariantCulture, $"=== ended by itself with code {process.ExitCode}"));
-                await Task.Delay(RestartDelay, _stop.Token).ContinueWith(_ => { }, TaskScheduler.Default);
-            }
-
-            process.Dispose();
+            await InTurnAsync(RestartIfEndedAsync);
         }
     }
 
-    // Null when it is to stay down.
-    private Process? Launch()
+    private async Task RestartIfEndedAsync()
     {
-        // nsenter becomes the daemon: the process id is the daemon's.
-        var start = new ProcessStartInfo("nsenter") { RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var argument in _arguments)
+        if (!_isDown && !Process.IsRunning)
         {
-            start.ArgumentList.Add(argument);
-        }
-
-        var process = new Process { StartInfo = start };
-        process.OutputDataReceived += (_, e) => Write(e.Data);
-        process.ErrorDataReceived += (_, e) => Write(e.Data);
-        lock (_lock)
-        {
-            if (_isDown)
-            {
-                process.Dispose();
-                return null;
-            }
-
-            process.Start();
-            _process = process;
-        }
-
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        return process;
-    }
-
-    private void Signal(int signal)
-    {
-        lock (_lock)
-        {
-            if (_process is { } process)
-            {
-                _ = SysKill(process.Id, signal);
-            }
+            Failures++;
+            await Host.Swarmd.StartAsync();
         }
     }
 
-    private void Write(string? line)
+    private async Task InTurnAsync(Func<Task> action)
     {
-        lock (_log)
+        await _turn.WaitAsync();
+        try
         {
-            if (line is not null && _log.BaseStream is { CanWrite: true })
-            {
-                Elections += line.Contains("became the Raft leader in term", StringComparison.Ordinal) ? 1 : 0;
-                _log.WriteLine(line);
-            }
+            await action();
+        }
+        finally
+        {
+            _turn.Release();
         }
     }
 }

@@ -1,27 +1,32 @@
 using System.Globalization;
-using Grpc.Core;
-using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab;
+using SwarmOrleans.Lab.Hosts;
+using SwarmOrleans.Lab.Swarms;
 
 namespace SwarmOrleans.Campaign.Managers;
 
-/// <summary>A cluster of managers, each on a machine of its own.</summary>
+/// <summary>A cluster of managers, each on a host of its own.</summary>
 internal sealed class Swarm : IAsyncDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly List<SmallDisk> _disks = [];
-    private readonly List<Machine> _machines = [];
-    private readonly List<ManagerClient> _clients = [];
+    private readonly TestLab _lab;
+    private readonly List<Machine> _machines;
+    private readonly List<ManagerClient> _clients;
 
-    private readonly int? _electionTimeoutMs;
+    private Swarm(TestLab lab, string directory)
+    {
+        _lab = lab;
+        _machines = [.. lab.Hosts.Select(host => new Machine(host))];
+        _clients = _machines.ConvertAll(machine => new ManagerClient(machine));
+        Directory = directory;
+    }
 
-    private Swarm(string directory, VirtualNetwork network, int? electionTimeoutMs) => (Directory, Network, _electionTimeoutMs) = (directory, network, electionTimeoutMs);
-
-    /// <summary>Where its disks, sockets and logs are.</summary>
+    /// <summary>Where the evidence of a failure is kept.</summary>
     public string Directory { get; }
 
-    public VirtualNetwork Network { get; }
+    public Switch Network => _lab.Network;
 
     public IReadOnlyList<Machine> Machines => _machines;
 
@@ -30,21 +35,30 @@ internal sealed class Swarm : IAsyncDisposable
 
     /// <summary>Starts <paramref name="count"/> managers and waits until all are reachable.</summary>
     /// <param name="count">How many.</param>
-    /// <param name="electionTimeoutMs">After how many milliseconds without a leader they elect another; null for the default.</param>
-    /// <param name="directory">Where their disks, sockets and logs are.</param>
-    /// <exception cref="NotPossibleHereException">No machines can be made on this one.</exception>
-    /// <exception cref="CampaignException">The managers did not come up.</exception>
+    /// <param name="electionTimeoutMs">A fixed election timeout; null for the default.</param>
+    /// <param name="directory">Where the evidence of a failure is kept.</param>
+    /// <exception cref="NotPossibleHereException">No hosts can be made on this machine.</exception>
     public static async Task<Swarm> StartAsync(int count, int? electionTimeoutMs, string directory)
     {
-        if (Environment.UserName != "root")
+        var timeout = electionTimeoutMs?.ToString(CultureInfo.InvariantCulture);
+        var options = new LabOptions
         {
-            throw new NotPossibleHereException("only root may make network namespaces and mount file systems");
+            Hosts = count,
+            Managers = count,
+            HostName = number => $"m{number + 1}",
+            Engines = false,
+            DiskMegabytes = 1024,
+            SwarmdFlags = timeout is null ? [] : ["--election-timeout", timeout],
+        };
+        if (options.FindMissing() is { } missing)
+        {
+            throw new NotPossibleHereException(missing);
         }
 
-        var swarm = new Swarm(directory, await PossiblyAsync(() => VirtualNetwork.CreateAsync(count)), electionTimeoutMs);
+        var swarm = new Swarm(await TestLab.StartAsync(options), directory);
         try
         {
-            await swarm.StartAllAsync(count);
+            await swarm.ReadyAsync(WaitTimeout);
             return swarm;
         }
         catch
@@ -89,82 +103,21 @@ internal sealed class Swarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Copies the managers' state to the directory: their disks go when this is disposed.</summary>
-    public Task KeepAsync() => Task.WhenAll(_machines.Select(m => Tool.RunAsync("cp", "-a", Path.Combine(m.Disk.Path, "state"), Path.Combine(Directory, $"{m.Name}.state"))));
+    /// <summary>Copies the managers' logs and state to the directory: their disks go when this is disposed.</summary>
+    public async Task KeepAsync()
+    {
+        await Tools.RunAsync("cp", "-a", $"{_lab.LogDirectory}/.", Directory);
+        foreach (var host in _lab.Hosts.Where(host => host.IsOn))
+        {
+            await Tools.RunAsync("cp", "-a", host.PathOf(Swarmd.StateDirectory), $"{Directory}/{host}.state");
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var client in _clients)
+        await using (_lab)
         {
-            client.Dispose();
-        }
-
-        await Task.WhenAll(_machines.Select(m => m.DisposeAsync().AsTask()));
-        foreach (var disk in _disks)
-        {
-            await disk.DisposeAsync();
-        }
-
-        await Network.DisposeAsync();
-    }
-
-    private async Task StartAllAsync(int count)
-    {
-        for (var i = 0; i < count; i++)
-        {
-            var name = $"disk{i + 1}";
-            _disks.Add(await PossiblyAsync(() => SmallDisk.CreateAsync(Directory, name)));
-        }
-
-        Add(0);
-        var token = await TokenAsync(_clients[0]);
-        for (var i = 1; i < count; i++)
-        {
-            Add(i, "--join-addr", _machines[0].Address, "--join-token", token);
-        }
-
-        await ReadyAsync(WaitTimeout);
-    }
-
-    private void Add(int number, params IEnumerable<string> join)
-    {
-        var machine = new Machine(number, Network.PathOf(number), _disks[number], Directory, _electionTimeoutMs is { } ms ? ["--election-timeout", ms.ToString(CultureInfo.InvariantCulture), .. join] : [.. join]);
-        _machines.Add(machine);
-        _clients.Add(new ManagerClient(machine));
-        machine.Start();
-    }
-
-    private static async Task<T> PossiblyAsync<T>(Func<Task<T>> make)
-    {
-        try
-        {
-            return await make();
-        }
-        catch (CampaignException e)
-        {
-            throw new NotPossibleHereException(e.Message, e);
-        }
-    }
-
-    private static async Task<string> TokenAsync(ManagerClient client)
-    {
-        var begin = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            try
-            {
-                var clusters = await client.Control.ListClustersAsync(new ListClustersRequest(), deadline: ManagerClient.Deadline);
-                if (clusters.Clusters.Count == 1)
-                {
-                    return clusters.Clusters[0].RootCa.JoinTokens.Manager;
-                }
-            }
-            catch (RpcException) when (TimeProvider.System.GetElapsedTime(begin) < WaitTimeout)
-            {
-                // Not yet.
-            }
-
-            await Task.Delay(Pause);
+            await Task.WhenAll(_machines.Select(machine => machine.DisposeAsync().AsTask()));
         }
     }
 }

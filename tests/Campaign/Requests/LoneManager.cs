@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using SwarmOrleans.Campaign.Managers;
+using SwarmOrleans.Lab;
 
 namespace SwarmOrleans.Campaign.Requests;
 
@@ -26,7 +26,7 @@ internal sealed class LoneManager : IAsyncDisposable
         };
         foreach (var argument in (string[])
         [
-            "--net", "sh", "-c", "ip link set lo up; exec \"$@\"", "sh", Machine.Swarmd, "--state-dir", Path.Combine(directory, "state"), "--standby", "--executor", "process",
+            "--net", "sh", "-c", "ip link set lo up; exec \"$@\"", "sh", BuiltPrograms.Swarmd, "--state-dir", Path.Combine(directory, "state"), "--standby", "--executor", "process",
             "--listen-docker-api", $"unix://{_socket}", "--log-level", "Warning",
         ])
         {

@@ -1,88 +1,123 @@
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>Overlay networks, provided by our own agents beside plain engines.</summary>
-public sealed class NodeNetworkTests
+public sealed class NodeNetworkTests : LabTest
 {
-    private static readonly string[] Healthy = ["--health-cmd", "/bin/busybox nc -w 1 127.0.0.1 80 </dev/null", "--health-interval", "1s"];
-
     [Fact]
     public async Task ServicesOnThreeMachines_AreReachedByPortAndName_AndByNobodyElse()
     {
-        DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
-        await using var hosts = await ContainerHosts.StartAsync(3);
-        var swarm = hosts.Swarm;
-        await swarm.DoAsync("network", "create", "--name", "shop");
-        await swarm.DoAsync("network", "create", "--name", "vault", "--internal");
-        await hosts.ServeAsync("web", ["--network", "name=shop,alias=www", "--replicas", "2", "--replicas-max-per-node", "1", "--constraint", "node.hostname != h2", "--publish", "8080:80", .. Healthy]);
-        await hosts.ServeAsync("safe", "--network", "vault", "--constraint", "node.hostname == h0");
-        await hosts.ServeAsync("open", "--publish", "8081:80", "--constraint", "node.hostname == h1");
-        await hosts.ServeAsync("near", "--network", "shop", "--endpoint-mode", "dnsrr", "--publish", "mode=host,target=80,published=8082", "--constraint", "node.hostname == h1");
+        await StartAsync(new LabOptions(), "curl");
+        await Swarm.CtlAsync("network", "create", "--name", "shop");
+        await Swarm.CtlAsync("network", "create", "--name", "vault", "--internal");
+        await ServeAsync(
+            "web",
+            "--network name=shop,alias=www --replicas 2 --replicas-max-per-node 1 --constraint node.hostname!=h2 " +
+            "--publish 8080:80 --health-cmd 'nc -w 1 127.0.0.1 80 </dev/null' --health-interval 1s");
+        await ServeAsync("safe", "--network vault --constraint node.hostname==h0");
+        await ServeAsync("open", "--publish 8081:80 --constraint node.hostname==h1");
+        await ServeAsync(
+            "near",
+            "--network shop --endpoint-mode dnsrr --publish mode=host,target=80,published=8082 " +
+            "--constraint node.hostname==h1");
         foreach (var (service, tasks) in new[] { ("web", 2), ("safe", 1), ("open", 1), ("near", 1) })
         {
-            await swarm.UntilAsync($"{service} runs", async () => (await swarm.RunningAsync(service)).Count == tasks);
+            await Swarm.UntilRunningAsync(service, tasks);
         }
 
-        await PortsLeadToTasksAsync(hosts);
-        await NamesLeadToTasksAsync(hosts);
-        await TenantsAreApartAsync(hosts);
-        await UpdateLosesNoRequestAsync(hosts);
-        await RebootLosesNoNetworkAsync(hosts);
+        await PortsLeadToTasksAsync();
+        await NamesLeadToTasksAsync();
+        await TenantsAreApartAsync();
+        await UpdateLosesNoRequestAsync();
+        await RebootLosesNoNetworkAsync();
     }
+
+    /// <summary>Asks from the service's task on that host. Empty without an answer.</summary>
+    private static Task<string> AskFromAsync(Host host, string service, string target) =>
+        host.InsideAsync(service, $"timeout 2 wget -qO- http://{target}/cgi-bin/who || true");
+
+    private static async Task<string[]> LookUpAsync(Host host, string service, string name) =>
+        (await host.InsideAsync(service, $"nslookup -type=a {name} | sed -n '/^Name:/,$s/^Address: //p'")).Lines();
+
+    private static async Task<string> AddressAsync(Host host, string service, string network)
+    {
+        var container = (await host.Engine.ContainersAsync(service)).Single();
+        var format = "{{.NetworkSettings.Networks." + network + ".IPAddress}}";
+        return (await host.Engine.DockerAsync("inspect", "--format", format, container)).Trim();
+    }
+
+    private Task<string> ServeAsync(string name, string flags) =>
+        Hosts[0].ShellAsync($"swarmctl service create --name {name} {flags} tiny httpd -f -vv -p 0.0.0.0:80 -h /www");
+
+    private Task<string> AskAsync(Host host, int port) => Client.GetAsync($"http://{host}:{port}/cgi-bin/who");
 
     // Also through the node that has no task; and whichever task answers saw the client's own address.
-    private static async Task PortsLeadToTasksAsync(ContainerHosts hosts)
+    private async Task PortsLeadToTasksAsync()
     {
-        for (var host = 0; host < 3; host++)
+        foreach (var host in Hosts)
         {
-            await hosts.Swarm.UntilAsync($"port 8080 of h{host}", async () => (await hosts.AskAsync(host, 8080)).EndsWith($" {hosts.UserAddress}", StringComparison.Ordinal));
+            await Wait.UntilAsync(
+                $"port 8080 of {host} answers",
+                async () => (await AskAsync(host, 8080)).EndsWith($" {Client.Address}", StringComparison.Ordinal));
         }
 
-        Assert.Contains(hosts.UserAddress, (await hosts.Swarm.TryAsync("service", "logs", "web")).StandardError, StringComparison.Ordinal);
-        Assert.EndsWith($" {hosts.UserAddress}", await hosts.AskAsync(1, 8082), StringComparison.Ordinal);
-        Assert.Empty(await hosts.AskAsync(0, 8082));
+        Assert.Contains(Client.Address, (await Swarm.TryCtlAsync("service", "logs", "web")).StandardError);
+        Assert.EndsWith($" {Client.Address}", await AskAsync(Hosts[1], 8082));
+        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(Hosts[0], 8082));
     }
 
-    private static async Task NamesLeadToTasksAsync(ContainerHosts hosts)
+    private async Task NamesLeadToTasksAsync()
     {
-        var (here, there) = (await hosts.AddressAsync(0, "web", "shop"), await hosts.AddressAsync(1, "web", "shop"));
-        Assert.Equal(new[] { here, there }.Order(), (await hosts.FindAsync(0, "web", "tasks.web")).Order());
-        Assert.Equal([await hosts.AddressAsync(1, "near", "shop")], await hosts.FindAsync(0, "web", "near"));
-        Assert.Equal(await hosts.FindAsync(0, "web", "web"), await hosts.FindAsync(1, "near", "www"));
-        Assert.NotEmpty(await hosts.AskFromAsync(0, "web", "web"));
-        Assert.EndsWith($" {here}", await hosts.AskFromAsync(0, "web", there), StringComparison.Ordinal);
+        var here = await AddressAsync(Hosts[0], "web", "shop");
+        var there = await AddressAsync(Hosts[1], "web", "shop");
+        Assert.Equal(new[] { here, there }.Order(), (await LookUpAsync(Hosts[0], "web", "tasks.web")).Order());
+        Assert.Equal([await AddressAsync(Hosts[1], "near", "shop")], await LookUpAsync(Hosts[0], "web", "near"));
+        Assert.Equal(await LookUpAsync(Hosts[0], "web", "web"), await LookUpAsync(Hosts[1], "near", "www"));
+        Assert.NotEmpty(await AskFromAsync(Hosts[0], "web", "web"));
+        Assert.EndsWith($" {here}", await AskFromAsync(Hosts[0], "web", there));
     }
 
     // By address, by name, to the outside, and where they share published ports alone.
-    private static async Task TenantsAreApartAsync(ContainerHosts hosts)
+    private async Task TenantsAreApartAsync()
     {
-        Assert.Empty(await hosts.AskFromAsync(0, "web", await hosts.AddressAsync(0, "safe", "vault")));
-        Assert.Empty(await hosts.FindAsync(0, "web", "safe"));
-        Assert.Empty(await hosts.AskFromAsync(0, "safe", NetworkSwitch.AddressOf(2), port: 8081));
-        Assert.Empty(await hosts.AskFromAsync(0, "web", await hosts.IngressAddressAsync(1, "open")));
-        Assert.NotEmpty(await hosts.AskFromAsync(0, "web", NetworkSwitch.AddressOf(2), port: 8081));
+        // The engine does not know a task's address in the ingress network.
+        var ingress = (await Hosts[1].InsideAsync("open", "ip -4 addr show ingress0")).Split("inet ")[1].Split('/')[0];
+        Assert.Empty(await AskFromAsync(Hosts[0], "web", await AddressAsync(Hosts[0], "safe", "vault")));
+        Assert.Empty(await LookUpAsync(Hosts[0], "web", "safe"));
+        Assert.Empty(await AskFromAsync(Hosts[0], "safe", $"{Hosts[2].Address}:8081"));
+        Assert.Empty(await AskFromAsync(Hosts[0], "web", ingress));
+        Assert.NotEmpty(await AskFromAsync(Hosts[0], "web", $"{Hosts[2].Address}:8081"));
     }
 
-    private static async Task UpdateLosesNoRequestAsync(ContainerHosts hosts)
+    private async Task UpdateLosesNoRequestAsync()
     {
-        var before = (await hosts.Swarm.RunningAsync("web")).ConvertAll(t => t.Id);
-        var update = hosts.Swarm.DoAsync("service", "update", "web", "--env", "A=1");
-        var updated = hosts.Swarm.UntilAsync("updated", async () => await hosts.Swarm.RunningAsync("web") is { Count: 2 } now && !now.Exists(t => before.Contains(t.Id)));
-        var answers = new List<string>();
-        while (!updated.IsCompleted)
+        var before = (await Swarm.RunningAsync("web")).Select(task => task.Id).ToHashSet();
+        var update = Swarm.CtlAsync("service", "update", "web", "--env", "A=1");
+        var updated = Wait.UntilAsync(
+            "web is updated",
+            async () => (await Swarm.RunningAsync("web")).Count(task => !before.Contains(task.Id)) == 2);
+        for (var i = 0; !updated.IsCompleted; i++)
         {
-            answers.Add(await hosts.AskAsync(answers.Count % 3, 8080));
+            var url = $"http://{Hosts[i % Hosts.Count].Address}:8080/cgi-bin/who";
+            Assert.NotEmpty(await Client.RunAsync("curl", "-fsS", "-m", "3", url));
         }
 
         await Task.WhenAll(update, updated);
-        Assert.DoesNotContain("", answers);
     }
 
     // Without the network daemon the engine could start no container.
-    private static async Task RebootLosesNoNetworkAsync(ContainerHosts hosts)
+    private async Task RebootLosesNoNetworkAsync()
     {
-        await hosts.RebootAsync(1, "restore-networks");
-        await hosts.Swarm.UntilAsync("near reaches web", async () => (await hosts.AskFromAsync(1, "near", "web")).Length > 0);
+        var host = Hosts[1];
+        var containers = await host.Engine.ContainersAsync();
+        await host.PowerOffAsync();
+        await host.BootAsync();
+        await host.Swarmd.RestoreNetworksAsync();
+        await host.Engine.StartAsync();
+        await host.Engine.DockerAsync(["start", .. containers]);
+        await host.Swarmd.StartAsync();
+        await Wait.UntilAsync("near reaches web", async () => await AskFromAsync(host, "near", "web") != "");
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
@@ -8,9 +9,17 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// Whole stack files, unchanged, on containers: images are made under the files' names, and each published port answers. STACKS_TO_RUN names more directories
 /// with a stack.yml, a colon between them.
 /// </summary>
-public sealed partial class SampleStackTests
+public sealed partial class SampleStackTests(SharedLab shared) : SharedLabTest(shared)
 {
-    private static readonly int[] Ports = [80, 3000, 8080, 9090, 9093, 9094];
+    // It serves on the usual ports, whatever its command is.
+    private static readonly LabImage Server = LabImage.Tiny with
+    {
+        Instructions = ["""ENTRYPOINT ["/bin/serve-all"]"""],
+        Scripts = new Dictionary<string, string>(LabImage.Tiny.Scripts)
+        {
+            ["/bin/serve-all"] = "for port in 3000 8080 9090 9093 9094; do httpd -p $port -h /www; done; exec serve",
+        },
+    };
 
     public static TheoryData<string> Directories =>
     [
@@ -22,24 +31,23 @@ public sealed partial class SampleStackTests
     [MemberData(nameof(Directories))]
     public async Task Stack_AnswersOnItsPorts_AndIsRemovedWhole(string directory)
     {
-        DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
-        await using var hosts = await ContainerHosts.StartAsync(1);
+        await StartAsync();
         var (name, file) = (Path.GetFileName(directory), Path.Combine(directory, "stack.yml"));
-        foreach (var image in ImageLine().Matches(await hosts.Swarm.DoAsync("stack", "config", "--no-env-file", "-c", file)).Select(m => m.Groups[1].Value).Distinct())
+        foreach (var image in ImageLine().Matches(await Swarm.CtlAsync("stack", "config", "--no-env-file", "-c", file)).Select(m => m.Groups[1].Value).Distinct())
         {
-            await hosts.ImportAsync(image, Ports);
+            await Lab.ImportAsync(Server with { Name = image });
         }
 
-        await hosts.Swarm.DoAsync("stack", "deploy", "--detach", "--no-env-file", "-c", file, name);
-        var published = PublishedPort().Matches(await hosts.Swarm.DoAsync("stack", "services", "--format", "{{.Ports}}", name)).Select(m => int.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
+        await Swarm.CtlAsync("stack", "deploy", "--detach", "--no-env-file", "-c", file, name);
+        var published = PublishedPort().Matches(await Swarm.CtlAsync("stack", "services", "--format", "{{.Ports}}", name)).Select(m => int.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
         Assert.NotEmpty(published);
         foreach (var port in published)
         {
-            await hosts.Swarm.UntilAsync($"port {port} answers", async () => (await hosts.AskAsync(0, port)).Length > 0);
+            await Client.UntilReachesAsync($"h0:{port}");
         }
 
-        await hosts.Swarm.DoAsync("stack", "rm", "--detach=false", name);
-        await hosts.Swarm.UntilAsync("its networks are gone", async () => !(await hosts.Swarm.RunAsync("network", "ls")).Contains($" {name}_", StringComparison.Ordinal));
+        await Swarm.CtlAsync("stack", "rm", "--detach=false", name);
+        await Wait.UntilAsync("its networks are gone", async () => !(await Swarm.CtlAsync("network", "ls")).Contains($" {name}_", StringComparison.Ordinal));
     }
 
     [GeneratedRegex("^ +image: \"?([^\"\\s]+)", RegexOptions.Multiline)]

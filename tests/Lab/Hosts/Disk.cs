@@ -15,6 +15,10 @@ public sealed partial class Disk
     private const nuint Shutdown = 0x8004587D;
     private const uint WithoutFlush = 2;
 
+    // FIFREEZE and FITHAW.
+    private const nuint Freeze = 0xC0045877;
+    private const nuint Thaw = 0xC0045878;
+
     private readonly Host _host;
     private readonly long _length;
     private readonly string _path;
@@ -31,11 +35,7 @@ public sealed partial class Disk
     /// <summary>Takes all free space.</summary>
     public void Fill()
     {
-        if (!IsImage)
-        {
-            throw new LabException($"{_host} has no disk of its own: set {nameof(LabOptions.DiskMegabytes)}");
-        }
-
+        _ = FindDevice();
         var directory = Directory.CreateDirectory(_host.PathOf(Ballast)).FullName;
         var length = _length;
         while (length >= BlockSize)
@@ -61,6 +61,17 @@ public sealed partial class Disk
             Directory.Delete(_host.PathOf(Ballast), recursive: true);
         }
     }
+
+    /// <summary>Blocks every write until <see cref="Resume"/>. Returns once earlier writes are flushed.</summary>
+    public void Stall() => Control(Freeze, 0);
+
+    public void Resume() => Control(Thaw, 0);
+
+    /// <summary>Drops unflushed data, and fails every read and write until the next boot.</summary>
+    public void Fail() => Control(Shutdown, WithoutFlush);
+
+    /// <summary>Reports an error to the kernel, which then refuses writes until the next boot.</summary>
+    public void TurnReadOnly() => File.WriteAllText($"/sys/fs/ext4/{FindDevice()}/trigger_fs_error", "1");
 
     /// <summary>Returns the directory or image to mount.</summary>
     internal async Task<string> PrepareAsync()
@@ -92,7 +103,7 @@ public sealed partial class Disk
     {
         if (IsImage)
         {
-            Control(Shutdown, WithoutFlush);
+            Fail();
         }
     }
 
@@ -105,11 +116,7 @@ public sealed partial class Disk
     private void Control(nuint request, uint argument)
     {
         // The request must never reach this machine's own file system.
-        if (!File.ReadLines($"/proc/{_host.Namespaces.InitId}/mounts").Any(IsOwnMount))
-        {
-            throw new LabException($"the disk of {_host} is not mounted");
-        }
-
+        _ = FindDevice();
         using var directory = new SafeFileHandle(Open(_host.PathOf(MountPoint), CloseOnExec), ownsHandle: true);
         if (directory.IsInvalid || Ioctl(directory, request, ref argument) != 0)
         {
@@ -117,10 +124,20 @@ public sealed partial class Disk
         }
     }
 
-    private bool IsOwnMount(string line)
+    /// <summary>The name of the loop device that has the image and is mounted on the host.</summary>
+    private string FindDevice()
     {
-        var fields = line.Split(' ');
-        var backingFile = $"/sys/block/{Path.GetFileName(fields[0])}/loop/backing_file";
-        return fields[1] == MountPoint && File.Exists(backingFile) && File.ReadAllText(backingFile).Trim() == _path;
+        foreach (var line in File.ReadLines($"/proc/{_host.Namespaces.InitId}/mounts"))
+        {
+            var fields = line.Split(' ');
+            var device = Path.GetFileName(fields[0]);
+            var backingFile = $"/sys/block/{device}/loop/backing_file";
+            if (fields[1] == MountPoint && File.Exists(backingFile) && File.ReadAllText(backingFile).Trim() == _path)
+            {
+                return device;
+            }
+        }
+
+        throw new LabException($"{_host} has no disk of its own: set {nameof(LabOptions.DiskMegabytes)}");
     }
 }

@@ -24,6 +24,7 @@ public sealed class Host
           mount -n --bind "$disk" /var/lib
         else
           mount -n -o loop,errors=remount-ro "$disk" /var/lib
+          trap 'fsfreeze --unfreeze /var/lib' EXIT # A process that waits for a stalled disk cannot be killed.
         fi
         mkdir -p /var/lib/home/bin
         echo "nameserver $resolver" > /run/lab-resolv.conf
@@ -50,7 +51,7 @@ public sealed class Host
 
     public int Number { get; }
 
-    public string Address => $"10.232.0.{Number + 1}";
+    public string Address => $"{Lab.Options.Subnet}.{Number + 1}";
 
     public bool IsOn => _namespaces is not null;
 

@@ -52,8 +52,16 @@ public sealed class HostProcess
 
     public Task ThawAsync() => SignalAsync("CONT");
 
+    /// <summary>Sends a signal, unless the process has exited.</summary>
     /// <param name="signal">A name such as HUP.</param>
-    public Task SignalAsync(string signal) => _host.RunAsync("bash", "-c", $"kill -{signal} {Read("pid")}");
+    public async Task SignalAsync(string signal)
+    {
+        if (IsRunning)
+        {
+            var id = Read("pid");
+            await _host.RunAsync("bash", "-c", $"kill -{signal} {id} || [ ! -e /proc/{id} ]");
+        }
+    }
 
     public async Task<int> WaitForExitAsync(int seconds = 120)
     {
@@ -79,8 +87,7 @@ public sealed class HostProcess
     {
         if (IsRunning)
         {
-            // It may exit by itself first.
-            await _host.TryAsync("bash", "-c", $"kill -{signal} {Read("pid")}");
+            await SignalAsync(signal);
             await WaitForExitAsync();
         }
     }

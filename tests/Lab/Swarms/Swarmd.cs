@@ -24,6 +24,8 @@ public sealed class Swarmd
         {
             DisposeHttpClient = true,
             MaxReceiveMessageSize = null,
+            InitialReconnectBackoff = TimeSpan.FromMilliseconds(50),
+            MaxReconnectBackoff = TimeSpan.FromMilliseconds(200),
             HttpHandler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync },
         });
     }
@@ -49,13 +51,16 @@ public sealed class Swarmd
     /// <param name="flags">Flags for this start only.</param>
     public Task StartAsync(params IEnumerable<string> flags)
     {
-        string[] executor = _host.Lab.Options.Engines
+        string[] executor = _host.Engine.Process.WasStarted
             ? ["--executor", "docker", "--docker-socket", "unix:///var/run/docker.sock"]
             : ["--executor", "process"];
+
+        // On standby, docker swarm init or join chooses the address.
+        string[] address = Flags.Concat(flags).Contains("--standby") ? [] : ["--advertise-remote-api", Address];
         return Process.StartAsync(
         [
             Program, "--state-dir", StateDirectory, "--listen-control-api", ControlSocket,
-            "--listen-docker-api", DockerApi, "--advertise-remote-api", Address, .. executor, .. Flags, .. flags,
+            "--listen-docker-api", DockerApi, .. address, .. executor, .. Flags, .. flags,
         ]);
     }
 
@@ -74,7 +79,8 @@ public sealed class Swarmd
         await _host.RunAsync("rm", "-rf", StateDirectory);
     }
 
-    internal async Task RestoreNetworksAsync() => await _host.RunAsync(
+    /// <summary>The step of a boot that comes before the engine's start.</summary>
+    public async Task RestoreNetworksAsync() => await _host.RunAsync(
         "sh", "-c", """ "$0" restore-networks --state-dir "$1" >> "$2" 2>&1 """,
         Program, StateDirectory, Process.LogFile);
 
@@ -98,6 +104,12 @@ public sealed class Swarmd
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken token)
     {
+        if (!_host.IsOn)
+        {
+            // gRPC reports this as UNAVAILABLE.
+            throw new IOException($"{_host} is off");
+        }
+
         var endPoint = new UnixDomainSocketEndPoint(_host.PathOf(ControlSocket));
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
