@@ -1,0 +1,50 @@
+using System.Globalization;
+using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
+namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
+
+/// <summary>
+/// A project with a database on three hosts, under random commands and faults. CAMPAIGN_SEED chooses them, and
+/// CAMPAIGN_MINUTES says for how long new ones begin.
+/// </summary>
+[Collection(typeof(Exclusive))]
+[Trait("Tier", "Extended")]
+public sealed class ApplicationCampaignTests : LabTest
+{
+    private const int DefaultSeed = 1;
+    private const int DefaultMinutes = 3;
+
+    [Fact]
+    public async Task Application_KeepsItsRows_AndReturnsByItself()
+    {
+        var seed = ReadSetting("CAMPAIGN_SEED", DefaultSeed);
+        var minutes = ReadSetting("CAMPAIGN_MINUTES", DefaultMinutes);
+        await StartAsync(new LabOptions
+        {
+            Managers = 3,
+            ClientEngine = true,
+            DiskMegabytes = 2048,
+            Images = [LabImage.Postgres, Project.BaseImage],
+        });
+        var history = new History(Path.Combine(Lab.LogDirectory, "campaign.log"));
+        history.Note($"seed {seed}, {minutes} minutes");
+        using var campaign = new CampaignRun(Lab, history);
+
+        await campaign.RunAsync(Schedule.From(seed), TimeSpan.FromMinutes(minutes));
+
+        Assert.True(history.Violations.Count == 0, $"seed {seed}:\n{string.Join('\n', history.Violations)}");
+    }
+
+    private static int ReadSetting(string variable, int defaultValue)
+    {
+        if (Environment.GetEnvironmentVariable(variable) is not { Length: > 0 } text)
+        {
+            return defaultValue;
+        }
+
+        var isValid = int.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > 0;
+        Assert.True(isValid, $"{variable} must be a positive whole number, not '{text}'");
+        return value;
+    }
+}

@@ -1,0 +1,111 @@
+using SwarmOrleans.Lab.Hosts;
+
+namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
+
+/// <summary>What must hold once the faults have ended, as the site, the engines and swarmctl's output show it.</summary>
+internal sealed class Checks(TestLab lab, Site site, WriterWatch writers, History history)
+{
+    // Enough to meet both replicas.
+    private const int RequestsPerProxy = 4;
+
+    private readonly HashSet<long> _lost = [];
+
+    /// <summary>The site takes writes through every host, and the volume has one writer.</summary>
+    public Task<bool> SiteReturnsAsync() => history.ExpectAsync("the site returns by itself", async () =>
+    {
+        foreach (var host in lab.Hosts)
+        {
+            await site.WriteAsync(host);
+        }
+
+        writers.FindDatabase();
+        return true;
+    });
+
+    public Task NoRowIsLostAsync() => history.ExpectAsync("the orders can be read", async () =>
+    {
+        var acknowledged = site.Acknowledged;
+        var stored = await site.ReadAsync("orders");
+        var lost = acknowledged.Where(order => !stored.Contains(order) && _lost.Add(order)).ToList();
+        if (lost.Count > 0)
+        {
+            history.Violation($"{lost.Count} acknowledged orders are lost: {string.Join(' ', lost.Take(20))}");
+        }
+
+        return true;
+    });
+
+    /// <summary>Without a fault, no older release answers once the command has returned.</summary>
+    public async Task ReleaseServesNowAsync(int release)
+    {
+        try
+        {
+            await RequireReleaseAsync(release);
+        }
+        catch (Exception e) when (e is LabException or HttpRequestException or TaskCanceledException)
+        {
+            history.Violation($"release {release} exited with 0, but {e.Message}");
+        }
+    }
+
+    public Task ReleaseServesAsync(int release) => history.ExpectAsync(
+        $"release {release}, which exited with 0, is migrated and serves alone",
+        async () =>
+        {
+            await RequireReleaseAsync(release);
+            return (await site.ReadAsync("migrations")).Contains(release);
+        });
+
+    public Task HostIsEmptyAsync(Host host) => history.ExpectAsync(
+        $"{host}, whose drain exited with 0, runs no container",
+        async () => (await host.Engine.ContainersAsync()).Length == 0);
+
+    public void DatabaseIsOn(IEnumerable<Host> expected, Host actual)
+    {
+        if (!expected.Contains(actual))
+        {
+            history.Violation($"the volume's move exited with 0, but the database runs on {actual}");
+        }
+    }
+
+    public Task JobRunsAfterAsync(DateTimeOffset time) => history.ExpectAsync(
+        "the scheduled job runs after the last fault",
+        async () => (await site.ReadAsync("reports")).Any(at => at >= time.ToUnixTimeSeconds()));
+
+    /// <summary>Each container belongs to a listed task, and each running one to a task that has not stopped.</summary>
+    public Task NoContainerIsLeftAsync() => history.ExpectAsync("the swarm lists every container", async () =>
+    {
+        await RequireListedAsync([]);
+        await RequireListedAsync(["--all"]);
+        return true;
+    });
+
+    private async Task RequireReleaseAsync(int release)
+    {
+        foreach (var host in lab.Hosts)
+        {
+            for (var i = 0; i < RequestsPerProxy; i++)
+            {
+                var answered = await site.WriteAsync(host);
+                if (answered != release)
+                {
+                    throw new LabException($"release {answered} answered through {host}");
+                }
+            }
+        }
+    }
+
+    private async Task RequireListedAsync(string[] flags)
+    {
+        const string Format = """{{.Label "com.docker.swarm.task.id"}} {{.Names}} {{.Status}}""";
+        var tasks = (await lab.Client.RunAsync("swarmctl", ["task", "ls", "--quiet", .. flags])).Lines();
+        foreach (var host in lab.Hosts)
+        {
+            var containers = (await host.Engine.DockerAsync(["ps", "--format", Format, .. flags])).Lines();
+            if (containers.FirstOrDefault(container => !tasks.Contains(container.Split(' ')[0])) is { } unlisted)
+            {
+                throw new LabException($"{host} has {unlisted}");
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
+
+namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
+
+/// <summary>Causes a step's fault, and ends it. It repairs nothing that the fault has broken in the swarm.</summary>
+internal sealed class Nemesis(TestLab lab, History history)
+{
+    public async Task RunAsync(Step step, Host host)
+    {
+        if (step.Fault == FaultKind.None)
+        {
+            return;
+        }
+
+        await Task.Delay(step.FaultDelay);
+        history.Note(step.Fault == FaultKind.PowerCutEverywhere ? $"fault {step.Fault}" : $"fault {step.Fault} {host}");
+        await BeginAsync(step.Fault, host);
+        if (step.LastsUntilDown)
+        {
+            lab.Swarm.Contact = lab.Hosts.First(other => other != host);
+            await lab.Swarm.UntilNodeAsync(host, NodeStatus.Types.State.Down);
+            history.Note($"{host} is down");
+        }
+
+        await Task.Delay(step.FaultDuration);
+        await EndAsync(step.Fault, host);
+        history.Note("the fault has ended");
+    }
+
+    private Task BeginAsync(FaultKind fault, Host host) => fault switch
+    {
+        FaultKind.Partition => lab.Network.PartitionAsync(host),
+        FaultKind.RestartEngine => host.Engine.Process.StopAsync(),
+        FaultKind.KillEngine => host.Engine.Process.KillAsync(),
+        FaultKind.KillSwarmd => host.Swarmd.Process.KillAsync(),
+        FaultKind.PowerCut => host.PowerOffAsync(),
+        FaultKind.PowerCutEverywhere => TestLab.PowerOffAsync(lab.Hosts),
+        _ => throw new ArgumentOutOfRangeException(nameof(fault)),
+    };
+
+    private Task EndAsync(FaultKind fault, Host host) => fault switch
+    {
+        FaultKind.Partition => lab.Network.HealAsync(),
+        FaultKind.RestartEngine or FaultKind.KillEngine => host.Engine.StartAsync(),
+        FaultKind.KillSwarmd => host.Swarmd.StartAsync(),
+        FaultKind.PowerCut => host.PowerOnAsync(),
+        FaultKind.PowerCutEverywhere => Task.WhenAll(lab.Hosts.Select(each => each.PowerOnAsync())),
+        _ => throw new ArgumentOutOfRangeException(nameof(fault)),
+    };
+}

@@ -1,0 +1,111 @@
+using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Hosts;
+
+namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
+
+/// <summary>The application's source: a routed web service, a migration, PostgreSQL and a scheduled job.</summary>
+internal static class Project
+{
+    public const string ComposeFile = "shop/compose.yaml";
+    public const string Volume = "shop_data";
+    public const string Domain = "shop.test";
+
+    // The database takes five seconds to stop, as one with a large checkpoint does.
+    private const string Compose = """
+        x-client: &client
+          PGHOST: db
+          PGUSER: postgres
+          PGCONNECT_TIMEOUT: "3"
+
+        services:
+          web:
+            build: .
+            restart: unless-stopped
+            environment: *client
+            depends_on:
+              migrate: {condition: service_completed_successfully}
+            deploy:
+              replicas: 2
+              labels:
+                swarmorleans.route: shop.test:80,plain-http
+
+          migrate:
+            image: base
+            restart: "no"
+            environment: *client
+            command:
+              - psql
+              - --command
+              - >-
+                create table if not exists orders (id int primary key);
+                create table if not exists reports (at bigint);
+                create table if not exists migrations (release int);
+                insert into migrations values (RELEASE)
+            depends_on:
+              db: {condition: service_healthy}
+
+          report:
+            image: base
+            init: true
+            environment: *client
+            command:
+              - sh
+              - -c
+              - until psql -c 'insert into reports select extract(epoch from now())'; do sleep 2; done
+            deploy:
+              mode: replicated-job
+              labels:
+                swarmorleans.schedule: "* * * * *"
+
+          db:
+            image: postgres
+            restart: unless-stopped
+            command:
+              - sh
+              - -c
+              - start-postgres & trap 'sleep 5; kill $$!; wait $$!; exit' TERM; wait $$!
+            stop_grace_period: 30s
+            volumes: ["data:/var/lib/postgresql/data"]
+            healthcheck:
+              test: pg_isready -h 127.0.0.1
+              interval: 3s
+              start_period: 5m
+
+        volumes:
+          data:
+        """;
+
+    private const string Dockerfile = """
+        FROM base
+        COPY app /www/cgi-bin/app
+        CMD ["sh", "-c", "trap 'exit 0' TERM; httpd -f -p 0.0.0.0:80 -h /www & wait"]
+        """;
+
+    // Answers with its release and the rows, and only after psql has reported the commit.
+    private const string App = """
+        #!/bin/sh
+        if [ "$REQUEST_METHOD" = POST ]; then
+          sql="insert into orders values ($QUERY_STRING) returning id"
+        else
+          sql="table $QUERY_STRING"
+        fi
+        if rows=$(psql -qAtc "$sql" 2>&1); then
+          printf 'Content-Type: text/plain\r\n\r\n%s\n%s\n' RELEASE "$rows"
+        else
+          printf 'Status: 500 Internal Server Error\r\n\r\n%s\n' "$rows"
+        fi
+        """;
+
+    public static LabImage BaseImage { get; } = new("base")
+    {
+        Programs = ["busybox", "/usr/lib/postgresql/15/bin/psql"],
+    };
+
+    public static async Task WriteAsync(Host client, int release)
+    {
+        await client.WriteAsync(ComposeFile, Compose.Replace("RELEASE", $"{release}", StringComparison.Ordinal));
+        await client.WriteAsync("shop/Dockerfile", Dockerfile);
+        var app = App.Replace("RELEASE", $"{release}", StringComparison.Ordinal);
+        await client.WriteAsync("shop/app", app, executable: true);
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using SwarmOrleans.Lab.Hosts;
+
+namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
+
+/// <summary>The application's client. It records every write that was acknowledged.</summary>
+internal sealed class Site(TestLab lab) : IDisposable
+{
+    private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(750);
+
+    private readonly HttpClient _http = new(lab.Client.CreateHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
+    private readonly ConcurrentQueue<long> _acknowledged = new();
+    private long _lastOrder;
+
+    public IReadOnlyList<long> Acknowledged => [.. _acknowledged];
+
+    public long Attempts => Interlocked.Read(ref _lastOrder);
+
+    /// <summary>Stores a new order through one host's proxy, and returns the release that answered.</summary>
+    public async Task<long> WriteAsync(Host proxy, CancellationToken cancellationToken = default)
+    {
+        var order = Interlocked.Increment(ref _lastOrder);
+        var answer = await SendAsync(HttpMethod.Post, proxy, $"{order}", cancellationToken);
+        if (answer is not [var release, var stored] || stored != order)
+        {
+            throw new LabException($"order {order} was answered with {string.Join(' ', answer)}");
+        }
+
+        _acknowledged.Enqueue(order);
+        return release;
+    }
+
+    /// <summary>The rows of a table with one column.</summary>
+    public async Task<HashSet<long>> ReadAsync(string table) =>
+        [.. (await SendAsync(HttpMethod.Get, lab.Hosts[0], table, CancellationToken.None)).Skip(1)];
+
+    public async Task KeepWritingAsync(Host proxy, CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(WritePause, cancellationToken);
+                await WriteAsync(proxy, cancellationToken);
+            }
+            catch (Exception e) when (e is LabException or HttpRequestException or OperationCanceledException)
+            {
+                // It may or may not be stored.
+            }
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<long[]> SendAsync(HttpMethod method, Host proxy, string query, CancellationToken stop)
+    {
+        using var request = new HttpRequestMessage(method, $"http://{proxy.Address}/cgi-bin/app?{query}");
+        request.Headers.Host = Project.Domain;
+        using var response = await _http.SendAsync(request, stop);
+        var body = await response.Content.ReadAsStringAsync(stop);
+        if (!response.IsSuccessStatusCode || body.Length == 0)
+        {
+            throw new LabException($"{proxy} answered {(int)response.StatusCode}: {body}");
+        }
+
+        return [.. body.Lines().Select(line => long.Parse(line, CultureInfo.InvariantCulture))];
+    }
+}
