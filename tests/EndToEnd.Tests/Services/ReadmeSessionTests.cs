@@ -39,6 +39,11 @@ public sealed class ReadmeSessionTests(SharedSwarms shared)
         swarm.Join("node-4", address, manager);
         await swarm.UntilAsync("four nodes and a leader", async () => await swarm.RunAsync("node", "ls") is var listed
             && TestSwarm.Count(listed, " READY ") == 4 && listed.Contains(" REACHABLE *", StringComparison.Ordinal));
+
+        // A manager's node can be READY before it has joined the Raft group.
+        await swarm.UntilAsync(
+            "two managers",
+            async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " REACHABLE") == 2);
         var nodes = await swarm.DoAsync("node", "ls");
         Assert.Matches(@"^ID\s+Name\s+Membership\s+Status\s+Availability\s+Manager Status", nodes);
         Assert.Matches(@"node-1\s+ACCEPTED\s+READY\s+ACTIVE\s+REACHABLE", nodes);
