@@ -265,7 +265,9 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
             await Task.Delay(StartPeriod, cancellationToken);
         }
 
-        // A job may exit before it is healthy; the wait reports its exit.
+        // It must not be RUNNING for a moment: a start-first update would stop its healthy predecessor.
+        await WaitForExitAsync(cancellationToken);
+        throw new TaskCompletedException();
     }
 
     // Never returns for a container without a health check.

@@ -234,6 +234,10 @@ internal sealed class TaskRunner
             // Something inside ran out of time: without a pause this would try without end.
             await PauseAsync();
         }
+        catch (TaskCompletedException)
+        {
+            Report(TaskState.Complete, "finished", "", await TryGetStatusAsync());
+        }
         catch (TaskException e) when (e.IsTemporary)
         {
             Report(_status.State, _status.Message, e.Message, _status.Container);

@@ -102,8 +102,10 @@ public sealed class DockerControllerTests : IAsyncLifetime
         await start;
     }
 
-    [Fact]
-    public async Task TaskThatIsDoneBeforeItWasHealthy_IsComplete()
+    [Theory]
+    [InlineData(0, typeof(TaskCompletedException))]
+    [InlineData(1, typeof(TaskException))]
+    public async Task ContainerThatExitsBeforeItIsHealthy_EndsWithoutHavingStarted(int exitCode, Type end)
     {
         (_engine.Status, _engine.Health) = ("created", "starting");
         var controller = Controller();
@@ -113,9 +115,8 @@ public sealed class DockerControllerTests : IAsyncLifetime
             await Task.Yield();
         }
 
-        _engine.End(0);
-        await start;
-        await controller.WaitAsync(Stop);
+        _engine.End(exitCode);
+        await Assert.ThrowsAsync(end, () => start);
     }
 
     [Theory]

@@ -30,6 +30,14 @@ public sealed class TaskRunnerTests : IDisposable
     }
 
     [Fact]
+    public void TaskThatCompletesBeforeItIsHealthy_IsNeverRunning()
+    {
+        _executor.FailNext("start", new TaskCompletedException());
+        Start(Assignments.Task());
+        Assert.Equal([TaskState.Starting, TaskState.Complete], Reported.TakeLast(2));
+    }
+
+    [Fact]
     public void Report_CarriesTheWorkersTime_AndTheContainerFromStartingUp()
     {
         _executor.Container = new ContainerStatus { ContainerId = "c1", Pid = 7 };
