@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
@@ -35,8 +36,9 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
 
     /// <summary>Handles the diagnostic requests of one session until cancelled.</summary>
     /// <param name="manager">Calls to the manager of the session.</param>
+    /// <param name="sweeper">Knows the containers that are left alone; null for an executor without containers.</param>
     /// <param name="cancellationToken">Stops the loop.</param>
-    internal async Task RunAsync(CallInvoker manager, CancellationToken cancellationToken)
+    internal async Task RunAsync(CallInvoker manager, LeftoverSweeper? sweeper, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -50,7 +52,9 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
             await time.DelayAsync((order.Spread?.ToTimeSpan() ?? TimeSpan.Zero) * random.NextDouble(), cancellationToken);
             try
             {
+                var foreign = ListForeignAsync(sweeper, cancellationToken);
                 var report = await RunChecksAsync(order, message.Managers.Select(m => m.Peer), manager, cancellationToken);
+                report.ForeignContainers.AddRange(await foreign);
                 await new Doctor.DoctorClient(manager).ReportAsync(
                     new ReportRequest { OrderId = order.Id, Examination = report }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + CheckTimeout, cancellationToken: cancellationToken);
             }
@@ -96,6 +100,22 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
         catch (TimeoutException)
         {
             report.EngineProblem = $"no response within {CheckTimeout.TotalSeconds:0} s";
+        }
+    }
+
+    private async Task<IReadOnlyList<ForeignContainer>> ListForeignAsync(
+        LeftoverSweeper? sweeper, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return sweeper is null
+                ? []
+                : await sweeper.ListForeignAsync(cancellationToken).WaitAsync(CheckTimeout, time, cancellationToken);
+        }
+        catch (Exception e) when (e is TaskException or TimeoutException)
+        {
+            // The checks of the engine and of the managers report the cause.
+            return [];
         }
     }
 

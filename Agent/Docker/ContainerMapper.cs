@@ -46,6 +46,9 @@ internal static class ContainerMapper
             OpenStdin = spec.OpenStdin,
             StdinOnce = spec.OpenStdin && task.Spec.OneOff is not null,
             StopSignal = spec.StopSignal.Length > 0 ? spec.StopSignal : null!,
+
+            // For the engine as it shuts down, and for the volume guard if the task is no longer known.
+            StopTimeout = spec.StopGracePeriod?.ToTimeSpan(),
             Labels = Labels(task),
             Healthcheck = Health(spec.Healthcheck),
             ExposedPorts = ContainerPorts.Exposed(task),

@@ -16,7 +16,14 @@ public sealed partial class DockerExecutor : IExecutor
 
     private readonly Engine _engine;
 
-    private DockerExecutor(Engine engine) => _engine = engine;
+    private DockerExecutor(Engine engine, bool isLocal)
+    {
+        _engine = engine;
+        GuardedEngine = new DockerGuardedEngine(engine, isLocal);
+    }
+
+    /// <inheritdoc />
+    public Guarding.IGuardedEngine GuardedEngine { get; }
 
     /// <summary>Connects mounts of <c>docker.sock</c> to the node's Docker API.</summary>
     public ApiSockets.ApiSocketMounts ApiMounts => _engine.ApiMounts;
@@ -44,7 +51,7 @@ public sealed partial class DockerExecutor : IExecutor
             var engine = await probe.System.GetVersionAsync(cancellationToken);
             var version = Agree(engine.APIVersion, engine.MinAPIVersion);
             var client = new DockerClientBuilder().WithEndpoint(endpoint).WithApiVersion(version).WithTimeout(Timeout.InfiniteTimeSpan).Build();
-            return new DockerExecutor(new Engine(client, version, logger));
+            return new DockerExecutor(new Engine(client, version, logger), isLocal: endpoint.Scheme == "unix");
         }
         catch (Exception e) when (e is HttpRequestException or IOException or DockerApiException or TimeoutException or System.Net.Sockets.SocketException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
@@ -60,7 +67,8 @@ public sealed partial class DockerExecutor : IExecutor
         OwnContainer.FindMissingOptionsAsync(_engine.Client, directory, cancellationToken);
 
     /// <summary>Gives managers access to the engine's volumes. The engine must be on this machine.</summary>
-    public LocalVolumes.LocalVolumeAgent CreateLocalVolumes(string nodeId, TimeProvider time, ILogger logger) => new(new DockerVolumes(_engine, time), nodeId, time, logger);
+    public LocalVolumes.LocalVolumeAgent CreateLocalVolumes(string nodeId, TimeProvider time, ILogger logger) =>
+        new(new DockerVolumes(_engine, time), nodeId, time, logger) { Identities = GuardedEngine };
 
     /// <summary>Whether the agent runs in a container of this engine.</summary>
     internal async Task<bool> ContainsAgentAsync(CancellationToken cancellationToken) => await OwnContainer.InspectAsync(_engine.Client, cancellationToken) is not null;

@@ -5,6 +5,9 @@ namespace SwarmOrleans.Agent;
 /// <summary>A way to run tasks on this machine (AGT-4).</summary>
 public interface IExecutor : IAsyncDisposable
 {
+    /// <summary>The engine whose volumes the agent guards; null for an executor without volumes.</summary>
+    Guarding.IGuardedEngine? GuardedEngine => null;
+
     /// <summary>The machine: platform, resources, engine.</summary>
     Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken);
 
@@ -32,6 +35,7 @@ public interface ITaskController : IAsyncDisposable
     Task PrepareAsync(CancellationToken cancellationToken);
 
     /// <summary>Starts it. Started already counts as success.</summary>
+    /// <exception cref="TaskCompletedException">It has exited with status 0 before it counted as running.</exception>
     Task StartAsync(CancellationToken cancellationToken);
 
     /// <summary>Waits until it ends.</summary>

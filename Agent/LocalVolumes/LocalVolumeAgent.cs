@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.LocalVolumes;
@@ -17,9 +18,13 @@ public sealed partial class LocalVolumeAgent : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private string _lastError = "";
+    private string? _root;
 
     internal LocalVolumeAgent(IEngineVolumes engine, string nodeId, TimeProvider time, ILogger logger) =>
         (_engine, _staging, _time, _logger) = (engine, new StagingArea(engine, nodeId), time, logger);
+
+    /// <summary>Stores identities; null for an agent that keeps none.</summary>
+    internal IGuardedEngine? Identities { get; init; }
 
     /// <summary>The handler of <see cref="VolumeStreams.Protocol"/>.</summary>
     public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken) => new VolumeServer(_engine, _staging, _time).ServeAsync(stream, cancellationToken);
@@ -34,17 +39,31 @@ public sealed partial class LocalVolumeAgent : IDisposable
             {
                 var all = await _engine.ListAsync(cancellationToken);
                 var inventory = new VolumeInventory { Local = { all.Local.Where(name => !StagingArea.IsStaging(name)) }, Remote = { all.Remote } };
+                await AddIdentitiesAsync(inventory, cancellationToken);
+                var interval = RefreshInterval;
                 if (!inventory.Equals(last.Inventory) || _time.GetElapsedTime(last.At) >= RefreshInterval)
                 {
                     last = default;
-                    await new LocalVolumeControl.LocalVolumeControlClient(manager).ReportLocalVolumesAsync(inventory, cancellationToken: cancellationToken);
-                    last = (inventory, _time.GetTimestamp());
+                    var client = new LocalVolumeControl.LocalVolumeControlClient(manager);
+                    var response = await client.ReportLocalVolumesAsync(inventory, cancellationToken: cancellationToken);
+                    if (await StoreIdentitiesAsync(response.Updates, cancellationToken))
+                    {
+                        interval = MinInterval;
+                    }
+                    else if (response.AwaitsUpgrade)
+                    {
+                        interval = RetryInterval;
+                    }
+                    else
+                    {
+                        last = (inventory, _time.GetTimestamp());
+                    }
                 }
 
                 await _staging.RemoveAbandonedAsync(all.Local, cancellationToken);
                 _lastError = "";
                 await Task.Delay(MinInterval, _time, cancellationToken);
-                await _engine.WaitForChangeAsync(RefreshInterval, cancellationToken);
+                await _engine.WaitForChangeAsync(interval, cancellationToken);
             }
             catch (Exception e) when (e is RpcException or TaskException && !cancellationToken.IsCancellationRequested)
             {
@@ -61,6 +80,48 @@ public sealed partial class LocalVolumeAgent : IDisposable
 
     /// <inheritdoc />
     public void Dispose() => (_engine as IDisposable)?.Dispose();
+
+    private async Task AddIdentitiesAsync(VolumeInventory inventory, CancellationToken cancellationToken)
+    {
+        if (Identities is null)
+        {
+            return;
+        }
+
+        _root ??= (await _engine.DescribeAsync(cancellationToken)).Root;
+        try
+        {
+            foreach (var name in inventory.Local)
+            {
+                if (IdentityFiles.Read(Path.Combine(_root, name)) is { } identity)
+                {
+                    inventory.Identities.Add(name, identity);
+                }
+            }
+
+            inventory.HasIdentities = Directory.Exists(_root);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            inventory.Identities.Clear();
+        }
+    }
+
+    // True if the report is out of date now.
+    private async Task<bool> StoreIdentitiesAsync(
+        IEnumerable<IdentityUpdate> updates, CancellationToken cancellationToken)
+    {
+        var hasStored = false;
+        foreach (var update in updates.Where(u => Identities is not null && LocalMounts.IsVolumeName(u.Volume)))
+        {
+            await Identities!.IdentityGate.RunAsync(
+                update.Volume,
+                async () => hasStored |= await Identities.StoreIdentityAsync(update, cancellationToken),
+                cancellationToken);
+        }
+
+        return hasStored;
+    }
 
     [LoggerMessage(6702, LogLevel.Warning, "cannot report the node's volumes: {Reason}")]
     private partial void LogReportFailed(string reason);

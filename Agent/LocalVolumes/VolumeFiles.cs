@@ -36,6 +36,20 @@ internal static partial class VolumeFiles
         Array.ForEach([parent, Path.GetDirectoryName(parent)!, Path.GetDirectoryName(staged)!], DurableFile.FlushDirectory);
     }
 
+    /// <summary>A path without symbolic links; null if it does not exist.</summary>
+    public static string? RealPath(string path)
+    {
+        var resolved = ResolvePath(path, 0);
+        try
+        {
+            return Marshal.PtrToStringUTF8(resolved);
+        }
+        finally
+        {
+            Marshal.FreeHGlobal(resolved);
+        }
+    }
+
     /// <summary>Saves context switches. A failure costs only speed.</summary>
     public static void EnlargePipe(Stream stream) => _ = stream is PipeStream pipe ? Fcntl(pipe.SafePipeHandle, SetPipeSize, 1 << 20) : 0;
 
@@ -43,6 +57,9 @@ internal static partial class VolumeFiles
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint ResolvePath(string path, nint resolved);
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     private static partial int SyncFs(SafeFileHandle file);

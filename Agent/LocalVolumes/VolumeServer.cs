@@ -27,6 +27,10 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
                 await engine.RemoveAsync(name, cancellationToken);
                 await stream.SendAsync(new Empty(), cancellationToken);
                 break;
+            case (Verb.Supersede, [var name]) when command.Identity is { } mark:
+                await SupersedeAsync(name, mark, cancellationToken);
+                await stream.SendAsync(new Empty(), cancellationToken);
+                break;
             default:
                 throw new NodeStreamException($"invalid volume command {command.Verb}");
         }
@@ -79,11 +83,38 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
         await FindReplaceableAsync(name, command.Force, cancellationToken);
         await stream.SendAsync(summary, cancellationToken);
 
-        await stream.ReceiveAsync<Empty>(cancellationToken);
+        var identity = await stream.ReceiveAsync<CopyIdentity>(cancellationToken);
         var target = (await FindReplaceableAsync(name, command.Force, cancellationToken))?.Mountpoint ?? await engine.CreateAsync(name, command.Labels, cancellationToken);
         await RequireUnusedAsync(name, cancellationToken);
         VolumeFiles.Install(staged, target);
+        if (identity.Id.Length > 0)
+        {
+            IdentityFiles.Change(Path.GetDirectoryName(target)!, _ => identity);
+        }
+
         await stream.SendAsync(new Empty(), cancellationToken);
+    }
+
+    private async Task SupersedeAsync(string name, CopyIdentity mark, CancellationToken cancellationToken)
+    {
+        if (await FindCopyableAsync(name, cancellationToken) is not { } volume)
+        {
+            return;
+        }
+
+        try
+        {
+            IdentityFiles.Change(
+                Path.GetDirectoryName(volume.Mountpoint)!,
+                present => present?.Id == mark.Id
+                    ? new CopyIdentity(present) { SupersededVersion = mark.SupersededVersion }
+                    : null);
+        }
+        catch (IOException)
+        {
+            // A full disk is a reason to move. The managers repeat the mark after every report, and failures are
+            // logged then.
+        }
     }
 
     // Syncing meanwhile keeps the disk busy, so that little is left for the final sync.

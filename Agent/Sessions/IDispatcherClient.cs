@@ -46,6 +46,9 @@ public interface IManagerLink : IAsyncDisposable
     /// <summary>Calls to it beyond the dispatcher's; null where there are none.</summary>
     Grpc.Core.CallInvoker? Invoker => null;
 
+    /// <summary>Its answers to the volume guard; null where there are none.</summary>
+    Guarding.IGuardClient? Guard => Invoker is { } invoker ? new Guarding.GrpcGuardClient(invoker) : null;
+
     /// <summary>Accepts its offer of a stream, on a new connection.</summary>
     Task<NodeStream> AttachAsync(StreamOffer offer, CancellationToken cancellationToken) => throw new NodeStreamException("this link has no streams");
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.ClusterVolumes;
+using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Streams;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
@@ -25,6 +26,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private readonly ILogger _logger = options.Logger;
     private string _sessionId = "";
     private Node? _node;
+    private VolumeGuard? _guard;
     private bool _hasRun;
     private bool _hadSession;
     private TimeSpan _backoff;
@@ -46,6 +48,12 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
         var inputs = new TaskInputs(new DependencySet(), options.FilesDirectory, DescribeAsync);
         var worker = new Worker(_executor, options.Database, inputs, options.TimeProvider, _reporter) { Logger = options.Logger };
+        if (options.Executor.GuardedEngine is { } engine)
+        {
+            _guard = new VolumeGuard(engine, worker.StateOf, options.TimeProvider, options.Logger);
+            worker.Guard = _guard.Starts;
+        }
+
         worker.Adopt();
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
@@ -161,6 +169,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             ending,
             ListenAsync(messages, link, ending.Token),
             HeartbeatAsync(link.Dispatcher, ending.Token),
+            GuardVolumesAsync(link.Guard, ending.Token),
             AssignAsync(worker, link.Dispatcher, ending.Token),
             (options.ClusterVolumes?.Reporter ?? new UnmountReporter()).RunAsync(_sessionId, link.Dispatcher, ending.Token),
             _reporter.RunAsync(_sessionId, link.Dispatcher, ending.Token),
@@ -293,8 +302,18 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     // It awaits the delay itself: a cancelled delay tells whoever holds it from another thread.
     private async Task RunDiagnosticsAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Diagnostics is { } diagnostics && manager is not null
-        ? diagnostics.RunAsync(manager, cancellationToken)
+        ? diagnostics.RunAsync(manager, _guard?.Sweeper, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
+
+    private async Task GuardVolumesAsync(IGuardClient? manager, CancellationToken cancellationToken)
+    {
+        if (_guard is not null && manager is not null)
+        {
+            await _guard.RunAsync(manager, cancellationToken);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken);
+    }
 
     private async Task ReportLocalVolumesAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.LocalVolumes is { } volumes && manager is not null
         ? volumes.ReportAsync(manager, cancellationToken)

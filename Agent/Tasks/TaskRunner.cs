@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
@@ -23,6 +24,7 @@ internal sealed class TaskRunner
     private SwarmTask _task;
     private SwarmTaskStatus _status;
     private ITaskController? _controller;
+    private SwarmTask? _expanded;
     private int _failures;
     private Task _running = Task.CompletedTask;
 
@@ -34,6 +36,9 @@ internal sealed class TaskRunner
         _prefetcher = new TaskPrefetcher(executor, time);
         _prefetcher.Request(task.Prefetch);
     }
+
+    /// <summary>Null for an executor without volumes.</summary>
+    public StartGuard? Guard { get; init; }
 
     public SwarmTaskStatus Status => Volatile.Read(ref _status);
 
@@ -186,6 +191,7 @@ internal sealed class TaskRunner
 
                 var task = isNeeded ? await _inputs.ExpandAsync(_task, _stop.Token) : _task;
                 _controller = _executor.CreateController(task, _inputs.FilesOf(_task));
+                _expanded = task;
                 return true;
             }
             catch (OperationCanceledException)
@@ -254,13 +260,33 @@ internal sealed class TaskRunner
 
     private Task CallAsync(TaskStep step, SwarmTask task, CancellationToken cancellationToken) => step switch
     {
-        TaskStep.Prepare => _controller!.PrepareAsync(cancellationToken),
-        TaskStep.Start => _controller!.StartAsync(cancellationToken),
+        TaskStep.Prepare => PrepareAsync(cancellationToken),
+        TaskStep.Start => StartAsync(cancellationToken),
         TaskStep.Wait => _prefetcher.DuringAsync(
             _controller!.WaitAsync(container => Report(_status.State, _status.Message, "", container), cancellationToken), () => _status.PrefetchedFor, ReportPrefetch),
         TaskStep.Shutdown => _controller!.ShutdownAsync(cancellationToken),
         _ => _controller!.UpdateAsync(task, cancellationToken),
     };
+
+    private async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        if (Guard is not null)
+        {
+            await Guard.BeforePrepareAsync(_expanded!, ReportGuard, cancellationToken);
+        }
+
+        await _controller!.PrepareAsync(cancellationToken);
+    }
+
+    private async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (Guard is not null)
+        {
+            await Guard.BeforeStartAsync(_expanded!, ReportGuard, cancellationToken);
+        }
+
+        await _controller!.StartAsync(cancellationToken);
+    }
 
     private async Task<ContainerStatus?> TryGetStatusAsync()
     {
@@ -288,6 +314,7 @@ internal sealed class TaskRunner
             Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()),
             PrefetchedFor = _status.PrefetchedFor,
             PrefetchError = _status.PrefetchError,
+            Warnings = { _status.Warnings },
         };
         Volatile.Write(ref _status, status);
         if (state > TaskState.Running)
@@ -297,6 +324,23 @@ internal sealed class TaskRunner
         }
 
         _report(_task.Id, status);
+    }
+
+    // Only news is reported, because a task can wait for days and each report is a write to the Raft log.
+    private void ReportGuard(GuardDecision decision)
+    {
+        var status = new SwarmTaskStatus(_status) { WaitsForVolume = decision.WaitReason.Length > 0 };
+        if (status.WaitsForVolume || _status.WaitsForVolume)
+        {
+            status.Err = decision.WaitReason;
+        }
+
+        status.Warnings.AddRange(decision.Warnings.Except(_status.Warnings));
+        if (!status.Equals(_status))
+        {
+            Volatile.Write(ref _status, status);
+            _report(_task.Id, status);
+        }
     }
 
     private void ReportPrefetch(ImagePrefetch request, string error)

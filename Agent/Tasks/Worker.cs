@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
@@ -19,6 +20,11 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
 
     /// <summary>Log.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>
+    /// Holds tasks back for the sake of their volumes. It must be set before the first task is taken up.
+    /// </summary>
+    public StartGuard? Guard { get; set; }
 
     /// <summary>Completes when another task is taken up.</summary>
     public Task NextTask => Volatile.Read(ref _nextTask).Task;
@@ -91,6 +97,31 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         }
     }
 
+    /// <summary>What this agent is doing with a task.</summary>
+    public LocalTaskState StateOf(string taskId)
+    {
+        lock (_lock)
+        {
+            if (_removals.ContainsKey(taskId))
+            {
+                return LocalTaskState.Stopping;
+            }
+
+            if (!_runners.TryGetValue(taskId, out var runner))
+            {
+                return LocalTaskState.Unknown;
+            }
+
+            return runner.Status.State switch
+            {
+                > TaskState.Running => LocalTaskState.Ended,
+                _ when runner.Assigned.DesiredState >= TaskState.Shutdown => LocalTaskState.Stopping,
+                >= TaskState.Starting => LocalTaskState.Active,
+                _ => LocalTaskState.Preparing,
+            };
+        }
+    }
+
     /// <summary>Reports every state again, to a manager that may not know them.</summary>
     public void ReportAll()
     {
@@ -154,7 +185,10 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             }
 
             var serviceId = task.ServiceId;
-            runner = new TaskRunner(task, executor, inputs, time, (id, status) => OnStatus(serviceId, id, status));
+            runner = new TaskRunner(task, executor, inputs, time, (id, status) => OnStatus(serviceId, id, status))
+            {
+                Guard = Guard,
+            };
             _runners.Add(task.Id, runner);
             removal = _removals.GetValueOrDefault(task.Id);
         }

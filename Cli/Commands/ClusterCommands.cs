@@ -73,6 +73,7 @@ internal static class ClusterCommands
             .Add("  Task history entries", (spec.Orchestration?.TaskHistoryRetentionLimit ?? 5).ToString(CultureInfo.InvariantCulture))
             .Add("  Placement strategy", spec.PlacementStrategy == Placement.Types.Strategy.Binpack ? "binpack" : "spread")
             .Add("  Volume affinity", spec.VolumeAffinity == VolumeAffinity.Default ? "prefer" : spec.VolumeAffinity.ToString().ToLowerInvariant())
+            .Add("  Volume wait", spec.VolumeWait is null ? "10m0s" : Text.Span(spec.VolumeWait))
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
             .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
@@ -122,6 +123,12 @@ internal static class ClusterCommands
         var affinity = new Option<string?>("--volume-affinity") { Description = "default volume affinity of services: prefer, require or none" };
         var revisions = new Option<uint?>("--revision-history") { Description = "number of revisions to keep per service; 0 for the default of 10" };
         var command = new Command("update", "Update cluster settings") { name, history, heartbeat, dynamicPorts, rotate, approval, limit, quota, strategy, affinity, revisions };
+        var volumeWait = new Option<string?>("--volume-wait")
+        {
+            Description =
+                "how long tasks wait for the node with their data after the managers were down too; default 10m",
+        };
+        command.Add(volumeWait);
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -158,6 +165,12 @@ internal static class ClusterCommands
             {
                 spec.VolumeAffinity = VolumeAffinities.Parse(affinity.Name, policy);
                 await CapabilityCheck.RequireAsync(client, [NodeCapabilities.LocalVolumes], cancellationToken);
+            }
+
+            if (result.GetValue(volumeWait) is { } wait)
+            {
+                spec.VolumeWait = Durations.Parse(volumeWait.Name, wait);
+                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.VolumeGuard], cancellationToken);
             }
 
             if (result.GetValue(quota) is { } bytes)

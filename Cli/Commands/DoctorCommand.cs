@@ -64,6 +64,7 @@ internal static class DoctorCommand
 
         WriteNodes(diagnosis.Nodes, output);
         WriteTaskChecks(diagnosis.Nodes, output);
+        WriteForeignContainers(diagnosis.Nodes, output);
         foreach (var finding in diagnosis.Findings.Take(MaxRows))
         {
             output.WriteLine($"{finding.Hostname}: {finding.Text}");
@@ -138,6 +139,27 @@ internal static class DoctorCommand
 
         table.WriteTo(output);
         output.WriteLine();
+    }
+
+    private static void WriteForeignContainers(RepeatedField<NodeExamination> nodes, TextWriter output)
+    {
+        var table = new TextTable("Node", "Containers left alone", "Reason");
+        var rows = 0;
+        foreach (var node in nodes.OrderBy(n => n.Hostname, StringComparer.Ordinal))
+        {
+            foreach (var alike in node.ForeignContainers.GroupBy(c => c.Reason, c => c.Name).Take(MaxRows - rows))
+            {
+                var more = alike.Count() - 1;
+                table.Add(node.Hostname, more > 0 ? $"{alike.First()} and {more} more" : alike.First(), alike.Key);
+                rows++;
+            }
+        }
+
+        if (rows > 0)
+        {
+            table.WriteTo(output);
+            output.WriteLine();
+        }
     }
 
     private static string Describe(Outcome outcome) => outcome switch

@@ -42,7 +42,7 @@ internal static class TaskCommands
             {
                 var node = globals.ShowsIds(result) ? task.NodeId : nodes.GetValueOrDefault(task.NodeId, task.NodeId);
                 var name = task.ServiceAnnotations is not { Name.Length: > 0 } service ? "-" : task.Spec?.OneOff is null ? $"{service.Name}.{task.Slot}" : $"{service.Name}.run";
-                table.Add(task.Id, name, Text.Of(task.DesiredState), Text.WithAge(task.Status, now), node);
+                table.Add(task.Id, name, Text.Of(task.DesiredState), Text.StateOf(task, now), node);
             }
 
             table.WriteTo(globals.Output);
@@ -66,6 +66,12 @@ internal static class TaskCommands
                 .Add("Service", task.ServiceAnnotations?.Name)
                 .Head("Status").Add("  Desired State", Text.Of(task.DesiredState)).Add("  Last State", Text.Of(task.Status.State))
                 .Add("  Timestamp", Text.Time(task.Status.Timestamp)).Add("  Message", task.Status.Message).Add("  Error", task.Status.Err);
+            summary.Add("  Lost", task.IsLost ? "its node is down" : null);
+            foreach (var warning in task.Status.Warnings)
+            {
+                summary.Add("  Warning", warning);
+            }
+
             if (task.Status.Container is { } container)
             {
                 summary.Add("  Pid", container.Pid.ToString(CultureInfo.InvariantCulture)).Add("  ContainerID", container.ContainerId)

@@ -29,7 +29,7 @@ internal static class TaskTable
                 task.Spec?.OneOff is not null ? "run" : task.Slot == 0 ? "" : task.Slot.ToString(CultureInfo.InvariantCulture),
                 task.Spec?.Container?.Image ?? "",
                 Text.Of(task.DesiredState),
-                Text.WithAge(task.Status, now) + (task.Status?.Err is { Length: > 0 } error ? $": {error}" : ""),
+                Text.StateOf(task, now) + (task.Status?.Err is { Length: > 0 } error ? $": {error}" : ""),
                 nodes.GetValueOrDefault(task.NodeId, task.NodeId),
                 .. more.Select(_ => Ports.Format(task.Status?.PortStatus?.Ports)),
             ]);

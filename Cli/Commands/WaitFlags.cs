@@ -41,6 +41,10 @@ internal sealed class WaitFlags
         {
             await globals.Error.WriteLineAsync($"The operation continues in the background. Run \"swarmctl service ps {serviceId}\" to check progress.");
         }
+        finally
+        {
+            Stacks.StackReport.Warn(globals, wait.Warnings);
+        }
     }
 
     // Progress goes to standard error, so that standard output has only the ID.

@@ -9,6 +9,10 @@ internal static class Text
 {
     public static string Of(TaskState state) => state.ToString().ToUpperInvariant();
 
+    /// <summary>A task's last state with its age, or that it is lost.</summary>
+    public static string StateOf(SwarmTask task, DateTimeOffset now) =>
+        task.IsLost ? "LOST (its node is down)" : WithAge(task.Status, now);
+
     public static string Upper<T>(T value)
         where T : struct, System.Enum => value.ToString().ToUpperInvariant();
 

@@ -11,6 +11,9 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
 {
     public bool HasConverged => Done == Wanted;
 
+    /// <summary>The warnings of its tasks, each once.</summary>
+    public IEnumerable<string> Warnings => Slots.SelectMany(s => s.Warnings).Distinct();
+
     /// <summary>All tasks have exited with status 0 and are not restarted.</summary>
     public bool HasCompleted => HasConverged && Slots.All(s => !s.IsDone || s.State == TaskState.Complete);
 
@@ -28,9 +31,12 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration).Where(t => t.IsCanary() == (service.Canary is not null))
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
-            .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt).MinBy(t => ((int)t.DesiredState, isJob ? t.Status.State : Progress(t)))!)
+            .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt).MinBy(t => ((int)DesiredOf(t), isJob ? t.Status.State : Progress(t)))!)
             .Where(t => isJob || !isGlobal || !HasLeft(t))
-            .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, t.Status.Err, IsDone(t, isJob, runsOnce))).ToList();
+            .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, ErrorOf(t), IsDone(t, isJob, runsOnce))
+            {
+                Warnings = t.Status.Warnings,
+            }).ToList();
         ulong? wanted = spec.ModeCase switch
         {
             ServiceSpec.ModeOneofCase.Replicated => service.Canary is null ? spec.Replicated.Replicas : service.CanaryReplicas(),
@@ -44,11 +50,17 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
     private static TaskState Progress(SwarmTask task) => task.Status.State > TaskState.Running ? TaskState.Complete : task.Status.State;
 
     // A global service has no task to wait for on a node that was drained or lost.
-    private static bool HasLeft(SwarmTask task) => task.DesiredState >= TaskState.Shutdown && task.Status.State is not (TaskState.Complete or TaskState.Failed or TaskState.Rejected);
+    private static bool HasLeft(SwarmTask task) => DesiredOf(task) >= TaskState.Shutdown && task.Status.State is not (TaskState.Complete or TaskState.Failed or TaskState.Rejected);
 
     private static bool IsDone(SwarmTask task, bool isJob, bool runsOnce) => task.Status.State == TaskState.Complete
         ? isJob || (runsOnce && task.DesiredState != TaskState.Remove)
-        : !isJob && task.Status.State == TaskState.Running && task.DesiredState <= TaskState.Running;
+        : !isJob && task.Status.State == TaskState.Running && DesiredOf(task) <= TaskState.Running;
+
+    // A lost task counts as stopped.
+    private static TaskState DesiredOf(SwarmTask task) =>
+        task.Lost && task.DesiredState < TaskState.Shutdown ? TaskState.Shutdown : task.DesiredState;
+
+    private static string ErrorOf(SwarmTask task) => task.IsLost ? SwarmTask.LostMessage : task.Status.Err;
 }
 
 /// <summary>One slot of a service, or one node of a global one.</summary>
@@ -56,4 +68,8 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
 /// <param name="State">State of its task.</param>
 /// <param name="Error">What went wrong; empty when nothing did.</param>
 /// <param name="IsDone">The task runs, or has completed its job.</param>
-internal sealed record SlotProgress(string Name, TaskState State, string Error, bool IsDone);
+internal sealed record SlotProgress(string Name, TaskState State, string Error, bool IsDone)
+{
+    /// <summary>The agent's warnings about its task.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}

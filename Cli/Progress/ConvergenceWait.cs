@@ -8,6 +8,9 @@ namespace SwarmOrleans.Cli.Progress;
 /// <param name="time">The clock.</param>
 internal sealed class ConvergenceWait(Func<CancellationToken, Task<(Service Service, IReadOnlyList<SwarmTask> Tasks)>> read, IProgressDisplay display, TimeProvider time)
 {
+    /// <summary>Collects the warnings of the tasks that were seen.</summary>
+    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
     /// <exception cref="CommandException">The update is paused.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -17,6 +20,7 @@ internal sealed class ConvergenceWait(Func<CancellationToken, Task<(Service Serv
             var pause = new PollInterval(time);
             var (service, tasks) = await read(cancellationToken);
             var status = watch.Observe(service, tasks);
+            Warnings.UnionWith(status.Progress.Warnings);
             switch (status.Outcome)
             {
                 case Outcome.Failed:

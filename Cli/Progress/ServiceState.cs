@@ -11,7 +11,7 @@ internal sealed record ServiceState(Service Service, IReadOnlyList<SwarmTask> Ta
 {
     /// <summary>The newest task of each slot.</summary>
     public IEnumerable<SwarmTask> Latest => Tasks.Where(t => t.DesiredState != TaskState.Remove).GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
-        .Select(slot => slot.MaxBy(t => (t.DesiredState < TaskState.Shutdown, t.Meta?.CreatedAt))!);
+        .Select(slot => slot.MaxBy(t => (t.DesiredState < TaskState.Shutdown && !t.Lost, t.Meta?.CreatedAt))!);
 
     /// <summary>The service will not converge by itself: its update is paused, or a task has ended without success and was not replaced.</summary>
     public bool HasStopped => Service.Spec.Schedule is null && !Convergence.Of(Service, UpToDate).HasConverged && (Service.UpdateStatus?.State is State.Paused or State.RollbackPaused

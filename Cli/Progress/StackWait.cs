@@ -15,6 +15,9 @@ internal sealed class StackWait(
     /// <summary>The names of the services that must exit, not just run.</summary>
     public HashSet<string> Jobs { get; init; } = [];
 
+    /// <summary>Collects the warnings of the tasks that were seen.</summary>
+    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The names of the services whose completion another one waits for.</summary>
     public static IEnumerable<string> JobsAmong(IEnumerable<ServiceSpec> services) =>
         services.SelectMany(s => s.DependsOn).Where(d => d.Condition == ServiceDependency.Types.Condition.Completed).Select(d => d.Service);
@@ -40,6 +43,7 @@ internal sealed class StackWait(
 
                 var (status, failure) = watches.Observe(now, Jobs.Contains(now.Service.Spec.Annotations.Name), failures);
                 lines[now.Service.Spec.Annotations.Name] = Line(status, watches.Failures);
+                Warnings.UnionWith(status.Progress.Warnings.Select(w => $"{now.Service.Spec.Annotations.Name}: {w}"));
                 _ = status.Outcome != Outcome.None && waiting.Remove(id);
                 if (failure is not null)
                 {

@@ -20,6 +20,10 @@ public readonly struct TaskIndex
     /// <summary>Tasks on a node.</summary>
     public IReadOnlyCollection<SwarmTask> OfNode(string nodeId) => _view.ByIndex<SwarmTask>(IndexName.TaskByNode, nodeId);
 
+    /// <summary>Lost tasks that are still desired to run, and have the service and slot number of that task.</summary>
+    public IReadOnlyCollection<SwarmTask> LostInSlotOf(SwarmTask task) =>
+        _view.ByIndex<SwarmTask>(IndexName.TaskLostInSlot, SlotKeyOf(task));
+
     /// <summary>Tasks that belong to no service.</summary>
     public IReadOnlyCollection<SwarmTask> WithoutService() => _view.ByIndex<SwarmTask>(IndexName.TaskWithoutService, IndexKeys.All);
 
@@ -34,6 +38,9 @@ public readonly struct TaskIndex
 
     /// <summary>Tasks attached to the network that run or are meant to.</summary>
     public IReadOnlyCollection<SwarmTask> UsingNetwork(string id) => _view.ByIndex<SwarmTask>(IndexName.TaskUsingNetwork, id);
+
+    internal static string SlotKeyOf(SwarmTask task) =>
+        string.Create(CultureInfo.InvariantCulture, $"{task.ServiceId}/{task.Slot}");
 }
 
 /// <summary>Finds services by the objects that they reference.</summary>

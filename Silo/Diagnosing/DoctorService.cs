@@ -32,6 +32,7 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
         diagnosis.Nodes.AddRange(NodeReports.Of(view, diagnosis.Managers));
         diagnosis.Findings.AddRange(Findings.Of(diagnosis.Managers, diagnosis.Nodes, view.All<Node>(), _time.GetUtcNow()));
         diagnosis.Findings.AddRange(GossipFault.Findings(view));
+        diagnosis.Findings.AddRange(GuardFindings.Of(view, diagnosis.Nodes));
         diagnosis.Findings.AddRange(await routes);
         return diagnosis;
     }

@@ -92,7 +92,7 @@ internal static class NetworkItems
         else if (task.Status.State >= TaskState.Starting)
         {
             item.Task.Names.AddRange(Names.GetValue(task, t => NamesOf(t, view.Find<Node>(t.NodeId)?.Description)));
-            item.Task.IsStarting = task.Status.State == TaskState.Starting && task.DesiredState <= TaskState.Complete;
+            item.Task.IsStarting = task.Status.State == TaskState.Starting && task.IsWanted();
         }
 
         return item;
@@ -125,7 +125,7 @@ internal static class NetworkItems
             Id = task.Id,
             ServiceId = task.ServiceId,
             NodeId = task.NodeId,
-            IsOpen = task.Status.State == TaskState.Running && task.DesiredState <= TaskState.Complete,
+            IsOpen = task.Status.State == TaskState.Running && task.IsWanted(),
             IsRouted = task.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay,
             Addresses =
             {

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 
@@ -16,7 +17,8 @@ internal static class NodeStates
     public static bool IsAwaited(StoreView view, string nodeId) => view.Find<Node>(nodeId) is { } node && node.Status?.State != NodeStatus.Types.State.Down;
 
     /// <summary>Notes that nothing is heard of the node any more, if its session is still the one that was given up; null when there is nothing to note.</summary>
-    public static StoreTransaction? Lost(StoreView view, NodeSession session, NodeStatus.Types.State state, string message)
+    public static StoreTransaction? Lost(
+        StoreView view, NodeSession session, NodeStatus.Types.State state, string message, Timestamp? outageEnd = null)
     {
         if (view.Find<Node>(session.Id) is not { } node || node.Status?.State == NodeStatus.Types.State.Down || node.Status?.State == state)
         {
@@ -27,6 +29,7 @@ internal static class NodeStates
         down.Status ??= new NodeStatus();
         down.Status.State = state;
         down.Status.Message = message;
+        down.Status.AwaitedSince = view.LocalVolumes.ClaimsOn(node.Id).Count > 0 ? outageEnd : null;
         return new StoreTransaction().RequireUnchanged(session).Update(down);
     }
 }

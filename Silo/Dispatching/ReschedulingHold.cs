@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
@@ -30,10 +31,12 @@ internal sealed partial class ReschedulingHold(TimeProvider time, ILogger? logge
     /// <param name="overdue">The time since its grace period ended.</param>
     /// <param name="cause">The message for DOWN.</param>
     /// <param name="isOrphaned">Whether a node is silent because its manager has failed.</param>
-    public StoreTransaction? Expire(StoreView view, NodeSession session, TimeSpan overdue, string cause, Func<string, bool> isOrphaned) =>
+    /// <param name="outageEnd">The end of an outage of the managers, if the node has not been heard since.</param>
+    public StoreTransaction? Expire(
+        StoreView view, NodeSession session, TimeSpan overdue, string cause, Func<string, bool> isOrphaned, Timestamp? outageEnd) =>
         overdue < MaxHold && IsActive(view, isOrphaned)
             ? NodeStates.Lost(view, session, NodeStatus.Types.State.Unknown, Message)
-            : NodeStates.Lost(view, session, NodeStatus.Types.State.Down, cause);
+            : NodeStates.Lost(view, session, NodeStatus.Types.State.Down, cause, outageEnd);
 
     // Once most nodes are back, the rest get a whole grace period too.
     private bool IsActive(StoreView view, Func<string, bool> isOrphaned)

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 
@@ -73,7 +74,8 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
             {
                 since = _time.GetTimestamp();
             }
-            else if (_hold.Expire(view, row, _time.GetElapsedTime(since), "heartbeat failure", id => IsUnserved(view, id)) is { } transaction
+            else if (_hold.Expire(view, row, _time.GetElapsedTime(since), "heartbeat failure", id => IsUnserved(view, id), OutageOf(view, session))
+                is { } transaction
                 && (await store.CommitAsync(transaction, cancellationToken)).Outcome is CommitOutcome.Committed or CommitOutcome.Conflict)
             {
                 continue;
@@ -82,6 +84,10 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
             await _time.DelayAsync(Interval, cancellationToken);
         }
     }
+
+    // This manager has survived the outage, so it knows whether it has heard the node since.
+    private Timestamp? OutageOf(StoreView view, AgentSession session) =>
+        session.HeardAt <= Interlocked.Read(ref _unavailableAt) ? Outages.EndedSince(view, 0, _time.GetUtcNow()) : null;
 
     private bool IsRecovering(StoreView view) =>
         Interlocked.Read(ref _unavailableAt) is not long.MinValue and var at && _time.GetElapsedTime(at) < (options.ReconnectGrace ?? NodeStates.ReconnectGrace(view));

@@ -19,7 +19,7 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
         try
         {
             var balancer = new SessionBalancer(store, sessions, options);
-            await LoopGroup.RunAsync(cancellationToken, RouteAsync, _expiry.ExpireAsync, _expiry.ReportSilenceAsync, WatchLeaderAsync, balancer.RunAsync);
+            await LoopGroup.RunAsync(cancellationToken, RouteAsync, _expiry.ExpireAsync, _expiry.ReportSilenceAsync, WatchLeaderAsync, balancer.RunAsync, RecordOutagesAsync);
         }
         finally
         {
@@ -103,6 +103,9 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
             await changed;
         }
     }
+
+    private Task RecordOutagesAsync(CancellationToken cancellationToken) =>
+        Outages.RecordAsync(store, options.TimeProvider, cancellationToken);
 
     private void EndAll(string reason) => sessions.All().ForEach(s => s.End(new DispatcherException(DispatcherError.Aborted, reason)));
 }

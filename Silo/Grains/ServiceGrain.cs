@@ -27,5 +27,6 @@ internal sealed class ServiceGrain(ServiceRunner runner, ISwarmStore store) : Sa
 
     public async Task<CanaryRequests> GetCanaryRequestsAsync(ulong specVersion) => (await Samples.GetAsync()).Canary(specVersion);
 
-    private bool IsRunning(string taskId) => store.Current.Find<SwarmTask>(taskId)?.Status?.State == TaskState.Running;
+    private bool IsRunning(string taskId) =>
+        store.Current.Find<SwarmTask>(taskId) is { Status.State: TaskState.Running, Lost: false };
 }

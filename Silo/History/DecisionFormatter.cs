@@ -21,7 +21,11 @@ internal static class DecisionFormatter
         var told = new Dictionary<string, int>();
         var stopped = decision.Update.Where(t => !t.IsWanted()).Select(t => view.Find<SwarmTask>(t.Id)).OfType<SwarmTask>().Where(t => t.IsWanted()).ToList();
         var replaced = Tell(told, stopped, decision.Create, view, service);
-        Add(told, $"a task is stopped: {(service is null or { PendingDelete: true } ? Removed : TooMany)}", decision.Remove.Count(t => t.IsWanted() && !t.HasEnded()));
+        var continuing = decision.Update.Where(t => t.IsWanted() && view.Find<SwarmTask>(t.Id) is { Lost: true }).ToList();
+        var continuingSlots = continuing.Select(t => t.Slot).ToHashSet();
+        var removed = decision.Remove.Count(t => t.IsWanted() && !t.HasEnded() && !continuingSlots.Contains(t.Slot));
+        Add(told, "a lost task continues: its node has returned", continuing.Count);
+        Add(told, $"a task is stopped: {(service is null or { PendingDelete: true } ? Removed : TooMany)}", removed);
         Add(told, "a task is created: the service has fewer tasks than desired", decision.Create.Count - replaced);
         if (decision.Service is { UpdateStatus.Message.Length: > 0 } updated && updated.UpdateStatus.State != view.Find<Service>(serviceId)?.UpdateStatus?.State)
         {

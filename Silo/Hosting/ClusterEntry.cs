@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Restoring;
 using SwarmOrleans.Store;
@@ -58,6 +59,7 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
         // What the lost managers wrote last may be missing here: a version that one of their clients has seen must not
         // come to mean something else.
         transaction.BeginNewHistory();
+        RestoredCopies.BeginCensus(transaction, view);
         if (view.Find<Node>(options.Security.Current.Self.NodeId) is null)
         {
             // This manager comes from another cluster, and brought back this one.

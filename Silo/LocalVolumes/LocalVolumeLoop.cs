@@ -7,7 +7,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Runs the operations on local volumes concurrently, and deletes old operations and the copies of removed nodes.</summary>
-public sealed class LocalVolumeLoop(ISwarmStore store, IVolumeAgents agents, TimeProvider time, DecisionJournal? journal = null) : ILeaderLoop
+public sealed class LocalVolumeLoop(ISwarmStore store, IVolumeAgents agents, IIdSource ids, TimeProvider time, DecisionJournal? journal = null) : ILeaderLoop
 {
     private const int RetainedOperations = 100;
 
@@ -15,9 +15,10 @@ public sealed class LocalVolumeLoop(ISwarmStore store, IVolumeAgents agents, Tim
     public async Task RunAsync(long term, CancellationToken cancellationToken)
     {
         var (runner, running, failure) = (new OperationRunner(store, agents, time, term, journal), new Dictionary<string, Task>(), new TaskCompletionSource<Task>());
+        var arbiter = new CopyArbiter(store, new VolumeOperations(store, agents, ids), time, term, journal);
         try
         {
-            await LoopGroup.RunAsync(cancellationToken, FollowAsync, RethrowAsync);
+            await LoopGroup.RunAsync(cancellationToken, FollowAsync, RethrowAsync, arbiter.RunAsync);
         }
         finally
         {

@@ -9,7 +9,8 @@ using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Local volumes over gRPC.</summary>
-internal sealed class LocalVolumeService(LocalVolumeCatalog catalog, VolumeOperations operations, VolumeArchives archives, SecurityConfig security)
+internal sealed class LocalVolumeService(
+    LocalVolumeCatalog catalog, VolumeOperations operations, VolumeArchives archives, VolumeAdmissions admissions, SecurityConfig security)
     : LocalVolumeControl.LocalVolumeControlBase
 {
     public override Task<ListLocalVolumesResponse> ListLocalVolumes(ListLocalVolumesRequest request, ServerCallContext context) =>
@@ -22,7 +23,17 @@ internal sealed class LocalVolumeService(LocalVolumeCatalog catalog, VolumeOpera
         DoneAsync(catalog.ReleaseAsync(request, context.CancellationToken));
 
     public override Task<LocalVolumeResponse> ReportLocalVolumes(VolumeInventory request, ServerCallContext context) =>
-        DoneAsync(catalog.ReportAsync(CallerContext.NodeIdOf(context, security), request, context.CancellationToken));
+        AnswerAsync(
+            () => catalog.ReportAsync(CallerContext.NodeIdOf(context, security), request, context.CancellationToken));
+
+    public override Task<AdmitTaskResponse> AdmitTask(AdmitTaskRequest request, ServerCallContext context) =>
+        AnswerAsync(() => admissions.AdmitAsync(
+            CallerContext.NodeIdOf(context, security), request, context.CancellationToken));
+
+    public override Task<IdentifyContainersResponse> IdentifyContainers(
+        IdentifyContainersRequest request, ServerCallContext context) =>
+        AnswerAsync(() => admissions.IdentifyAsync(
+            CallerContext.NodeIdOf(context, security), request, context.CancellationToken));
 
     public override Task<VolumeOperation> ClaimLocalVolume(LocalVolumeRequest request, ServerCallContext context) => StartAsync(Type.Claim, request, context.CancellationToken);
 

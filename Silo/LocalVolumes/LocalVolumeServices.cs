@@ -18,8 +18,9 @@ internal static class LocalVolumeServices
         services.AddSingleton<LocalVolumeCatalog>();
         services.AddSingleton<VolumeOperations>();
         services.AddSingleton<VolumeArchives>();
+        services.AddSingleton<VolumeAdmissions>();
         services.AddRpc<LocalVolumeService>(LargestReport);
         services.AddLeaderLoop((store, s) => new LocalVolumeLoop(
-            store, s.Get<IVolumeAgents>(), s.Time(), s.GetService<DecisionJournal>()));
+            store, s.Get<IVolumeAgents>(), s.Ids(), s.Time(), s.GetService<DecisionJournal>()));
     }
 }

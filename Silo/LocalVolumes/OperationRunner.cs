@@ -70,7 +70,16 @@ internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, T
 
             // A deposed leader fails here, or else its successor's import has discarded this staged copy.
             await handle.CommitAsync((view, operation) => OperationWrites.BeforeInstall(view, operation, volume), cancellationToken);
-            await staged.InstallAsync(cancellationToken);
+            await staged.InstallAsync(CopyIdentities.InstalledBy(store.Current, move, volume), cancellationToken);
+        }
+
+        // Before the claims switch, so that no cluster backup can bring back a source that does not know (VOL-12).
+        foreach (var volume in move.Volumes)
+        {
+            if (CopyIdentities.SupersededBy(store.Current, move, volume) is { } mark)
+            {
+                await agents.SupersedeAsync(move.SourceNodeId, volume, mark, cancellationToken);
+            }
         }
     }
 }

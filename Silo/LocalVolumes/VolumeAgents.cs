@@ -19,6 +19,12 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
     public Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken) =>
         AskAsync<Empty>(nodeId, new VolumeCommand { Verb = Verb.Remove, Volumes = { volume } }, cancellationToken);
 
+    public Task SupersedeAsync(string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken)
+    {
+        var command = new VolumeCommand { Verb = Verb.Supersede, Volumes = { volume }, Identity = mark };
+        return AskAsync<Empty>(nodeId, command, cancellationToken);
+    }
+
     public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
     {
         using var source = await streams.OpenAsync(sourceNodeId, VolumeStreams.Protocol, cancellationToken);
@@ -76,9 +82,9 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
 
     private sealed class Staged(NodeStream stream) : IStagedVolume
     {
-        public async Task InstallAsync(CancellationToken cancellationToken)
+        public async Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken)
         {
-            await stream.SendAsync(new Empty(), cancellationToken);
+            await stream.SendAsync(identity ?? new CopyIdentity(), cancellationToken);
             await stream.ReceiveAsync<Empty>(cancellationToken);
         }
 

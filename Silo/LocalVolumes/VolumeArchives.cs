@@ -53,7 +53,7 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
             // Proves that the lease still holds.
             await handle.CommitAsync((_, operation) => new StoreTransaction().Update(operation.Clone()), stop);
             isInstalling = true;
-            await staged.InstallAsync(stop);
+            await staged.InstallAsync(CopyIdentities.InstalledBy(store.Current, handle.Current, request.Volume), stop);
         }
     }
 

@@ -68,6 +68,8 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
         UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         ManagersPrefetch = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.ImagePrefetch),
+        KeepsLostTasks = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.VolumeGuard),
+        HasLostItsClaim = task => LocalVolumeQueries.IsClaimedElsewhere(view, task),
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),
         Now = time.GetUtcNow(),
         Ids = ids,

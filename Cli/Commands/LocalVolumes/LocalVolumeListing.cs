@@ -28,7 +28,7 @@ internal static class LocalVolumeListing
             else
             {
                 var table = new TextTable("Name", "Node", "State", "Size", "Claimed By", "Used By", "Note");
-                volumes.ForEach(v => table.Add(v.Name, globals.ShowsIds(result) ? v.NodeId : v.NodeName, Text.Upper(v.State), SizeOf(v), Short(v.Claims), Short(v.Users), v.Note));
+                volumes.ForEach(v => table.Add(v.Name, globals.ShowsIds(result) ? v.NodeId : v.NodeName, StateOf(v), SizeOf(v), Short(v.Claims), Short(v.Users), v.Note));
                 table.WriteTo(globals.Output);
             }
         });
@@ -45,7 +45,7 @@ internal static class LocalVolumeListing
                 return;
             }
 
-            new Summary().Add("Name", volume.Name).Add("Node", volume.NodeName).Add("State", Text.Upper(volume.State)).Add("Note", volume.Note).Add("Size", SizeOf(volume))
+            new Summary().Add("Name", volume.Name).Add("Node", volume.NodeName).Add("State", StateOf(volume)).Add("Note", volume.Note).Add("Size", SizeOf(volume))
                 .Add("Mountpoint", volume.Mountpoint).Add("Claimed by", string.Join(", ", volume.Claims)).Add("Used by", string.Join(", ", volume.Users))
                 .Add("Labels", string.Join(", ", volume.Labels.Select(l => $"{l.Key}={l.Value}").Order(StringComparer.Ordinal))).WriteTo(globals.Output);
         });
@@ -57,6 +57,9 @@ internal static class LocalVolumeListing
             await (await globals.LocalVolumesAsync(result, cancellationToken)).RemoveLocalVolumeAsync(request, cancellationToken: cancellationToken);
             globals.Output.WriteLine(name);
         });
+
+    private static string StateOf(LocalVolume volume) =>
+        volume.Problem.Length > 0 ? "SUSPECT" : Text.Upper(volume.State);
 
     private static Command ExtendBatch(GlobalOptions globals, Command command, string description, Func<ParseResult, string, string, CancellationToken, Task> act)
     {

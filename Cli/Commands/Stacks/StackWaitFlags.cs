@@ -45,6 +45,10 @@ internal sealed class StackWaitFlags
             await globals.Error.WriteLineAsync($"The deployment continues in the background. Run \"swarmctl stack ps {stack}\" to check progress.");
             return;
         }
+        finally
+        {
+            StackReport.Warn(globals, wait.Warnings);
+        }
 
         foreach (var failure in failures)
         {

@@ -70,6 +70,9 @@ public static class NodeCapabilities
     /// <summary>Managers ask for the image of an update to be pulled in advance, and the agent does so.</summary>
     public static NodeCapability ImagePrefetch { get; } = new("image-prefetch", "image prefetch");
 
+    /// <summary>Managers keep lost tasks and the identities of volumes. The agent guards its volumes.</summary>
+    public static NodeCapability VolumeGuard { get; } = new("volume-guard", "the volume guard");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -85,6 +88,7 @@ public static class NodeCapabilities
         AutomaticBackups,
         ImageStore,
         ImagePrefetch,
+        VolumeGuard,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },

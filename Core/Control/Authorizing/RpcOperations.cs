@@ -63,7 +63,7 @@ public static class RpcOperations
         (Operation.Administer, SwarmKit + "ResourceAllocator", "AttachNetwork DetachNetwork"),
         (Operation.Administer, Ours + "Doctor", "Examine Probe Report"),
         (Operation.Administer, Ours + "ImageTransfers", "GetImage ReadBlob FindUsedImages ListBlobs ReplicateBlobs"),
-        (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes"),
+        (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes AdmitTask IdentifyContainers"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
         (Operation.Administer, Ours + "Usages", "ReportUsage"),
@@ -74,6 +74,7 @@ public static class RpcOperations
     [
         ".Dispatcher/", ".LogBroker/", ".NodeCA/", ".Raft/", ".RaftMembership/", ".ResourceAllocator/", ".Doctor/", ".ManagerGroup/", ".NodeLogs/", ".Watch/", ".Audit/",
         ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn", ".ImageTransfers/", "/PreparePush", "/WriteBlob", "/FinishBlob",
+        "/AdmitTask", "/IdentifyContainers",
     ];
 
     private static readonly FrozenSet<string> Audited =

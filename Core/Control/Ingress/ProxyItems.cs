@@ -71,7 +71,7 @@ public static class ProxyItems
             ServiceId = service.Id,
             Address = endpoint.Address.ToString(),
             IsOverlay = isOverlay,
-            IsOpen = task.DesiredState <= TaskState.Running,
+            IsOpen = task.DesiredState <= TaskState.Running && !task.Lost,
             CanaryId = task.CanaryId(),
             Ports = { ports },
         };

@@ -75,10 +75,29 @@ public static class ClaimWrites
         transaction.RequireKeyFree(ObjectKind.VolumeOperation, StoreKeys.VolumeLock(nodeId, volume));
 
     /// <summary>Bind mounts and removed nodes have no copies.</summary>
-    internal static StoreTransaction SetMark(this StoreTransaction transaction, StoreView view, string nodeId, string volume, Mark mark, string reason = "")
+    internal static StoreTransaction SetMark(
+        this StoreTransaction transaction, StoreView view, string nodeId, string volume, Mark mark, string reason = "", CopyIdentity? installed = null)
     {
         var stored = view.LocalVolumes.Copy(nodeId, volume);
-        var copy = new VolumeCopy { Id = VolumeCopy.IdOf(nodeId, volume), Meta = stored?.Meta, NodeId = nodeId, Volume = volume, Mark = mark, Reason = reason };
+        var copy = stored?.Clone() ?? new VolumeCopy { Id = VolumeCopy.IdOf(nodeId, volume), NodeId = nodeId, Volume = volume };
+        copy.Mark = mark;
+        copy.Reason = reason;
+        if (mark == Mark.Chosen)
+        {
+            copy.Identity = installed ?? copy.Identity;
+            copy.Expected = copy.Identity;
+            copy.IsMissing = false;
+            copy.Warning = "";
+            copy.WarnedTaskId = "";
+        }
+
+        if (mark is Mark.Chosen or Mark.Stale)
+        {
+            // If one backup was restored twice, the copy can have versions that the store has not reached again.
+            var seen = copy.Identity is { } identity ? Math.Max(identity.CurrentAt(), identity.SupersededVersion) : 0;
+            copy.SettledVersion = Math.Max(view.Version + 1, seen);
+        }
+
         return LocalMounts.IsBind(volume) || view.Find<Node>(nodeId) is null || copy.Equals(stored) ? transaction
             : stored is null ? transaction.Create(copy)
             : transaction.Update(copy);

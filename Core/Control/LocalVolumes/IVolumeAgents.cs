@@ -11,6 +11,9 @@ public interface IVolumeAgents
     /// <summary>Deletes a volume, if it exists.</summary>
     Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken);
 
+    /// <summary>Marks a copy as superseded on its node, durably, if it has the id of <paramref name="mark"/>.</summary>
+    Task SupersedeAsync(string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken);
+
     /// <summary>Copies an unused volume to the target's staging area, verified and synced. It discards an earlier staged copy of that volume.</summary>
     Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken);
 }
@@ -18,6 +21,8 @@ public interface IVolumeAgents
 /// <summary>A complete copy that no container can see yet. It is discarded unless it is installed before it is disposed.</summary>
 public interface IStagedVolume : IDisposable
 {
-    /// <summary>Makes it the volume's content, atomically and durably.</summary>
-    Task InstallAsync(CancellationToken cancellationToken);
+    /// <summary>
+    /// Makes it the volume's content, atomically and durably, and then stores its identity, if it has one.
+    /// </summary>
+    Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken);
 }

@@ -32,6 +32,11 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
         view =>
         {
             var volume = Unused(view, request);
+            if (view.LocalVolumes.Copy(volume.NodeId, volume.Name) is { IsMissing: true } missing)
+            {
+                return RemoveClaims(view, volume).Remove(missing);
+            }
+
             return RemoveClaims(view, volume).SetMark(view, volume.NodeId, volume.Name, Mark.Stale, "released");
         },
         cancellationToken);
@@ -55,8 +60,11 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
             store.Current, now => now.LocalVolumes.Copy(volume.NodeId, volume.Name) is { } copy ? RemoveClaims(now, volume).Remove(copy) : RemoveClaims(now, volume), cancellationToken);
     }
 
-    /// <summary>Makes a node's copies match its agent's report.</summary>
-    public async Task ReportAsync(string nodeId, VolumeInventory inventory, CancellationToken cancellationToken)
+    /// <summary>
+    /// Makes a node's copies match its agent's report, and returns the identities that it is to store.
+    /// </summary>
+    public async Task<LocalVolumeResponse> ReportAsync(
+        string nodeId, VolumeInventory inventory, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(inventory);
         if (inventory.Local.Count + inventory.Remote.Count > MaxPerNode)
@@ -64,37 +72,28 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
             throw UseCaseException.Invalid($"a node can report at most {MaxPerNode} named volumes");
         }
 
+        foreach (var identity in inventory.Identities.Values)
+        {
+            InventoryWrites.RequireValid(identity);
+        }
+
         var view = OperationPlans.RequireEnabled(store.Current);
-        if (!Reconcile(view, nodeId, inventory).IsEmpty)
+        if (!InventoryWrites.Of(view, nodeId, inventory).IsEmpty)
         {
-            await store.DecideAsync(view, now => Reconcile(now, nodeId, inventory).RequireExists<Node>(nodeId), cancellationToken);
-        }
-    }
-
-    private static StoreTransaction Reconcile(StoreView view, string nodeId, VolumeInventory inventory)
-    {
-        var (transaction, remote) = (new StoreTransaction(), inventory.Remote.ToHashSet());
-        var present = inventory.Local.Concat(remote).Where(LocalMounts.IsVolumeName).ToHashSet();
-        foreach (var name in present.Where(n => view.LocalVolumes.Copy(nodeId, n) is not { } copy || (copy.Mark == Mark.Remote) != remote.Contains(n)))
-        {
-            transaction.SetMark(view, nodeId, name, remote.Contains(name) ? Mark.Remote : Mark.Found);
+            await store.DecideAsync(
+                view,
+                now => InventoryWrites.Of(now, nodeId, inventory).RequireExists<Node>(nodeId),
+                cancellationToken);
+            view = store.Current;
         }
 
-        // An operation marks a copy before the agent creates it.
-        present.UnionWith(view.LocalVolumes.ActiveOperations.Where(o => o.TargetNodeId == nodeId).SelectMany(o => o.Volumes));
-        foreach (var copy in view.LocalVolumes.CopiesOn(nodeId).Where(c => !present.Contains(c.Volume)))
+        var response = new LocalVolumeResponse { AwaitsUpgrade = !CopyIdentities.AreEnabled(view) };
+        if (inventory.HasIdentities && !response.AwaitsUpgrade)
         {
-            transaction.Remove(copy);
+            response.Updates.AddRange(InventoryWrites.UpdatesFor(view, nodeId));
         }
 
-        // Without its service and its data, a claim protects nothing.
-        foreach (var claim in view.LocalVolumes.ClaimsOn(nodeId).Where(c =>
-            remote.Contains(c.Volume) || (!present.Contains(c.Volume) && !LocalMounts.IsBind(c.Volume) && view.FindByName<Service>(c.Service) is null)))
-        {
-            transaction.Remove(claim);
-        }
-
-        return transaction;
+        return response;
     }
 
     // A bind mount can be released while it is in use, because that has to precede a move of the task's volumes.

@@ -16,7 +16,8 @@ public static class LocalVolumeQueries
     {
         ArgumentNullException.ThrowIfNull(view);
         var nodeIds = nodeId.Length > 0 ? [nodeId] : view.All<Node>().Select(n => n.Id).Union(view.All<VolumeClaim>().Select(c => c.NodeId));
-        return [.. nodeIds.SelectMany(id => ListOn(view, id, volume)).OrderBy(v => v.Name, StringComparer.Ordinal).ThenBy(v => v.NodeName, StringComparer.Ordinal)];
+        var judge = new CopyJudge(view);
+        return [.. nodeIds.SelectMany(id => ListOn(view, judge, id, volume)).OrderBy(v => v.Name, StringComparer.Ordinal).ThenBy(v => v.NodeName, StringComparer.Ordinal)];
     }
 
     /// <summary>The warnings of a service's claims, for as long as the copies that they left exist.</summary>
@@ -32,6 +33,21 @@ public static class LocalVolumeQueries
     public static Func<SwarmTask, bool>? LockTest(StoreView view) => view is { LocalVolumes.ActiveOperations.Count: > 0 }
         ? task => LocalMounts.SourcesOf(task, view.Find<Node>(task.NodeId)).Any(volume => view.IsHeld(StoreKeys.VolumeLock(task.NodeId, volume)))
         : null;
+
+    /// <summary>Whether the slot of a task has a claim on another node, for a volume that the task mounts.</summary>
+    public static bool IsClaimedElsewhere(StoreView view, SwarmTask task)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(task);
+        if (!LocalMounts.Any(task.Spec) || view.Find<Service>(task.ServiceId).IsPerNode())
+        {
+            return false;
+        }
+
+        var demand = VolumeDemand.Of(task, view.Cluster);
+        return demand.Volumes.Any(
+            v => view.Find<VolumeClaim>(demand.ClaimId(v.Name)) is { } claim && claim.NodeId != task.NodeId);
+    }
 
     /// <summary>The tasks that use an operation's volumes on its nodes and have not ended.</summary>
     public static IEnumerable<SwarmTask> UsersOf(StoreView view, VolumeOperation operation)
@@ -67,11 +83,12 @@ public static class LocalVolumeQueries
 
     private static string NameOf(string service, ulong slot) => slot == 0 ? service : string.Create(CultureInfo.InvariantCulture, $"{service}.{slot}");
 
-    private static IEnumerable<LocalVolume> ListOn(StoreView view, string nodeId, string volume)
+    private static IEnumerable<LocalVolume> ListOn(StoreView view, CopyJudge judge, string nodeId, string volume)
     {
         var node = view.Find<Node>(nodeId);
         var claims = view.LocalVolumes.ClaimsOn(nodeId).Where(c => c.Role != Role.Unpinned).ToLookup(c => c.Volume);
-        var users = view.Tasks.OfNode(nodeId).Where(t => t.IsOnNode() && !TaskFacts.IsDown(node))
+        var users = view.Tasks.OfNode(nodeId)
+            .Where(t => t.IsOnNode() && !t.Status.WaitsForVolume && !TaskFacts.IsDown(node))
             .SelectMany(t => LocalMounts.SourcesOf(t, node), (task, name) => (Task: task, Name: name)).ToLookup(u => u.Name, u => u.Task);
         var names = view.LocalVolumes.CopiesOn(nodeId).Select(c => c.Volume).Union(claims.Select(g => g.Key)).Union(users.Select(g => g.Key).Where(n => !LocalMounts.IsBind(n)));
         return
@@ -80,18 +97,21 @@ public static class LocalVolumeQueries
             where (volume.Length == 0 || name == volume) && copy?.Mark != Mark.Remote
             let state = StateOf(view, copy, claims[name], users[name])
             let operation = view.LocalVolumes.ActiveOperations.FirstOrDefault(o => o.Volumes.Contains(name) && o.NodeIds.Contains(nodeId))
+            let fault = claims[name].Where(view.IsLive).Select(judge.FaultOf).FirstOrDefault(f => f is not null)
             select new LocalVolume
             {
                 Name = name,
                 NodeId = nodeId,
                 NodeName = view.NodeName(nodeId),
                 State = state,
+                Problem = fault?.Problem ?? "",
                 Claims = { claims[name].Select(c => NameOf(c.Service, c.Slot)).Order(StringComparer.Ordinal) },
                 Users = { users[name].Select(NameOf).Distinct().Order(StringComparer.Ordinal) },
                 Note = operation is not null ? $"{operation.Title}: {operation.Phase.ToString().ToLowerInvariant()}{(operation.Note.Length > 0 ? $" ({operation.Note})" : "")}"
+                    : fault is not null ? fault.Problem
                     : state == State.Stale ? copy.Reason
                     : node is null ? "the node is not in the swarm"
-                    : "",
+                    : copy?.Warning ?? "",
             };
     }
 

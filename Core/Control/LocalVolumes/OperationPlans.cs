@@ -28,6 +28,7 @@ internal static class OperationPlans
         }
 
         CopyingNodes(operation).ForEach(id => RequireAgent(view, id));
+        RequireData(operation, view);
         if (!(type == Type.Backup && request.Live))
         {
             AddUsers(operation, view);
@@ -111,6 +112,33 @@ internal static class OperationPlans
         }
     }
 
+    // A move would make a wrong copy the expected one without anybody having chosen it.
+    private static void RequireData(VolumeOperation operation, StoreView view)
+    {
+        var volume = operation.Volumes[0];
+        if (operation.Type == Type.Claim
+            && view.LocalVolumes.Copy(operation.TargetNodeId, volume) is { IsMissing: true })
+        {
+            throw UseCaseException.Precondition(
+                $"volume {volume} on {operation.TargetNodeName} is missing; "
+                + $"to start empty, run \"swarmctl volume release {volume} --node {operation.TargetNodeName}\"");
+        }
+
+        if (operation.Type != Type.Move)
+        {
+            return;
+        }
+
+        var judge = new CopyJudge(view);
+        foreach (var claim in OperationWrites.SourceClaims(view, operation))
+        {
+            if (judge.FaultOf(claim) is { } fault)
+            {
+                throw UseCaseException.Precondition($"{fault.Problem}; {fault.Remedy}");
+            }
+        }
+    }
+
     private static (string Source, string Target) NodesOf(Type type, LocalVolumeRequest request, StoreView view)
     {
         if (type == Type.Backup)
@@ -164,7 +192,7 @@ internal static class OperationPlans
         var users = LocalVolumeQueries.UsersOf(view, operation).Where(t => t.IsWanted()).ToList();
         foreach (var task in users)
         {
-            if (task.JobIteration is not null)
+            if (task.JobIteration is not null && !task.Status.WaitsForVolume)
             {
                 throw UseCaseException.Precondition($"job {task.ServiceAnnotations.Name} is using the volume; wait until it has finished").Because(ErrorReason.InUse);
             }

@@ -28,8 +28,13 @@ public static class OperationWrites
 
         foreach (var volume in operation.Volumes)
         {
-            transaction.SetMark(view, operation.TargetNodeId, volume, Mark.Chosen)
-                .SetMark(view, operation.SourceNodeId, volume, Mark.Stale, $"superseded by the copy on {operation.TargetNodeName}");
+            var isClaim = operation.Type == VolumeOperation.Types.Type.Claim;
+            var installed = isClaim ? null : CopyIdentities.InstalledBy(view, operation, volume);
+            transaction.SetMark(view, operation.TargetNodeId, volume, Mark.Chosen, installed: installed);
+            foreach (var nodeId in SupersededNodes(view, operation, volume))
+            {
+                transaction.SetMark(view, nodeId, volume, Mark.Stale, $"superseded by the copy on {operation.TargetNodeName}");
+            }
         }
 
         return SourceClaims(view, operation).Aggregate(transaction, (t, claim) => t.Update(claim.SwitchedTo(operation.TargetNodeId)));
@@ -37,4 +42,21 @@ public static class OperationWrites
 
     internal static IEnumerable<VolumeClaim> SourceClaims(StoreView view, VolumeOperation operation) =>
         view.LocalVolumes.ClaimsOn(operation.SourceNodeId).Where(c => operation.Volumes.Contains(c.Volume));
+
+    // The source, and the copies that disputed the operation's claims: the operator has decided against them.
+    private static HashSet<string> SupersededNodes(StoreView view, VolumeOperation operation, string volume)
+    {
+        var nodeIds = new HashSet<string> { operation.SourceNodeId };
+        var judge = new CopyJudge(view);
+        foreach (var claim in operation.NodeIds.SelectMany(view.LocalVolumes.ClaimsOn).Where(c => c.Volume == volume))
+        {
+            if (view.LocalVolumes.Copy(claim.NodeId, volume) is { } copy)
+            {
+                nodeIds.UnionWith(judge.RivalsOf(claim, copy).Select(rival => rival.NodeId));
+            }
+        }
+
+        nodeIds.Remove(operation.TargetNodeId);
+        return nodeIds;
+    }
 }

@@ -42,9 +42,23 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
             }
 
             (operation.Id, operation.TotalBytes) = (id, approved.TotalBytes);
+            operation.StartVersion = CopyIdentities.AreEnabled(view) ? view.Version + 1 : 0;
             var transaction = new StoreTransaction().Create(operation);
             StoreKeys.VolumeLocks(operation).ToList().ForEach(key => transaction.RequireKeyFree(ObjectKind.VolumeOperation, key));
-            return OperationWrites.SourceClaims(view, operation).Aggregate(transaction, (t, claim) => t.RequireUnchanged(claim));
+            foreach (var claim in OperationWrites.SourceClaims(view, operation))
+            {
+                if (operation.Type is Type.Move or Type.Restore)
+                {
+                    // The claim's new version shows that the store knows of the marks that a rollback leaves on the nodes.
+                    transaction.Update(claim.Clone());
+                }
+                else
+                {
+                    transaction.RequireUnchanged(claim);
+                }
+            }
+
+            return transaction;
         }
     }
 

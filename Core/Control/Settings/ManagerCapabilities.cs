@@ -48,6 +48,7 @@ public static class ManagerCapabilities
     private static string? UserOf(StoreView view, NodeCapability capability) =>
         view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service ? $"service {service.Spec.Annotations.Name}"
         : capability == NodeCapabilities.LocalVolumes && (view.LocalVolumes.HasRows || view.Cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default }) ? "the swarm"
+        : capability == NodeCapabilities.VolumeGuard && CopyIdentities.AreInUse(view) ? "the swarm"
         : capability == NodeCapabilities.Migration && (view.Cluster?.Conversion is not null || view.All<Node>().Any(n => n.FormerManager is not null)) ? "the swarm"
         : capability == NodeCapabilities.Routes && view.IngressConfig is not null ? "the swarm"
         : capability == NodeCapabilities.Deployers && view.Cluster?.Logins?.Logins.FirstOrDefault(l => l is { Stacks.Count: > 0, RevokedAt: null }) is { } login ? $"login {login.Name}"

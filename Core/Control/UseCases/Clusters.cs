@@ -55,6 +55,11 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.LocalVolumes);
         }
 
+        if (!Equals(spec.VolumeWait, next.Spec.VolumeWait))
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.VolumeGuard);
+        }
+
         if (spec.BackupPolicy is { IsEnabled: true } backups && !backups.Equals(next.Spec.BackupPolicy))
         {
             ManagerCapabilities.Require(store.Current, NodeCapabilities.AutomaticBackups);

@@ -15,7 +15,7 @@ public static class ServiceStatuses
         var iteration = service?.JobStatus?.JobIteration?.Index ?? 0;
         foreach (var task in tasks)
         {
-            if (isJob && (task.JobIteration?.Index ?? 0) != iteration)
+            if (task.IsLost || (isJob && (task.JobIteration?.Index ?? 0) != iteration))
             {
                 continue;
             }

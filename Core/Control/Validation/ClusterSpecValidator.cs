@@ -39,6 +39,11 @@ internal static class ClusterSpecValidator
             throw UseCaseException.Invalid($"spec.data_limit_bytes: {spec.DataLimitBytes} must not be negative; 0 is no limit");
         }
 
+        if (spec.VolumeWait is { Seconds: < 0 or > 24 * 3600 } or { Nanos: < 0 or > 999_999_999 })
+        {
+            throw UseCaseException.Invalid("spec.volume_wait: must be between 0s and 24h");
+        }
+
         if (spec.ImageQuotaBytes < 0)
         {
             throw UseCaseException.Invalid($"spec.image_quota_bytes: {spec.ImageQuotaBytes} must not be negative; 0 is the default");

@@ -24,6 +24,7 @@ internal static class ServiceHolds
         AddCrashLoops(holds, work);
         AddRebalance(holds, work);
         AddNodes(holds, work);
+        holds.AddRange(VolumeHolds.Of(work));
         return [.. holds.OfType<Hold>()];
     }
 
@@ -119,7 +120,7 @@ internal static class ServiceHolds
     {
         var ended = work.Slots.Select(work.InSlot).Where(tasks => !Array.Exists(tasks, t => t.IsWanted()))
             .Select(SlotView.Newest).OfType<SwarmTask>()
-            .Where(t => t.DesiredState < TaskState.Remove && JobFacts.IsCurrent(work, t) && !RestartStep.IsDue(work, t)).ToList();
+            .Where(t => t.DesiredState < TaskState.Remove && !t.IsLost && JobFacts.IsCurrent(work, t) && !RestartStep.IsDue(work, t)).ToList();
         holds.Add(Of(
             Kind.RestartAttempts,
             ended.FindAll(IsOutOfAttempts),

@@ -81,6 +81,12 @@ public static class TaskExplainer
     private static string Summarize(SwarmTask task, TaskExplanation explanation, ExplainInput input)
     {
         var note = task.Status?.Err is { Length: > 0 } error ? $": {error}" : "";
+        if (task.IsLost && task.DesiredState <= TaskState.Complete)
+        {
+            return $"it is lost: node {explanation.NodeName} is DOWN. "
+                + "It continues if that node returns before a replacement is assigned";
+        }
+
         switch (explanation.Phase)
         {
             case Phase.Allocating:
@@ -101,7 +107,7 @@ public static class TaskExplainer
         {
             null => $"node {task.NodeId} is no longer in the swarm: its service replaces the task",
             _ when TaskFacts.IsDown(node) => $"node {explanation.NodeName} is DOWN: its service replaces it",
-            _ when explanation.Phase == Phase.Running => $"it runs on node {explanation.NodeName}",
+            _ when explanation.Phase == Phase.Running => $"it runs on node {explanation.NodeName}{Warnings(task)}",
             _ => $"it is starting on node {explanation.NodeName} ({Word(task.Observed())}){note}",
         };
     }
@@ -120,6 +126,9 @@ public static class TaskExplainer
             ? $"it is ready, and starts after the restart delay, at {Time(explanation.Until)}"
             : $"it is ready, and starts when the previous task has stopped, at {Time(explanation.Until)} at the latest";
     }
+
+    private static string Warnings(SwarmTask task) =>
+        string.Concat(task.Status.Warnings.Select(w => $"; warning: {w}"));
 
     private static string NameOf(string nodeId, ExplainInput input) =>
         nodeId.Length == 0 ? "" : input.FindNode(nodeId) is { } node ? node.DisplayName() : nodeId;

@@ -15,6 +15,11 @@ internal interface INodeEligibility
     /// <summary>The problem may end by itself soon: the node is reconnecting, or tasks that hold its resources are stopping.</summary>
     bool IsTemporary(string nodeId);
 
+    /// <summary>
+    /// The node has not returned since an outage of the managers, and the cluster's volume wait is not over.
+    /// </summary>
+    bool IsAwaited(string nodeId);
+
     /// <summary>The node's active tasks.</summary>
     (int OfService, int All) LoadOf(string nodeId);
 }

@@ -20,7 +20,11 @@ internal sealed class PredictedEligibility(Service service, ExplainInput input) 
             : "the node is not in the swarm";
 
     public bool IsTemporary(string nodeId) =>
-        input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active, Status.State: NodeStatus.Types.State.Unknown or NodeStatus.Types.State.Disconnected };
+        input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active, Status.State: NodeStatus.Types.State.Unknown or NodeStatus.Types.State.Disconnected }
+        || IsAwaited(nodeId);
+
+    public bool IsAwaited(string nodeId) =>
+        input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active } node && VolumeWait.IsAwaited(node);
 
     public (int OfService, int All) LoadOf(string nodeId)
     {

@@ -156,9 +156,12 @@ public sealed partial class Scheduler
             ? Array.Find(group.Filters, f => !f.Passes(node))?.Describe(node)
             : "the node is not in the swarm";
 
-        public bool IsTemporary(string nodeId) => nodes.GetValueOrDefault(nodeId) is { Node: { } stored } node && !TaskFacts.IsDown(stored)
+        public bool IsTemporary(string nodeId) => nodes.GetValueOrDefault(nodeId) is { Node: { } stored } node
+            && (!TaskFacts.IsDown(stored) || VolumeWait.IsAwaited(stored))
             && stored.Spec?.Availability is null or NodeSpec.Types.Availability.Active
             && Array.TrueForAll(group.StaticFilters, f => f.Passes(node)) && (!node.IsReady || node.Tasks > node.ActiveTasks);
+
+        public bool IsAwaited(string nodeId) => VolumeWait.IsAwaited(nodes.GetValueOrDefault(nodeId)?.Node);
 
         public (int OfService, int All) LoadOf(string nodeId) => nodes.GetValueOrDefault(nodeId) is { } node ? (group.Service.Counts[node.Index], node.ActiveTasks) : default;
     }

@@ -81,7 +81,7 @@ public sealed partial class Scheduler
     {
         ref var entry = ref EntryOf(id, task, out _);
         StopWaiting(ref entry);
-        var isActive = task.DesiredState <= TaskState.Complete;
+        var isActive = task.IsWanted();
         var claims = TaskClaims.Of(task);
         if (entry.Node != TaskEntry.NoNode)
         {

@@ -26,6 +26,8 @@ internal static class TaskCopy
             JobIteration = task.JobIteration,
             Prefetch = task.Prefetch,
             PreferredNodeId = task.PreferredNodeId,
+            Lost = task.Lost,
+            ReturnedAt = task.ReturnedAt,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

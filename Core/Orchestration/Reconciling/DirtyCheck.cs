@@ -43,7 +43,8 @@ internal sealed class DirtyCheck(Service service)
     public bool IsPlacementOnly(SwarmTask task) => DifferenceTo(task.Spec) == Difference.Placement;
 
     // Changing only the registry credentials does not restart a task that already has its image (DIR-3).
-    private static bool HasImage(SwarmTask task) => task.IsWanted() && task.Observed() is >= TaskState.Ready and <= TaskState.Running;
+    private static bool HasImage(SwarmTask task) =>
+        task.DesiredState <= TaskState.Complete && task.Observed() is >= TaskState.Ready and <= TaskState.Running;
 
     private Difference DifferenceTo(TaskSpec spec)
     {

@@ -15,7 +15,7 @@ internal static class GlobalJobStep
             // A node that takes no tasks gets none in the place of one that has ended there.
             if (task.Observed() != TaskState.Complete && (TaskFacts.IsInvalid(node) || (!TaskFacts.IsOpen(node) && task.HasEnded())))
             {
-                work.SetDesired(task, TaskState.Shutdown);
+                LostTaskStep.StopOrMark(work, task);
             }
         }
 

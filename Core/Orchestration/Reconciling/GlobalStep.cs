@@ -25,7 +25,14 @@ internal static class GlobalStep
             else if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.MatchesPlacement(node!) || IsOver(work, task, node!, fit)))
             {
                 // What never reached its node is no past of the slot: the node gets another when it is open again, whatever the restart policy says.
-                work.SetDesired(task, task.Observed() < TaskState.Assigned ? TaskState.Remove : TaskState.Shutdown);
+                if (task.Observed() < TaskState.Assigned)
+                {
+                    work.SetDesired(task, TaskState.Remove);
+                }
+                else
+                {
+                    LostTaskStep.StopOrMark(work, task);
+                }
             }
         }
 

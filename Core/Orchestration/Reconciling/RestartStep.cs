@@ -40,8 +40,11 @@ internal static class RestartStep
         {
             // A job's task that has succeeded is done whatever the policy says (RST-6).
             case RestartPolicy.Types.RestartCondition.None:
+            case var _ when ended.Observed() == TaskState.Complete && work.Service.IsJob():
+                return false;
+            case var _ when LostTaskStep.EndedWhileLost(ended):
+                return true;
             case RestartPolicy.Types.RestartCondition.OnFailure when ended.Observed() == TaskState.Complete:
-            case RestartPolicy.Types.RestartCondition.Any when ended.Observed() == TaskState.Complete && work.Service.IsJob():
                 return false;
         }
 
@@ -78,7 +81,7 @@ internal static class RestartStep
             return;
         }
 
-        work.SetDesired(task, TaskState.Shutdown);
+        LostTaskStep.StopOrMark(work, task);
         if (task.NodeId.Length > 0 && node is null && !task.HasEnded())
         {
             TaskEnds.End(work.Edit(task), TaskState.Orphaned, work.Timestamp);
@@ -92,7 +95,7 @@ internal static class RestartStep
 
         var replacement = work.Create(work.KeyOf(task), TaskState.Ready);
         work.Replaced++;
-        var isMoved = task.NodeId.Length > 0 && TaskFacts.IsInvalid(node);
+        var isMoved = (task.NodeId.Length > 0 && TaskFacts.IsInvalid(node)) || LostTaskStep.EndedWhileLost(task);
         StartStep.Delay(work, replacement, isMoved ? TimeSpan.Zero : task.Spec?.Restart?.Delay.Or(DefaultDelay) ?? DefaultDelay);
         Record(work, task, replacement);
     }
@@ -100,7 +103,7 @@ internal static class RestartStep
     private static void Record(Workspace work, SwarmTask ended, SwarmTask replacement)
     {
         var policy = ended.Spec?.Restart;
-        if (policy is null || policy.MaxAttempts == 0 || !ended.HasEndedItself())
+        if (policy is null || policy.MaxAttempts == 0 || !ended.HasEndedItself() || LostTaskStep.EndedWhileLost(ended))
         {
             return;
         }

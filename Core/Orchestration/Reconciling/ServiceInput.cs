@@ -47,6 +47,14 @@ public sealed class ServiceInput
     /// <summary>Whether every manager passes prefetch requests on to agents. Called only while an update changes the image.</summary>
     public Func<bool> ManagersPrefetch { get; init; } = () => false;
 
+    /// <summary>Whether every manager knows lost tasks. Called only for a task on a DOWN node.</summary>
+    public Func<bool> KeepsLostTasks { get; init; } = () => true;
+
+    /// <summary>
+    /// Whether an operator has given a task's slot its data on another node. Called only for lost tasks.
+    /// </summary>
+    public Func<SwarmTask, bool> HasLostItsClaim { get; init; } = _ => false;
+
     /// <summary>The time that the decision is made for.</summary>
     public required DateTimeOffset Now { get; init; }
 

@@ -24,6 +24,7 @@ public static class ServiceReconciler
             return work.Finish();
         }
 
+        LostTaskStep.Run(work);
         switch (input.Service.Spec.ModeCase)
         {
             case ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob when work.Service.Spec.Schedule is not null:

@@ -13,8 +13,10 @@ public static class TaskFacts
     /// <summary>The last state that its agent or a manager reported.</summary>
     public static TaskState Observed(this SwarmTask task) => task.Status?.State ?? TaskState.New;
 
-    /// <summary>It is meant to run, on and on or, for a job, to its end (TM-3).</summary>
-    public static bool IsWanted(this SwarmTask task) => task.DesiredState <= TaskState.Complete;
+    /// <summary>
+    /// It is meant to run, on and on or, for a job, to its end (TM-3). A lost task counts as stopped (NOD-3).
+    /// </summary>
+    public static bool IsWanted(this SwarmTask task) => task.DesiredState <= TaskState.Complete && !task.Lost;
 
     /// <summary>It has ended or never will begin (TM-1).</summary>
     public static bool HasEnded(this SwarmTask task) => task.Observed() > TaskState.Running;

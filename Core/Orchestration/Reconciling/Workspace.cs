@@ -25,6 +25,7 @@ internal sealed class Workspace
     private DirtyCheck? _dirty;
     private Service? _stable;
     private bool? _managersPrefetch;
+    private bool? _keepsLostTasks;
 
     public Workspace(ServiceInput input)
     {
@@ -92,6 +93,10 @@ internal sealed class Workspace
     public Func<string, IEnumerable<SwarmTask>> TasksOnNode => _input.TasksOnNode;
 
     public bool ManagersPrefetch => _managersPrefetch ??= _input.ManagersPrefetch();
+
+    public bool KeepsLostTasks => _keepsLostTasks ??= _input.KeepsLostTasks();
+
+    public Func<SwarmTask, bool> HasLostItsClaim => _input.HasLostItsClaim;
 
     public Func<string, Network?> FindNetwork => _input.FindNetwork;
 

@@ -53,6 +53,8 @@ public static class RoleTable
         ["swarmorleans.v1.NodeLogs/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/ReportLocalVolumes"] = Callers.Node,
+        ["swarmorleans.v1.LocalVolumeControl/AdmitTask"] = Callers.Node,
+        ["swarmorleans.v1.LocalVolumeControl/IdentifyContainers"] = Callers.Node,
     }.ToFrozenDictionary();
 
     /// <summary>The callers that the RPC allows.</summary>

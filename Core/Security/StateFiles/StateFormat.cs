@@ -10,8 +10,9 @@ internal static class StateFormat
     /// <summary>
     /// The format that this release writes. Increment it for any change that earlier releases would misread.
     /// 1: has no file. 2: long log entries lie in parts. 3: the store has tables for local volumes.
+    /// 4: tasks can be lost, and volumes have identities.
     /// </summary>
-    public const int Current = 3;
+    public const int Current = 4;
 
     private const int First = 1;
 

@@ -79,6 +79,8 @@ internal static class ObjectCodec
         to.JobIteration = from.JobIteration;
         to.Prefetch = from.Prefetch;
         to.PreferredNodeId = from.PreferredNodeId;
+        to.Lost = from.Lost;
+        to.ReturnedAt = from.ReturnedAt;
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);

@@ -92,6 +92,11 @@ internal static class IndexKeys
             keys.Add((IndexName.TaskUnsettled, All));
         }
 
+        if (task.Lost && task.DesiredState <= TaskState.Complete)
+        {
+            keys.Add((IndexName.TaskLostInSlot, TaskIndex.SlotKeyOf(task)));
+        }
+
         CollectReferences(task.Spec, keys, IndexName.TaskBySecret, IndexName.TaskByConfig);
         var isAlive = (task.Status?.State ?? TaskState.New) <= TaskState.Running && task.DesiredState <= TaskState.Running;
         if (task.Networks.Count == 0)

@@ -7,6 +7,7 @@ internal enum IndexName
     TaskByNode,
     TaskWithoutService,
     TaskUnsettled,
+    TaskLostInSlot,
     TaskBySecret,
     TaskByConfig,
     TaskByNetwork,

@@ -38,7 +38,7 @@ internal static class TaskMappings
         .Text("ServiceID", t => t.ServiceId)
         .Unsigned("Slot", t => t.Slot)
         .Text("NodeID", t => t.NodeId)
-        .Object("Status", Status, t => t.Status ?? new SwarmTaskStatus())
+        .Object("Status", Status, StatusOf)
         .Word("DesiredState", States, t => t.DesiredState)
         .Objects("NetworksAttachments", NetworkMappings.Attachment, t => t.Networks)
         .Objects("GenericResources", CommonMappings.GenericResource, t => t.AssignedGenericResources)
@@ -77,6 +77,23 @@ internal static class TaskMappings
                 json.WriteEndArray();
             },
             read: null).Since(42);
+
+    // Docker has no state for a lost task, and its clients send traffic to every task that is shown as running.
+    private static SwarmTaskStatus StatusOf(SwarmTask task)
+    {
+        if (task.IsLost)
+        {
+            return new SwarmTaskStatus(task.Status) { State = TaskState.Orphaned, Err = SwarmTask.LostMessage };
+        }
+
+        if (task.Status is { Warnings.Count: > 0 } status)
+        {
+            var warnings = string.Join("; ", status.Warnings);
+            return new SwarmTaskStatus(status) { Message = $"{status.Message}; warning: {warnings}" };
+        }
+
+        return task.Status ?? new SwarmTaskStatus();
+    }
 
     private static class TaskStateNames
     {

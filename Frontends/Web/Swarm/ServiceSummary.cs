@@ -42,7 +42,8 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
 
     /// <summary>Missing tasks are not being replaced, or an update needs an operator's decision.</summary>
     public bool NeedsAttention => !service.PendingDelete
-        && (Tasks[TaskCondition.Waiting] > 0 || Tasks[TaskCondition.Failed] > 0 || service.DependencyWait is { Failed: true }
+        && (Tasks[TaskCondition.Waiting] > 0 || Tasks[TaskCondition.Failed] > 0 || Tasks[TaskCondition.Lost] > 0
+            || service.DependencyWait is { Failed: true }
             || service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused);
 
     /// <summary>Ports that the swarm publishes for it, as <c>8080</c>.</summary>

@@ -21,6 +21,9 @@ public enum TaskCondition
 
     /// <summary>It has ended badly, and nothing takes its place.</summary>
     Failed,
+
+    /// <summary>Its node is down, and nothing has replaced it yet.</summary>
+    Lost,
 }
 
 /// <summary>Classifies tasks.</summary>
@@ -28,6 +31,11 @@ public static class TaskConditions
 {
     public static TaskCondition Of(SwarmTask task)
     {
+        if (task.IsLost)
+        {
+            return task.DesiredState <= TaskState.Complete ? TaskCondition.Lost : TaskCondition.Stopping;
+        }
+
         var state = task.Observed();
         return (task.IsWanted(), state) switch
         {

@@ -14,9 +14,12 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     public string Note => Task.Status?.Err is { Length: > 0 } error ? error : Condition switch
     {
         TaskCondition.Waiting => Task.Status?.Message ?? "",
+        _ when Task.IsLost => "its node is down",
         TaskCondition.Stopping => "stopping",
-        _ => "",
+        _ => string.Join("; ", Task.Status?.Warnings ?? []),
     };
+
+    public string State => Task.IsLost ? "lost" : Task.Observed().ToString().ToLowerInvariant();
 
     public Timestamp? Since => Task.Status?.AppliedAt ?? Task.Status?.Timestamp;
 

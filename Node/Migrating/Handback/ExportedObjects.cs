@@ -79,7 +79,9 @@ internal static class ExportedObjects
     {
         var task = stored.Clone();
         Strip(task.Spec);
-        task.DesiredState = LosesSocket(view, stored) ? TaskState.Shutdown : task.DesiredState;
+        task.DesiredState = LosesSocket(view, stored) || IsLostAndDesired(stored)
+            ? TaskState.Shutdown
+            : task.DesiredState;
 
         // Docker compares specs literally, where we treat a default and its absence alike.
         if (service is not null && task.IsWanted() && NormalSpec.Equal(task.Spec, service.Spec.Task) && (task.Endpoint is null || NormalSpec.Equal(task.Endpoint.Spec, service.Spec.Endpoint)))
@@ -99,4 +101,7 @@ internal static class ExportedObjects
             spec.Placement?.Constraints.Where(c => IsEngineConstraint(c) || c.StartsWith(ConversionConstraints.Key, StringComparison.Ordinal)).ToList().ForEach(c => spec.Placement.Constraints.Remove(c));
         }
     }
+
+    // Docker has no lost tasks, and would run one beside its replacement.
+    private static bool IsLostAndDesired(SwarmTask task) => task.Lost && task.DesiredState <= TaskState.Complete;
 }

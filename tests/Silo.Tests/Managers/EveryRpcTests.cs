@@ -113,7 +113,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     {
         ("TaskExec", _) => CallerRole.Operator,
         ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
-        (_, "ReportLocalVolumes" or "ReportUsage") => CallerRole.Administrator,
+        (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
         ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,

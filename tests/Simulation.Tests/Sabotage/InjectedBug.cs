@@ -38,4 +38,10 @@ public enum InjectedBug
 
     /// <summary>A node is sent all secrets with its first tasks.</summary>
     LeakSecrets,
+
+    /// <summary>An agent starts a container without asking the engine who else has its volumes.</summary>
+    IgnoreOtherWriters,
+
+    /// <summary>Copies of volumes have no identities.</summary>
+    IgnoreIdentities,
 }

@@ -62,11 +62,8 @@ internal sealed class VolumeMoves(int seed)
     private async Task StartAsync()
     {
         await _world.StartAsync();
-
-        // Simulated managers have no agents to advertise their capabilities.
+        await _world.LocalVolumes.EnableAsync();
         var store = _world.Managers["m1"].Store;
-        var description = new NodeDescription { Capabilities = { NodeCapabilities.LocalVolumes.Name } };
-        await store.CommitAllAsync([.. store.Current.Nodes.WithRole(NodeRole.Manager).Select(n => new StoreTransaction().Update(new Node(n) { Description = description }))], default);
         foreach (var (name, volumes) in new[] { ("db", Volumes), ("shipper", ["wal"]) })
         {
             var container = new ContainerSpec { Image = "good:1", Mounts = { volumes.Select(v => new Mount { Type = Mount.Types.Type.Volume, Source = v, Target = "/" + v }) } };

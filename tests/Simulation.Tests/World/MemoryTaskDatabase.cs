@@ -34,6 +34,18 @@ internal sealed class MemoryTaskDatabase : ITaskDatabase
         }
     }
 
+    /// <summary>A backup of the disk as it is now.</summary>
+    public MemoryTaskDatabase Copy()
+    {
+        var copy = new MemoryTaskDatabase();
+        foreach (var (id, row) in _rows)
+        {
+            copy._rows.Add(id, row);
+        }
+
+        return copy;
+    }
+
     public void Delete(string taskId) => _rows.Remove(taskId);
 
     public void Dispose()

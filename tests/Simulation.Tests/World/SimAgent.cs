@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.ClusterVolumes;
+using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Tests.Simulation.ClusterVolumes;
 using SwarmOrleans.Tests.Simulation.Kernel;
@@ -13,7 +15,6 @@ namespace SwarmOrleans.Tests.Simulation.World;
 /// <summary>A worker: the real agent on a simulated machine and network.</summary>
 internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool hasNetworks = false) : IManagerSource
 {
-    private readonly MemoryTaskDatabase _disk = new();
     private readonly MemoryMountRecords _mounts = new();
     private readonly SimClock _clock = world.NewClock();
     private CancellationTokenSource _life = new();
@@ -23,7 +24,10 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
     /// <summary>Its place among the agents, from 1.</summary>
     public int Number => number;
 
-    public SimExecutor Machine { get; } = new(world.Group, hasNetworks ? SimMachines.DescribeWithNetworks(nodeId, number) : SimMachines.Describe(nodeId, number));
+    public SimExecutor Machine { get; init; } = new(world.Group, hasNetworks ? SimMachines.DescribeWithNetworks(nodeId, number) : SimMachines.Describe(nodeId, number));
+
+    /// <summary>Its state directory. Replace it only while the agent is down.</summary>
+    public MemoryTaskDatabase Disk { get; set; } = new();
 
     public bool IsUp { get; private set; }
 
@@ -34,12 +38,16 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
     {
         _life = new CancellationTokenSource();
         IsUp = true;
-        Machine.OnStart = task => world.Storage.OnStart(nodeId, task);
+        Machine.OnStart = task =>
+        {
+            world.Storage.OnStart(nodeId, task);
+            world.OnContainerStart?.Invoke(this, task);
+        };
         Machine.Router = hasNetworks ? new SimRouter(world, this) : null;
         var agent = new SwarmAgent(new AgentOptions
         {
             Executor = Machine,
-            Database = _disk,
+            Database = Disk,
             ClusterVolumes = new VolumeMounter(world.Storage.PluginOf(nodeId), _mounts, _clock, NullLogger.Instance),
             Managers = this,
             TimeProvider = _clock,
@@ -76,14 +84,18 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
         // The next pick is random anyway.
     }
 
-    private sealed class Link(SimWorld world, SimAgent agent, SimManager manager) : IManagerLink, IDispatcherClient
+    private sealed class Link(
+        SimWorld world, SimAgent agent, SimManager manager) : IManagerLink, IDispatcherClient, IGuardClient
     {
+        private readonly VolumeAdmissions _admissions = new(manager.Store);
         private readonly DispatcherCore? _core = manager.IsUp ? manager.Dispatcher : null;
         private readonly CancellationToken _life = manager.IsUp ? manager.Life : new CancellationToken(canceled: true);
 
         public string Address => manager.Id;
 
         public IDispatcherClient Dispatcher => this;
+
+        public IGuardClient Guard => this;
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
@@ -108,6 +120,30 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
 
         public Task UpdateVolumeStatusAsync(UpdateVolumeStatusRequest request, CancellationToken cancellationToken) =>
             ReportAsync(request.Clone(), sent => _core!.UpdateVolumeStatusAsync(agent.NodeId, sent, _life), cancellationToken);
+
+        public Task<AdmitTaskResponse?> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken) =>
+            AskAsync(() => _admissions.AdmitAsync(agent.NodeId, request.Clone(), _life), cancellationToken);
+
+        public Task<IdentifyContainersResponse?> IdentifyAsync(
+            IdentifyContainersRequest request, CancellationToken cancellationToken) =>
+            AskAsync(() => _admissions.IdentifyAsync(agent.NodeId, request.Clone(), _life), cancellationToken);
+
+        private async Task<T?> AskAsync<T>(Func<Task<T>> answer, CancellationToken cancellationToken)
+        {
+            await TravelAsync(cancellationToken);
+            T response;
+            try
+            {
+                response = await answer();
+            }
+            catch (Exception e) when (e is UseCaseException or OperationCanceledException)
+            {
+                throw new IOException(e.Message, e);
+            }
+
+            await TravelAsync(cancellationToken);
+            return response;
+        }
 
         private async Task ReportAsync<T>(T sent, Func<T, Task> deliver, CancellationToken cancellationToken)
         {

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Simulation.World;
 
@@ -9,6 +10,8 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
     private readonly Dictionary<(string Node, string Volume), Staged> _staged = [];
 
     public Dictionary<(string Node, string Volume), int> Content { get; } = [];
+
+    public Dictionary<(string Node, string Volume), CopyIdentity> Identities { get; } = [];
 
     public HashSet<string> FullDisks { get; } = [];
 
@@ -24,10 +27,35 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
         Content.Remove((nodeId, volume));
     }
 
+    public async Task SupersedeAsync(
+        string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken)
+    {
+        await TravelAsync(nodeId, 20, cancellationToken);
+        if (Identities.GetValueOrDefault((nodeId, volume)) is { } present && present.Id == mark.Id)
+        {
+            Identities[(nodeId, volume)] = new CopyIdentity(present) { SupersededVersion = mark.SupersededVersion };
+        }
+    }
+
+    /// <summary>
+    /// Lets the leader copy volumes and keep their identities: simulated managers have no agents to advertise that.
+    /// </summary>
+    public async Task EnableAsync()
+    {
+        var store = world.Managers["m1"].Store;
+        var description = new NodeDescription
+        {
+            Capabilities = { NodeCapabilities.LocalVolumes.Name, NodeCapabilities.VolumeGuard.Name },
+        };
+        var managers = store.Current.Nodes.WithRole(NodeRole.Manager)
+            .Select(n => new Node(n) { Description = description });
+        await store.CommitAllAsync([.. managers.Select(node => new StoreTransaction().Update(node))], default);
+    }
+
     public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
     {
         await TravelAsync(sourceNodeId, 50, cancellationToken);
-        if (world.Agents[sourceNodeId].Machine.Running.Any() || !Content.TryGetValue((sourceNodeId, volume), out var content))
+        if (world.Agents[sourceNodeId].Machine.UsersOf(volume).Count > 0 || !Content.TryGetValue((sourceNodeId, volume), out var content))
         {
             throw new NodeStreamException("in use or missing", isTransient: true);
         }
@@ -45,24 +73,29 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
     private async Task TravelAsync(string nodeId, int milliseconds, CancellationToken cancellationToken)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(world.Group.Random.Next(1, milliseconds)), world.Time, cancellationToken);
-        if (world.Agents[nodeId] is { IsUp: false } or { IsIsolated: true })
+        if (world.Agents.GetValueOrDefault(nodeId) is null or { IsUp: false } or { IsIsolated: true })
         {
             throw new NodeStreamException($"lost the connection to {nodeId}", isTransient: true);
         }
     }
 
     // The request arrives even if its manager has died meanwhile, and possibly very late.
-    private async Task DeliverAsync(Staged staged, (string Node, string Volume) target, int content)
+    private async Task DeliverAsync(
+        Staged staged, (string Node, string Volume) target, int content, CopyIdentity? identity)
     {
         await TravelAsync(target.Node, world.Group.Random.Next(5) == 0 ? 30_000 : 50, CancellationToken.None);
         Content[target] = _staged[target] == staged ? content : throw new NodeStreamException("superseded", isTransient: true);
+        if (identity is not null)
+        {
+            Identities[target] = identity;
+        }
     }
 
     private sealed class Staged(SimLocalVolumes volumes, (string Node, string Volume) target, int content) : IStagedVolume
     {
-        public async Task InstallAsync(CancellationToken cancellationToken)
+        public async Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken)
         {
-            var delivery = volumes.DeliverAsync(this, target, content);
+            var delivery = volumes.DeliverAsync(this, target, content, identity);
             await Task.WhenAny(delivery).OrCancelledAsync(cancellationToken);
             await delivery;
             await volumes.TravelAsync(target.Node, 500, cancellationToken);

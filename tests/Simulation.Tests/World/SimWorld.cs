@@ -56,6 +56,9 @@ internal sealed class SimWorld
 
     public SimLocalVolumes LocalVolumes { get; }
 
+    /// <summary>Called before a container starts on an agent's machine.</summary>
+    public Action<SimAgent, SwarmTask>? OnContainerStart { get; set; }
+
     public IIdSource Ids { get; }
 
     public Keyring Keyring { get; } = Keyring.Generate();

@@ -22,8 +22,21 @@ internal sealed partial class JobSpecification
             state = state with { Tasks = state.Tasks.RemoveAll(t => state.Nodes[t.Row.Node] == NodeCondition.Gone) };
         }
 
+        // NOD-3.
+        var losses = Losses(state);
+        state = state with { Tasks = state.Tasks.RemoveAll(t => losses.IsWithdrawn(t.Row)) };
+        state = state.Map(t => t.With(losses.Review(t.Row)));
+
         var known = state.Tasks.Count;
         state = Retire(state with { Restarts = Past(state) });
+        if (_isGlobal)
+        {
+            var retired = state;
+            state = state.Map(t => t.Row is { IsWanted: false, IsAlive: true } && retired.IsSilent(t)
+                ? t.With(Losses(retired).Stop(t.Row))
+                : t);
+        }
+
         for (var i = 0; i < state.Tasks.Count; i++)
         {
             state = Restart(state, i);
@@ -41,6 +54,9 @@ internal sealed partial class JobSpecification
     private System.Collections.Immutable.ImmutableSortedDictionary<int, (int Iteration, int Count)> Past(JobState state) => state.Restarts.Count == 0
         ? state.Restarts
         : state.Restarts.RemoveRange(state.Restarts.Keys.Where(p => state.Tasks.TrueForAll(t => t.PlaceIn(_isGlobal) != p)));
+
+    private LostTasks Losses(JobState state) =>
+        new(state.Tasks.Select(t => t.Row), state.Nodes, state.Iteration, _isGlobal);
 
     // JOB-5, JOB-7: what earlier iterations left is not wanted any more.
     private JobState Retire(JobState state) =>
@@ -64,7 +80,7 @@ internal sealed partial class JobSpecification
             return state;
         }
 
-        var stopped = task.Stop(TaskState.Shutdown);
+        var stopped = task with { Row = Losses(state).Stop(row), Hold = null };
         if (!row.HasEnded && state.Nodes[row.Node] == NodeCondition.Gone)
         {
             stopped = stopped.With(stopped.Row with { Observed = TaskState.Orphaned });
@@ -77,8 +93,8 @@ internal sealed partial class JobSpecification
             return state;
         }
 
-        state = state with { Tasks = state.Tasks.Add(New(state, place, TaskState.Ready, new StartHold(state.IsMisplaced(task) ? 0 : Delay, StartHold.FullTimeout))) };
-        if (settings.Attempts > 0 && row.HasEndedItself)
+        state = state with { Tasks = state.Tasks.Add(New(state, place, TaskState.Ready, new StartHold(state.IsMisplaced(task) || row.EndedWhileLost ? 0 : Delay, StartHold.FullTimeout))) };
+        if (settings.Attempts > 0 && row.HasEndedItself && !row.EndedWhileLost)
         {
             var before = state.Restarts.TryGetValue(place, out var r) && r.Iteration == state.Iteration ? r.Count : 0;
             state = state with { Restarts = state.Restarts.SetItem(place, (state.Iteration, before + 1)) };
@@ -89,7 +105,8 @@ internal sealed partial class JobSpecification
 
     // RST-5, RST-6, RST-8.
     private bool IsDue(JobState state, JobTask ended) => settings.Condition != Condition.None && ended.Row.Observed != TaskState.Complete
-        && (settings.Attempts == 0 || !ended.Row.HasEndedItself || !state.Restarts.TryGetValue(ended.PlaceIn(_isGlobal), out var r) || r.Iteration != state.Iteration || r.Count < settings.Attempts);
+        && (settings.Attempts == 0 || !ended.Row.HasEndedItself || ended.Row.EndedWhileLost
+            || !state.Restarts.TryGetValue(ended.PlaceIn(_isGlobal), out var r) || r.Iteration != state.Iteration || r.Count < settings.Attempts);
 
     // One success is enough: a node that came back may still be at what another has finished.
     private JobState StopBesideSuccess(JobState state) => state.Map(t =>

@@ -62,6 +62,7 @@ internal sealed partial class JobSpecification(JobSettings settings) : IServiceS
         }
 
         var steps = Enumerable.Range(0, state.Tasks.Count).SelectMany(i => World.StepsOf(i, state.Tasks[i].Row, state.Nodes))
+            .Where(step => step.Act != Reconciling.Act.Assign || Losses(state).MayAssign(state.Tasks[step.Item].Row))
             .Concat(World.NodeSteps(state.Nodes, canPause: _isGlobal)).Append(new Step(Reconciling.Act.Tick));
         return state.Iteration == 0 ? steps.Append(new Step(Reconciling.Act.User)) : steps;
     }
@@ -71,7 +72,12 @@ internal sealed partial class JobSpecification(JobSettings settings) : IServiceS
         switch (step.Act)
         {
             case Reconciling.Act.Tick:
-                return state.Map(t => t with { Age = Math.Min(t.Age + 1, RealService.OldAge), Hold = t.Hold?.Older() });
+                return state.Map(t => t with
+                {
+                    Row = LostTasks.Older(t.Row),
+                    Age = Math.Min(t.Age + 1, RealService.OldAge),
+                    Hold = t.Hold?.Older(),
+                });
             case Reconciling.Act.User:
                 return state with { Iteration = 1 };
             case Reconciling.Act.Node or Reconciling.Act.Vanish:
@@ -79,6 +85,11 @@ internal sealed partial class JobSpecification(JobSettings settings) : IServiceS
                 return state.Map(t => t.With(World.After(t.Row, step))) with { Nodes = nodes };
             default:
                 var task = state.Tasks[step.Item];
+                if (step.Act == Reconciling.Act.Assign)
+                {
+                    state = state.Map(t => t.With(LostTasks.AfterAssignment(t.Row, task.Row)));
+                }
+
                 return state with { Tasks = state.Tasks.SetItem(step.Item, task.With(World.After(task.Row, step))) };
         }
     }
@@ -110,7 +121,7 @@ internal sealed partial class JobSpecification(JobSettings settings) : IServiceS
         {
             var text = At(task.PlaceIn(_isGlobal));
             text.Append('/').Append(task.Row.Version).Append(Canonical.Name(names, task.Row.Node)).Append((int)task.Row.Observed).Append(',').Append((int)task.Row.Desired)
-                .Append(Canonical.Digit(task.Age));
+                .Append(Canonical.Digit(task.Age)).Append(task.Row.LossKey);
             if (task.Hold is { } hold)
             {
                 text.Append(Canonical.Digit(hold.Delay)).Append(Canonical.Digit(hold.StopTimeout));

@@ -68,7 +68,7 @@ internal sealed class RealService
     /// <summary>After a step of the world; what a user does is not known here.</summary>
     public RealService Apply(Step step) => step.Act switch
     {
-        Act.Assign => Change(step.Item, t =>
+        Act.Assign => StopLostBeside(Tasks[step.Item]).Change(step.Item, t =>
         {
             t.NodeId = IdOf(step.Value);
             t.Status = StatusOf(TaskState.Assigned);
@@ -184,6 +184,14 @@ internal sealed class RealService
     private RealService(RealService from, int nextId, Node?[] nodes)
         : this(from, nextId) => _nodes = nodes;
 
+    // What the placement's transaction does.
+    private RealService StopLostBeside(SwarmTask assigned)
+    {
+        var tasks = Tasks.Select(
+            task => Changed(task, t => t.DesiredState = LostTasks.AfterAssignment(RowOf(t), RowOf(assigned)).Desired));
+        return Tasks.Any(t => t.Lost) ? new RealService(this, _nextId) { Tasks = [.. tasks] } : this;
+    }
+
     private RealService Change(int index, Action<SwarmTask> change) => new(this, _nextId) { Tasks = [.. Tasks.Select((t, i) => i == index ? Changed(t, change) : t)] };
 
     private static SwarmTask Changed(SwarmTask task, Action<SwarmTask> change)
@@ -204,7 +212,10 @@ internal sealed class RealService
         (int)(task.JobIteration?.Index ?? task.SpecVersion?.Index ?? 0),
         task.NodeId.Length == 0 ? -1 : task.NodeId[0] - 'a',
         task.Status.State,
-        task.DesiredState);
+        task.DesiredState)
+    {
+        Lost = task.Lost,
+    };
 
     private static Node? NodeOf(NodeCondition condition, int index) => condition == NodeCondition.Gone ? null : new Node
     {

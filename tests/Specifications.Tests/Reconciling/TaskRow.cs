@@ -10,7 +10,19 @@ namespace SwarmOrleans.Tests.Specifications.Reconciling;
 /// <param name="Desired">Desired state.</param>
 internal readonly record struct TaskRow(int Slot, int Version, int Node, TaskState Observed, TaskState Desired)
 {
-    public bool IsWanted => Desired <= TaskState.Complete;
+    /// <summary>Its node was found to be down while it had the task.</summary>
+    public bool Lost { get; init; }
+
+    /// <summary>Units from its node's return until now, or until its end; null if that is more than one.</summary>
+    public int? SinceReturn { get; init; }
+
+    public bool IsWanted => Desired <= TaskState.Complete && !Lost;
+
+    /// <summary>Its end is the first thing that its node has said since it returned (NOD-3).</summary>
+    public bool EndedWhileLost => HasEnded && SinceReturn is not null;
+
+    /// <summary>The part of a state's key that is about the loss of its node.</summary>
+    public string LossKey => $"{(Lost ? "L" : "")}{SinceReturn}|";
 
     public bool HasEnded => Observed > TaskState.Running;
 
@@ -20,7 +32,7 @@ internal readonly record struct TaskRow(int Slot, int Version, int Node, TaskSta
     /// <summary>Its agent has it and it has not ended.</summary>
     public bool IsAlive => Observed is >= TaskState.Assigned and <= TaskState.Running;
 
-    public override string ToString() => $"[{(Slot > 0 ? $"slot {Slot} " : "")}v{Version} {(Node < 0 ? "" : $"@{(char)('a' + Node)} ")}{Observed}/{Desired}]";
+    public override string ToString() => $"[{(Slot > 0 ? $"slot {Slot} " : "")}v{Version} {(Node < 0 ? "" : $"@{(char)('a' + Node)} ")}{Observed}/{Desired}{(Lost ? " lost" : "")}]";
 }
 
 /// <summary>What a node is like.</summary>

@@ -49,6 +49,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         return Enumerable.Range(0, state.Tasks.Count).SelectMany(i => World.StepsOf(i, state.Tasks[i].Row, state.Nodes))
+            .Where(step => step.Act != Reconciling.Act.Assign || Losses(state).MayAssign(state.Tasks[step.Item].Row))
             .Concat(World.NodeSteps(state.Nodes)).Append(new Step(Reconciling.Act.Tick));
     }
 
@@ -59,7 +60,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
             case Reconciling.Act.Tick:
                 return state with
                 {
-                    Tasks = [.. state.Tasks.Select(t => t with { Age = Math.Min(t.Age + 1, OldAge), Hold = t.Hold?.Older() })],
+                    Tasks = [.. state.Tasks.Select(t => t with { Row = LostTasks.Older(t.Row), Age = Math.Min(t.Age + 1, OldAge), Hold = t.Hold?.Older() })],
                     Times = [.. state.Times.Select(a => a + 1).Where(a => a < OldAge)],
                 };
             case Reconciling.Act.Delete:
@@ -69,6 +70,12 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
                 return state with { Nodes = nodes, Tasks = [.. state.Tasks.Select(t => Changed(t, World.After(t.Row, step)))] };
             default:
                 var task = state.Tasks[step.Item];
+                if (step.Act == Reconciling.Act.Assign)
+                {
+                    var tasks = state.Tasks.Select(t => t with { Row = LostTasks.AfterAssignment(t.Row, task.Row) });
+                    state = state with { Tasks = [.. tasks] };
+                }
+
                 return state with { Tasks = state.Tasks.SetItem(step.Item, Changed(task, World.After(task.Row, step))) };
         }
     }
@@ -81,6 +88,11 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
             return "two tasks of the slot are meant to run";
         }
 
+        if (state.Tasks.Count(t => t.Row is { Desired: TaskState.Running, IsAlive: true }) > 1)
+        {
+            return "a lost task is still desired to run beside its replacement";
+        }
+
         if (policy is { Attempts: > 0, Window: 0 } && state.Restarts > policy.Attempts)
         {
             return "restarted more often than allowed";
@@ -91,6 +103,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
 
     public IReadOnlyList<RestartState> Decide(RestartState state)
     {
+        state = ReviewLost(state);
         for (var i = 0; i < state.Tasks.Count; i++)
         {
             state = Restart(state, i);
@@ -115,7 +128,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         foreach (var task in state.Tasks)
         {
             text.Append(Canonical.Name(names, task.Row.Node)).Append((int)task.Row.Observed).Append(',').Append((int)task.Row.Desired).Append(Canonical.Digit(task.Age))
-                .Append(task.IsLast ? 'l' : '.');
+                .Append(task.IsLast ? 'l' : '.').Append(task.Row.LossKey);
             if (task.Hold is { } hold)
             {
                 text.Append(Canonical.Digit(hold.Delay)).Append(Canonical.Digit(hold.StopTimeout));
@@ -123,6 +136,17 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         return (World.KeyOf(state.Nodes, names), new() { [(1, -1)] = text.Append(';').Append(state.Restarts).Append(string.Join(',', state.Times)) });
+    }
+
+    private static LostTasks Losses(RestartState state) => new(state.Tasks.Select(t => t.Row), state.Nodes, version: 1);
+
+    // NOD-3.
+    private static RestartState ReviewLost(RestartState state)
+    {
+        var losses = Losses(state);
+        var tasks = state.Tasks.Where(t => !losses.IsWithdrawn(t.Row))
+            .Select(t => t with { Row = losses.Review(t.Row) });
+        return state with { Tasks = [.. tasks.Select(t => t with { IsLast = t.IsLast && !t.Row.IsWanted })] };
     }
 
     // RST-1: what ended or is misplaced is to stop, and if the policy wants it and nobody else stays in the slot, another is made.
@@ -135,7 +159,7 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         // A task that went with its node ends when that is seen.
-        var row = task.Row with { Desired = TaskState.Shutdown };
+        var row = Losses(state).Stop(task.Row);
         if (!row.HasEnded && state.Nodes[row.Node] == NodeCondition.Gone)
         {
             row = row with { Observed = TaskState.Orphaned };
@@ -151,14 +175,19 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
         }
 
         // RST-2, and our difference: nothing is gained by waiting when it is the node that cannot run it.
-        var hold = new StartHold(state.IsMisplaced(task) ? 0 : Delay, StartHold.FullTimeout);
+        var hold = new StartHold(state.IsMisplaced(task) || row.EndedWhileLost ? 0 : Delay, StartHold.FullTimeout);
         state = state with { Tasks = state.Tasks.Add(New(state, TaskState.Ready, hold)) };
-        return policy.Attempts == 0 || !row.HasEndedItself ? state : Record(state);
+        return policy.Attempts == 0 || !row.HasEndedItself || row.EndedWhileLost ? state : Record(state);
     }
 
     // RST-5, RST-8, RST-9.
     private bool IsDue(RestartState state, RestartTask ended)
     {
+        if (policy.Condition != Condition.None && ended.Row.EndedWhileLost)
+        {
+            return true;
+        }
+
         if (policy.Condition == Condition.None || (policy.Condition == Condition.OnFailure && ended.Row.Observed == TaskState.Complete))
         {
             return false;

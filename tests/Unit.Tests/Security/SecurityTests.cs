@@ -205,8 +205,10 @@ public sealed class SecurityTests
             ["docker.swarmkit.v1.Dispatcher", "docker.swarmkit.v1.LogBroker", "docker.swarmkit.v1.ResourceAllocator", "swarmorleans.v1.Doctor", "swarmorleans.v1.ImageTransfers", "swarmorleans.v1.LocalVolumeControl", "swarmorleans.v1.Usages"],
             open);
         Assert.EndsWith("/ReportUsage", AllMethods().Single(m => m.Contains(".Usages/", StringComparison.Ordinal) && RoleTable.Of(m).HasFlag(Callers.Worker)), StringComparison.Ordinal);
-        Assert.EndsWith(
-            "/ReportLocalVolumes", AllMethods().Single(m => m.Contains(".LocalVolumeControl/", StringComparison.Ordinal) && RoleTable.Of(m).HasFlag(Callers.Worker)), StringComparison.Ordinal);
+        var volumeMethods = AllMethods().Where(m => m.Contains(".LocalVolumeControl/", StringComparison.Ordinal));
+        Assert.Equal(
+            ["ReportLocalVolumes", "AdmitTask", "IdentifyContainers"],
+            volumeMethods.Where(m => RoleTable.Of(m).HasFlag(Callers.Worker)).Select(m => m.Split('/')[2]));
 
         // What a node finds when it examines itself; of others it learns nothing.
         Assert.Equal(["Probe", "Report"], AllMethods().Where(m => m.Contains(".Doctor/", StringComparison.Ordinal) && RoleTable.Of(m).HasFlag(Callers.Worker)).Select(m => m.Split('/')[2]));

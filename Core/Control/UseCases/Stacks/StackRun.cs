@@ -87,6 +87,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         var removed = plan.Removed.Select(ServiceChange.MarkForRemoval).ToList();
         ServiceDependencies.Link(transaction, view, [.. written, .. removed]);
         SplitVolumes.Require(view, written);
+        RenamedServices.Require(view, request);
         FixedAddresses.Require(view, [.. written, .. removed]);
         RouteOwnership.Require(transaction, view, [.. written, .. removed]);
         foreach (var ((stored, spec, _), next) in plan.Services.Zip(written))

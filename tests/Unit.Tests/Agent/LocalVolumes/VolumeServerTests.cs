@@ -31,12 +31,38 @@ public sealed class VolumeServerTests : IAsyncLifetime
         var file = new PaxTarEntry(TarEntryType.RegularFile, "é f", [new("SCHILY.xattr.user.tag", "value")]) { Mode = (UnixFileMode)0x1e8 };
         using var staged = await StageAsync(Tar(file, new PaxTarEntry(TarEntryType.SymbolicLink, "link") { LinkName = "/etc/passwd" }));
         Assert.Equal(["old"], Files());
-        await staged.InstallAsync(Stop);
+        await staged.InstallAsync(null, Stop);
 
         using var reader = new TarReader(await ExportAsync(isLive: false));
         var entries = Enumerable.Range(0, 4).Select(_ => reader.GetNextEntry()).OfType<PaxTarEntry>().ToDictionary(e => e.Name);
         Assert.Equal(["./", "./link", "./é f"], entries.Keys.Order(StringComparer.Ordinal));
         Assert.Equal((file.Mode, "value", "/etc/passwd"), (entries["./é f"].Mode, entries["./é f"].ExtendedAttributes["SCHILY.xattr.user.tag"], entries["./link"].LinkName));
+    }
+
+    [Fact]
+    public async Task Identity_IsInstalledOutsideTheData_AndOnlyThatCopyIsMarked()
+    {
+        var directory = Path.Combine(_engine.Root, "data");
+        var identity = new CopyIdentity { Id = "new", Generation = 3 };
+        using var staged = await StageAsync(Tar(Zeros("a")));
+        await staged.InstallAsync(identity, Stop);
+        Assert.Equal(["a"], Files());
+
+        await Agents.SupersedeAsync("n", "data", new CopyIdentity { Id = "other", SupersededVersion = 5 }, Stop);
+        Assert.Equal(identity, IdentityFiles.Read(directory));
+        await Agents.SupersedeAsync("n", "data", new CopyIdentity { Id = "new", SupersededVersion = 7 }, Stop);
+        Assert.Equal(new CopyIdentity(identity) { SupersededVersion = 7 }, IdentityFiles.Read(directory));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\0\0\0\0")]
+    [InlineData("not an identity")]
+    public async Task DamagedIdentity_CountsAsNone(string content)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_engine.Root, "data", "swarmorleans-identity"), content, Stop);
+
+        Assert.Null(IdentityFiles.Read(Path.Combine(_engine.Root, "data")));
     }
 
     [Fact]
@@ -73,9 +99,9 @@ public sealed class VolumeServerTests : IAsyncLifetime
     {
         using var first = await StageAsync(Tar(Zeros("first")));
         using var second = await StageAsync(Tar(Zeros("second")));
-        await second.InstallAsync(Stop);
+        await second.InstallAsync(null, Stop);
 
-        await Assert.ThrowsAsync<NodeStreamException>(() => first.InstallAsync(Stop));
+        await Assert.ThrowsAsync<NodeStreamException>(() => first.InstallAsync(null, Stop));
         Assert.Equal(["second"], Files());
     }
 
@@ -89,7 +115,7 @@ public sealed class VolumeServerTests : IAsyncLifetime
         Assert.NotEqual(0, (await ExportAsync(isLive: true)).Length);
 
         using var staged = await StageAsync(Tar(Zeros("a")));
-        await Assert.ThrowsAsync<NodeStreamException>(() => staged.InstallAsync(Stop));
+        await Assert.ThrowsAsync<NodeStreamException>(() => staged.InstallAsync(null, Stop));
         Assert.Equal(["old"], Files());
     }
 

@@ -26,7 +26,7 @@ internal sealed class ClaimWorld : IVolumeAgents
             .Create(new Cluster { Id = "cluster", Spec = new ClusterSpec { Annotations = new() { Name = "default" }, Orchestration = new() { TaskHistoryRetentionLimit = 1 } } }));
     }
 
-    public TrialStore Store { get; }
+    public TrialStore Store { get; private set; }
 
     public StoreView View => Store.Current;
 
@@ -110,6 +110,19 @@ internal sealed class ClaimWorld : IVolumeAgents
 
     public void Commit(StoreTransaction transaction) => Assert.True(Store.CommitAsync(transaction, default).AsTask().Result.IsCommitted);
 
+    /// <summary>The store goes back to a backup, as in <c>cluster restore</c>.</summary>
+    public void Restore(StoreView backup)
+    {
+        Store = new TrialStore(backup, _time);
+        var entry = new StoreTransaction().BeginNewHistory();
+        RestoredCopies.BeginCensus(entry, backup);
+        Commit(entry);
+        ChangeLeader();
+    }
+
+    public Task SetNodeAsync(string id, NodeStatus.Types.State state) =>
+        ChangeNodeAsync(id, node => node.Status = new NodeStatus { State = state });
+
     public void ChangeLeader() => _placement = null;
 
     public async Task SettleAsync()
@@ -138,6 +151,9 @@ internal sealed class ClaimWorld : IVolumeAgents
 
     public Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken) => Task.CompletedTask;
 
+    public Task SupersedeAsync(string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("the simulation covers copying");
+
     public Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken) =>
         throw new NotSupportedException("the simulation covers copying");
 
@@ -164,7 +180,7 @@ internal sealed class ClaimWorld : IVolumeAgents
         }
     }
 
-    private async Task PlaceAsync()
+    public async Task PlaceAsync()
     {
         if (_placement is null)
         {

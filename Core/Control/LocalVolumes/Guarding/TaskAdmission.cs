@@ -1,0 +1,246 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Mark = SwarmOrleans.Contracts.VolumeCopy.Types.Mark;
+using Presence = SwarmOrleans.Contracts.ObservedCopy.Types.Presence;
+using Role = SwarmOrleans.Contracts.VolumeClaim.Types.Role;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Decides whether a task may use its volumes as its agent finds them (VOL-11, VOL-12). Pure.</summary>
+internal sealed class TaskAdmission
+{
+    private readonly StoreView _view;
+    private readonly SwarmTask _task;
+    private readonly VolumeDemand _demand;
+    private readonly CopyJudge _judge;
+    private readonly AdmitTaskResponse _response = new();
+    private readonly StoreTransaction _writes = new();
+
+    private TaskAdmission(StoreView view, SwarmTask task)
+    {
+        _view = view;
+        _task = task;
+        _demand = VolumeDemand.Of(task, view.Cluster);
+        _judge = new CopyJudge(view);
+    }
+
+    /// <summary>The response, which holds only once there is nothing left to write.</summary>
+    public static (AdmitTaskResponse Response, StoreTransaction Writes) Decide(
+        StoreView view, string nodeId, AdmitTaskRequest request)
+    {
+        var task = view.Find<SwarmTask>(request.TaskId);
+        if (task is null || task.NodeId != nodeId || task.Lost || !ContainerVerdicts.ShouldRun(view, task))
+        {
+            var refusal = new AdmitTaskResponse
+            {
+                WaitReason = "waiting for the managers to confirm that it should run",
+            };
+            return (refusal, new StoreTransaction());
+        }
+
+        var admission = new TaskAdmission(view, task);
+        if (CopyIdentities.AreEnabled(view))
+        {
+            admission.Check(request);
+        }
+
+        return (admission._response, admission._writes);
+    }
+
+    private void Check(AdmitTaskRequest request)
+    {
+        // The names are as the agent has expanded them. An agent cannot make rows for volumes of its own choice.
+        var mounted = LocalMounts.SourcesOf(_task, _view.Find<Node>(_task.NodeId)).ToHashSet();
+        var claims = _view.LiveClaimsOn(_task.NodeId).ToLookup(claim => claim.Volume);
+        foreach (var observed in request.Copies.DistinctBy(copy => copy.Volume))
+        {
+            var stored = _view.LocalVolumes.Copy(_task.NodeId, observed.Volume);
+            if (mounted.Contains(observed.Volume) && stored?.Mark != Mark.Remote)
+            {
+                Check(observed, stored, [.. claims[observed.Volume]], request.WantsUpdates);
+            }
+        }
+
+        if (_response.WaitReason.Length > 0)
+        {
+            _response.Updates.Clear();
+        }
+    }
+
+    private void Check(ObservedCopy observed, VolumeCopy? stored, List<VolumeClaim> claims, bool wantsUpdate)
+    {
+        var volume = observed.Volume;
+        var role = ClaimedRole(volume);
+        var own = role is null ? null : _view.Find<VolumeClaim>(_demand.ClaimId(volume));
+        if (ObstacleOf(volume, own, claims) is { } obstacle)
+        {
+            Wait(obstacle);
+            return;
+        }
+
+        var blank = new VolumeCopy
+        {
+            Id = VolumeCopy.IdOf(_task.NodeId, volume),
+            NodeId = _task.NodeId,
+            Volume = volume,
+        };
+        var copy = CopyIdentities.After(stored ?? blank, observed, isClaimed: claims.Count > 0);
+        if (role is not null && own is null && observed.Presence != Presence.Inaccessible)
+        {
+            // The operator has released the volume while the task waited for it.
+            _writes.Create(_demand.ClaimOn(_task.NodeId, volume, role.Value));
+            copy.Mark = Mark.Found;
+            copy.Reason = "";
+        }
+
+        if (copy.WarnedTaskId != _task.Id && own?.Role == Role.Writer)
+        {
+            copy.Warning = "";
+            copy.WarnedTaskId = "";
+        }
+
+        Judge(copy, own, claims);
+        Store(stored, copy);
+        if (copy.WarnedTaskId == _task.Id)
+        {
+            _response.Warnings.Add(copy.Warning);
+        }
+
+        if (wantsUpdate && observed.Presence == Presence.Present && NextIdentity(observed, own, claims) is { } next)
+        {
+            _response.Updates.Add(new IdentityUpdate { Volume = volume, Previous = observed.Identity, Next = next });
+        }
+    }
+
+    private string? ObstacleOf(string volume, VolumeClaim? own, List<VolumeClaim> claims)
+    {
+        var locking = _view.LocalVolumes.ActiveOperations.FirstOrDefault(
+            operation =>
+                operation.IsLocking && operation.Volumes.Contains(volume) && operation.NodeIds.Contains(_task.NodeId));
+        if (locking is not null)
+        {
+            return $"the {locking.Title} is in progress; to abort it, run \"swarmctl volume cancel {volume}\"";
+        }
+
+        if (own is not null && own.NodeId != _task.NodeId)
+        {
+            return $"volume {volume} of this slot is now on {_view.NodeName(own.NodeId)}; "
+                + $"replace the task with \"swarmctl service update {_demand.Service} --force\"";
+        }
+
+        if (claims.Count > 0 && _view.Cluster?.VolumeCensus > 0)
+        {
+            return "the cluster was restored, and a node that has not reported yet may have a newer copy of "
+                + $"volume {volume}; \"swarmctl node ls\" shows the nodes that are not READY";
+        }
+
+        return null;
+    }
+
+    private void Judge(VolumeCopy copy, VolumeClaim? own, List<VolumeClaim> claims)
+    {
+        // A one-off task has no claim, and stands in for the service whose volume it mounts.
+        var claim = own ?? (_task.Spec.OneOff is null ? null : claims.FirstOrDefault());
+        if (claim is null || _judge.FaultOf(claim, copy) is not { } fault)
+        {
+            return;
+        }
+
+        var isRequired = claims.Exists(IsRequired);
+        var mustWait = own is null ? isRequired : _demand.Policy == VolumeAffinity.Require;
+        if (fault.IsDisputed || mustWait)
+        {
+            Wait($"{fault.Problem}; {fault.Remedy}");
+            return;
+        }
+
+        var warning = $"{fault.Problem}; {_demand.SlotName} starts without that data, "
+            + "which --volume-affinity require prevents";
+        if (own is null || isRequired)
+        {
+            // The fault must still stop the service that requires the data.
+            _response.Warnings.Add(warning);
+            return;
+        }
+
+        copy.Expected = copy.Identity;
+        copy.Warning = warning;
+        copy.WarnedTaskId = _task.Id;
+    }
+
+    private CopyIdentity? NextIdentity(ObservedCopy observed, VolumeClaim? own, List<VolumeClaim> claims)
+    {
+        var isFirst = observed.Identity is null;
+        if (isFirst ? claims.Count == 0 : !Writes(observed.Volume))
+        {
+            return null;
+        }
+
+        var next = isFirst
+            ? CopyIdentities.First(_view, _task.Id)
+            : CopyIdentities.InCluster(_view, observed.Identity!);
+        if (!isFirst)
+        {
+            next.Generation++;
+        }
+
+        if (own?.Role == Role.Writer)
+        {
+            next.WriterClaimId = own.Id;
+            next.WriterVersion = Math.Max(next.WriterVersion, own.Meta.Version.Index);
+            next.SupersededVersion = 0;
+        }
+
+        return next;
+    }
+
+    private void Store(VolumeCopy? stored, VolumeCopy copy)
+    {
+        if (stored is null)
+        {
+            if (copy.Identity is not null)
+            {
+                _writes.Create(copy);
+            }
+        }
+        else if (!copy.Equals(stored))
+        {
+            _writes.Update(copy);
+        }
+    }
+
+    // Null for a task that is not tied to the volume: its placement has written no claim, or only an unpinned one.
+    private Role? ClaimedRole(string volume)
+    {
+        var hasSlot = _task.Spec.OneOff is null
+            && !_task.IsCanary()
+            && !_view.Find<Service>(_task.ServiceId).IsPerNode();
+        foreach (var (name, role) in _demand.Volumes)
+        {
+            if (hasSlot && name == volume && role != Role.Unpinned)
+            {
+                return role;
+            }
+        }
+
+        return null;
+    }
+
+    private bool IsRequired(VolumeClaim claim)
+    {
+        var spec = _view.FindByName<Service>(claim.Service)?.Spec.Task;
+        return VolumeDemand.PolicyOf(spec, _view.Cluster) == VolumeAffinity.Require;
+    }
+
+    private bool Writes(string volume) =>
+        ContainerVerdicts.WrittenSources(_task, _view.Find<Node>(_task.NodeId)).Contains(volume);
+
+    private void Wait(string reason)
+    {
+        if (_response.WaitReason.Length == 0)
+        {
+            _response.WaitReason = VolumeMessages.Waiting + reason;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using SwarmOrleans.Contracts;
+using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>The part of a service's explanation that is about the volume guard and lost tasks.</summary>
+internal static class VolumeHolds
+{
+    private const int MaxTexts = 5;
+
+    public static IEnumerable<Hold> Of(Workspace work)
+    {
+        var live = work.Tasks.Where(t => t.IsWanted() && !t.HasEnded()).ToList();
+        var waiting = live.Where(t => t.Status.WaitsForVolume).Select(t => (t, t.Status.Err));
+        var warned = live.SelectMany(t => t.Status.Warnings, (task, text) => (task, $"warning: {text}"));
+        var lost = work.Tasks
+            .Where(t => t.IsLost && t.DesiredState <= TaskState.Complete)
+            .Select(
+                t => (t, $"lost with node {work.NodeOf(t)?.DisplayName()}, and kept until a replacement is assigned"));
+        return Group(Kind.VolumeGuard, waiting)
+            .Concat(Group(Kind.VolumeWarning, warned))
+            .Concat(Group(Kind.LostTasks, lost));
+    }
+
+    private static IEnumerable<Hold> Group(Kind kind, IEnumerable<(SwarmTask Task, string Text)> notes)
+    {
+        return notes
+            .GroupBy(note => note.Text, note => note.Task.Id)
+            .OrderBy(group => group.Key, StringComparer.Ordinal)
+            .Take(MaxTexts)
+            .Select(group => new Hold
+            {
+                Kind = kind,
+                Text = group.Key,
+                Count = (ulong)group.Count(),
+                ExampleTaskId = group.Min(StringComparer.Ordinal),
+            });
+    }
+}

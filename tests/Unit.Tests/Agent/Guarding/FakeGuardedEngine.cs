@@ -1,0 +1,63 @@
+using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.Agent.Guarding;
+
+/// <summary>An engine with a list of containers, and a manager with a verdict for each task.</summary>
+internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
+{
+    public KeyedGate IdentityGate { get; } = new();
+
+    public List<EngineContainer> Containers { get; } = [];
+
+    /// <summary>By task id; null for a manager of an earlier release.</summary>
+    public Dictionary<string, ContainerVerdict>? Verdicts { get; set; } = [];
+
+    public bool HasQuorum { get; set; } = true;
+
+    public string MemberNodeId { get; set; } = "";
+
+    public List<string> Stops { get; } = [];
+
+    public Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<EngineContainer>>([.. Containers]);
+
+    public Task<string> GetMemberNodeIdAsync(CancellationToken cancellationToken) => Task.FromResult(MemberNodeId);
+
+    public Task StopContainerAsync(string id, TimeSpan? grace, CancellationToken cancellationToken)
+    {
+        Stops.Add($"{id} {grace?.TotalSeconds}");
+        Containers.RemoveAll(container => container.Id == id);
+        return Task.CompletedTask;
+    }
+
+    public Task<ObservedCopy> ObserveAsync(string volume, CancellationToken cancellationToken) =>
+        Task.FromResult(new ObservedCopy { Volume = volume });
+
+    public Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken) =>
+        throw new TaskException("the disk is full");
+
+    public Task<AdmitTaskResponse?> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
+    {
+        RequireQuorum();
+        return Task.FromResult(Verdicts is null ? null : new AdmitTaskResponse());
+    }
+
+    public Task<IdentifyContainersResponse?> IdentifyAsync(
+        IdentifyContainersRequest request, CancellationToken cancellationToken)
+    {
+        RequireQuorum();
+        var verdicts = request.Containers.Select(
+            labels => Verdicts?.GetValueOrDefault(labels.TaskId) ?? new ContainerVerdict());
+        return Task.FromResult(Verdicts is null ? null : new IdentifyContainersResponse { Verdicts = { verdicts } });
+    }
+
+    private void RequireQuorum()
+    {
+        if (!HasQuorum)
+        {
+            throw new IOException("no leader");
+        }
+    }
+}
