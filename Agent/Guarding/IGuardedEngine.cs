@@ -45,6 +45,9 @@ public sealed record EngineContainer
     /// <summary>Its Docker Compose project; empty for none.</summary>
     public string ComposeProject { get; init; } = "";
 
+    /// <summary>It is from <c>docker compose run</c>, which <c>docker compose stop</c> leaves running.</summary>
+    public bool IsComposeOneOff { get; init; }
+
     /// <summary>It has processes, even if they are paused.</summary>
     public bool IsRunning { get; init; }
 

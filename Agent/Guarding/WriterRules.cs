@@ -43,7 +43,8 @@ internal static class WriterRules
 
             // The engine may be starting a container that it still lists as created.
             var mayWrite = container.IsRunning || local is LocalTaskState.Active or LocalTaskState.Stopping;
-            var shared = container.Writes.FirstOrDefault(source => own.Writes.Any(mine => Overlap(mine, source)));
+            var shared = container.Writes.FirstOrDefault(
+                source => own.Writes.Any(mine => LocalMounts.Overlap(mine, source)));
             if (mayWrite && shared is not null)
             {
                 others.Add(new OtherWriter(container, shared, local));
@@ -73,13 +74,6 @@ internal static class WriterRules
         return new GuardDecision("", warnings);
     }
 
-    // The root directory is what monitoring tools mount, and is nobody's data.
-    private static bool Overlap(string first, string second) =>
-        first == second || Contains(first, second) || Contains(second, first);
-
-    private static bool Contains(string directory, string path) =>
-        LocalMounts.IsBind(directory) && path.StartsWith(directory + "/", StringComparison.Ordinal);
-
     private static string? ObstacleOf(SwarmTask task, OtherWriter other)
     {
         var container = other.Container;
@@ -88,9 +82,11 @@ internal static class WriterRules
             var project = container.ComposeProject;
             var isSameProject = project.Length > 0
                 && project == task.ServiceAnnotations?.Labels.GetValueOrDefault(StackLabel);
+            var command = container.IsComposeOneOff
+                ? $"docker stop {container.Name}"
+                : $"docker compose -p {project} stop";
             return isSameProject
-                ? "has it in use, as Docker Compose still runs this project; "
-                    + $"on this node, run \"docker compose -p {project} stop\""
+                ? $"has it in use, as Docker Compose still runs this project; on this node, run \"{command}\""
                 : null;
         }
 

@@ -45,7 +45,8 @@ public sealed partial class LocalVolumeAgent : IDisposable
                 {
                     last = default;
                     var client = new LocalVolumeControl.LocalVolumeControlClient(manager);
-                    var response = await client.ReportLocalVolumesAsync(inventory, cancellationToken: cancellationToken);
+                    var response = await client.ReportLocalVolumesAsync(
+                        inventory, cancellationToken: cancellationToken);
                     if (await StoreIdentitiesAsync(response.Updates, cancellationToken))
                     {
                         interval = MinInterval;

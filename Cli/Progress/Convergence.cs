@@ -31,9 +31,11 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration).Where(t => t.IsCanary() == (service.Canary is not null))
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
-            .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt).MinBy(t => ((int)DesiredOf(t), isJob ? t.Status.State : Progress(t)))!)
+            .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt)
+                .MinBy(t => ((int)DesiredOf(t), isJob ? t.Status.State : Progress(t)))!)
             .Where(t => isJob || !isGlobal || !HasLeft(t))
-            .Select(t => new SlotProgress(isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, ErrorOf(t), IsDone(t, isJob, runsOnce))
+            .Select(t => new SlotProgress(
+                isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, ErrorOf(t), IsDone(t, isJob, runsOnce))
             {
                 Warnings = t.Status.Warnings,
             }).ToList();
@@ -50,7 +52,9 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
     private static TaskState Progress(SwarmTask task) => task.Status.State > TaskState.Running ? TaskState.Complete : task.Status.State;
 
     // A global service has no task to wait for on a node that was drained or lost.
-    private static bool HasLeft(SwarmTask task) => DesiredOf(task) >= TaskState.Shutdown && task.Status.State is not (TaskState.Complete or TaskState.Failed or TaskState.Rejected);
+    private static bool HasLeft(SwarmTask task) =>
+        DesiredOf(task) >= TaskState.Shutdown
+        && task.Status.State is not (TaskState.Complete or TaskState.Failed or TaskState.Rejected);
 
     private static bool IsDone(SwarmTask task, bool isJob, bool runsOnce) => task.Status.State == TaskState.Complete
         ? isJob || (runsOnce && task.DesiredState != TaskState.Remove)

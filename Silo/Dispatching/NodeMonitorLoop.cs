@@ -27,7 +27,9 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
                 let overdue = suspect.Waited - (suspect.Session.ManagerId == MemberEngines.ImportedSession ? MemberEngines.ImportGrace : grace ?? NodeStates.ReconnectGrace(view))
                 where overdue > TimeSpan.Zero && elapsed > TimeSpan.Zero
                 let outageEnd = Outages.EndedSince(view, suspect.Session.Meta.Version.Index, time.GetUtcNow())
-                select hold.Expire(view, suspect.Session, overdue, "heartbeat failure: the node did not reconnect after its manager failed", suspects.ContainsKey, outageEnd)?.UnderTerm(term);
+                select hold.Expire(
+                    view, suspect.Session, overdue, "heartbeat failure: the node did not reconnect after its manager failed",
+                    suspects.ContainsKey, outageEnd)?.UnderTerm(term);
             var endedWaits = Outages.EndWaits(view, time.GetUtcNow()).Select(write => write.UnderTerm(term));
             await store.CommitAllAsync([.. writes.OfType<StoreTransaction>(), .. endedWaits], cancellationToken);
             await Task.Delay(Period, time, cancellationToken);

@@ -33,7 +33,8 @@ internal sealed partial class ReschedulingHold(TimeProvider time, ILogger? logge
     /// <param name="isOrphaned">Whether a node is silent because its manager has failed.</param>
     /// <param name="outageEnd">The end of an outage of the managers, if the node has not been heard since.</param>
     public StoreTransaction? Expire(
-        StoreView view, NodeSession session, TimeSpan overdue, string cause, Func<string, bool> isOrphaned, Timestamp? outageEnd) =>
+        StoreView view, NodeSession session, TimeSpan overdue, string cause, Func<string, bool> isOrphaned,
+        Timestamp? outageEnd) =>
         overdue < MaxHold && IsActive(view, isOrphaned)
             ? NodeStates.Lost(view, session, NodeStatus.Types.State.Unknown, Message)
             : NodeStates.Lost(view, session, NodeStatus.Types.State.Down, cause, outageEnd);

@@ -74,7 +74,8 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
             {
                 since = _time.GetTimestamp();
             }
-            else if (_hold.Expire(view, row, _time.GetElapsedTime(since), "heartbeat failure", id => IsUnserved(view, id), OutageOf(view, session))
+            else if (_hold.Expire(view, row, _time.GetElapsedTime(since), "heartbeat failure",
+                id => IsUnserved(view, id), OutageOf(view, session))
                 is { } transaction
                 && (await store.CommitAsync(transaction, cancellationToken)).Outcome is CommitOutcome.Committed or CommitOutcome.Conflict)
             {

@@ -19,7 +19,9 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
         try
         {
             var balancer = new SessionBalancer(store, sessions, options);
-            await LoopGroup.RunAsync(cancellationToken, RouteAsync, _expiry.ExpireAsync, _expiry.ReportSilenceAsync, WatchLeaderAsync, balancer.RunAsync, RecordOutagesAsync);
+            await LoopGroup.RunAsync(
+                cancellationToken, RouteAsync, _expiry.ExpireAsync, _expiry.ReportSilenceAsync, WatchLeaderAsync,
+                    balancer.RunAsync, RecordOutagesAsync);
         }
         finally
         {

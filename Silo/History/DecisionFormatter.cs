@@ -21,7 +21,8 @@ internal static class DecisionFormatter
         var told = new Dictionary<string, int>();
         var stopped = decision.Update.Where(t => !t.IsWanted()).Select(t => view.Find<SwarmTask>(t.Id)).OfType<SwarmTask>().Where(t => t.IsWanted()).ToList();
         var replaced = Tell(told, stopped, decision.Create, view, service);
-        var continuing = decision.Update.Where(t => t.IsWanted() && view.Find<SwarmTask>(t.Id) is { Lost: true }).ToList();
+        var continuing = decision.Update
+            .Where(t => t.IsWanted() && view.Find<SwarmTask>(t.Id) is { Lost: true }).ToList();
         var continuingSlots = continuing.Select(t => t.Slot).ToHashSet();
         var removed = decision.Remove.Count(t => t.IsWanted() && !t.HasEnded() && !continuingSlots.Contains(t.Slot));
         Add(told, "a lost task continues: its node has returned", continuing.Count);

@@ -7,7 +7,9 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Runs the operations on local volumes concurrently, and deletes old operations and the copies of removed nodes.</summary>
-public sealed class LocalVolumeLoop(ISwarmStore store, IVolumeAgents agents, IIdSource ids, TimeProvider time, DecisionJournal? journal = null) : ILeaderLoop
+public sealed class LocalVolumeLoop(
+    ISwarmStore store, IVolumeAgents agents, IIdSource ids, TimeProvider time, DecisionJournal? journal = null)
+    : ILeaderLoop
 {
     private const int RetainedOperations = 100;
 

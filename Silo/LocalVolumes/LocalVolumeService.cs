@@ -10,7 +10,8 @@ namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Local volumes over gRPC.</summary>
 internal sealed class LocalVolumeService(
-    LocalVolumeCatalog catalog, VolumeOperations operations, VolumeArchives archives, VolumeAdmissions admissions, SecurityConfig security)
+    LocalVolumeCatalog catalog, VolumeOperations operations, VolumeArchives archives,
+    VolumeAdmissions admissions, SecurityConfig security)
     : LocalVolumeControl.LocalVolumeControlBase
 {
     public override Task<ListLocalVolumesResponse> ListLocalVolumes(ListLocalVolumesRequest request, ServerCallContext context) =>

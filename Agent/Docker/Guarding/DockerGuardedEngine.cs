@@ -119,6 +119,7 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
             Task = isTask ? task : null,
             IsMislabelled = isTask && Label(SwarmLabel + "task.name") != name,
             ComposeProject = Label("com.docker.compose.project"),
+            IsComposeOneOff = Label("com.docker.compose.oneoff") == "True",
             IsRunning = container.State != "created",
             CreatedAt = new DateTimeOffset(DateTime.SpecifyKind(container.Created, DateTimeKind.Utc)),
             Writes = writes,

@@ -35,7 +35,8 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
 
     private static string Names(ConversionGroup group) => string.Join(", ", group.Services.Select(ConversionPlan.NameOf));
 
-    private static bool IsRunning(SwarmTask task) => task is { Status.State: TaskState.Running, DesiredState: TaskState.Running, Lost: false };
+    private static bool IsRunning(SwarmTask task) =>
+        task is { Status.State: TaskState.Running, DesiredState: TaskState.Running, Lost: false };
 
     private async Task<ConversionPlan> PlanAsync(CancellationToken cancellationToken)
     {

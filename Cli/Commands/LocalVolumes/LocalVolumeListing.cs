@@ -28,7 +28,9 @@ internal static class LocalVolumeListing
             else
             {
                 var table = new TextTable("Name", "Node", "State", "Size", "Claimed By", "Used By", "Note");
-                volumes.ForEach(v => table.Add(v.Name, globals.ShowsIds(result) ? v.NodeId : v.NodeName, StateOf(v), SizeOf(v), Short(v.Claims), Short(v.Users), v.Note));
+                volumes.ForEach(v => table.Add(
+                    v.Name, globals.ShowsIds(result) ? v.NodeId : v.NodeName, StateOf(v), SizeOf(v),
+                    Short(v.Claims), Short(v.Users), v.Note));
                 table.WriteTo(globals.Output);
             }
         });
@@ -45,7 +47,8 @@ internal static class LocalVolumeListing
                 return;
             }
 
-            new Summary().Add("Name", volume.Name).Add("Node", volume.NodeName).Add("State", StateOf(volume)).Add("Note", volume.Note).Add("Size", SizeOf(volume))
+            new Summary().Add("Name", volume.Name).Add("Node", volume.NodeName).Add("State", StateOf(volume))
+                .Add("Note", volume.Note).Add("Size", SizeOf(volume))
                 .Add("Mountpoint", volume.Mountpoint).Add("Claimed by", string.Join(", ", volume.Claims)).Add("Used by", string.Join(", ", volume.Users))
                 .Add("Labels", string.Join(", ", volume.Labels.Select(l => $"{l.Key}={l.Value}").Order(StringComparer.Ordinal))).WriteTo(globals.Output);
         });

@@ -39,6 +39,45 @@ public static partial class LocalMounts
         return driver.Options.TryGetValue("device", out var device) && IsBind(device) ? device : null;
     }
 
+    /// <summary>A bind path without dots and spare slashes. A volume's name stays as it is.</summary>
+    public static string Normalize(string source)
+    {
+        ArgumentNullException.ThrowIfNull(source);
+        if (!IsBind(source))
+        {
+            return source;
+        }
+
+        var parts = new List<string>();
+        foreach (var part in source.Split('/').Where(part => part is not ("" or ".")))
+        {
+            if (part != "..")
+            {
+                parts.Add(part);
+            }
+            else if (parts.Count > 0)
+            {
+                parts.RemoveAt(parts.Count - 1);
+            }
+        }
+
+        return "/" + string.Join('/', parts);
+    }
+
+    /// <summary>
+    /// Whether two normalized sources are the same, or one directory contains the other. The root directory contains
+    /// none: it is what monitoring tools mount, and is nobody's data.
+    /// </summary>
+    public static bool Overlap(string first, string second)
+    {
+        ArgumentNullException.ThrowIfNull(first);
+        ArgumentNullException.ThrowIfNull(second);
+        return first == second || Contains(first, second) || Contains(second, first);
+
+        static bool Contains(string directory, string path) =>
+            IsBind(directory) && path.StartsWith(directory + "/", StringComparison.Ordinal);
+    }
+
     /// <summary>Whether a claim's volume is a bind mount's path.</summary>
     public static bool IsBind(string volume) => volume is ['/', ..];
 

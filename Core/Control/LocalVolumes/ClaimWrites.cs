@@ -76,10 +76,12 @@ public static class ClaimWrites
 
     /// <summary>Bind mounts and removed nodes have no copies.</summary>
     internal static StoreTransaction SetMark(
-        this StoreTransaction transaction, StoreView view, string nodeId, string volume, Mark mark, string reason = "", CopyIdentity? installed = null)
+        this StoreTransaction transaction, StoreView view, string nodeId, string volume, Mark mark,
+        string reason = "", CopyIdentity? installed = null)
     {
         var stored = view.LocalVolumes.Copy(nodeId, volume);
-        var copy = stored?.Clone() ?? new VolumeCopy { Id = VolumeCopy.IdOf(nodeId, volume), NodeId = nodeId, Volume = volume };
+        var copy = stored?.Clone()
+            ?? new VolumeCopy { Id = VolumeCopy.IdOf(nodeId, volume), NodeId = nodeId, Volume = volume };
         copy.Mark = mark;
         copy.Reason = reason;
         if (mark == Mark.Chosen)

@@ -17,7 +17,8 @@ public static class LocalVolumeQueries
         ArgumentNullException.ThrowIfNull(view);
         var nodeIds = nodeId.Length > 0 ? [nodeId] : view.All<Node>().Select(n => n.Id).Union(view.All<VolumeClaim>().Select(c => c.NodeId));
         var judge = new CopyJudge(view);
-        return [.. nodeIds.SelectMany(id => ListOn(view, judge, id, volume)).OrderBy(v => v.Name, StringComparer.Ordinal).ThenBy(v => v.NodeName, StringComparer.Ordinal)];
+        return [.. nodeIds.SelectMany(id => ListOn(view, judge, id, volume))
+            .OrderBy(v => v.Name, StringComparer.Ordinal).ThenBy(v => v.NodeName, StringComparer.Ordinal)];
     }
 
     /// <summary>The warnings of a service's claims, for as long as the copies that they left exist.</summary>

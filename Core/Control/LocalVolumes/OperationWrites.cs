@@ -33,7 +33,8 @@ public static class OperationWrites
             transaction.SetMark(view, operation.TargetNodeId, volume, Mark.Chosen, installed: installed);
             foreach (var nodeId in SupersededNodes(view, operation, volume))
             {
-                transaction.SetMark(view, nodeId, volume, Mark.Stale, $"superseded by the copy on {operation.TargetNodeName}");
+                transaction.SetMark(
+                    view, nodeId, volume, Mark.Stale, $"superseded by the copy on {operation.TargetNodeName}");
             }
         }
 

@@ -49,7 +49,7 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
             {
                 if (operation.Type is Type.Move or Type.Restore)
                 {
-                    // The claim's new version shows that the store knows of the marks that a rollback leaves on the nodes.
+                    // The claim's new version shows that the store knows of the marks that a rollback leaves.
                     transaction.Update(claim.Clone());
                 }
                 else

@@ -34,7 +34,8 @@ public static class VolumeWarnings
 
         // Stop-first frees the old task's ports and reservations for the new one.
         var stopping = service.Spec.Update?.Order == Order.StartFirst ? [] : tasks.Where(t => !kept.Contains(t.Slot)).Select(t => t.Id).ToHashSet();
-        return [.. TwoWriters(service.Spec), .. CanaryWriters(service.Spec), .. twins, .. Predict(view, service, slots, InputOf(view).Without(stopping))];
+        return [.. TwoWriters(service.Spec), .. CanaryWriters(service.Spec), .. twins,
+            .. Predict(view, service, slots, InputOf(view).Without(stopping))];
     }
 
     /// <summary>Warnings for a stack deployment or its dry run.</summary>

@@ -120,7 +120,8 @@ internal static class ServiceHolds
     {
         var ended = work.Slots.Select(work.InSlot).Where(tasks => !Array.Exists(tasks, t => t.IsWanted()))
             .Select(SlotView.Newest).OfType<SwarmTask>()
-            .Where(t => t.DesiredState < TaskState.Remove && !t.IsLost && JobFacts.IsCurrent(work, t) && !RestartStep.IsDue(work, t)).ToList();
+            .Where(t => t.DesiredState < TaskState.Remove && !t.IsLost && JobFacts.IsCurrent(work, t)
+                && !RestartStep.IsDue(work, t)).ToList();
         holds.Add(Of(
             Kind.RestartAttempts,
             ended.FindAll(IsOutOfAttempts),

@@ -24,7 +24,8 @@ internal sealed class PredictedEligibility(Service service, ExplainInput input) 
         || IsAwaited(nodeId);
 
     public bool IsAwaited(string nodeId) =>
-        input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active } node && VolumeWait.IsAwaited(node);
+        input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active } node
+            && VolumeWait.IsAwaited(node);
 
     public (int OfService, int All) LoadOf(string nodeId)
     {

@@ -15,8 +15,7 @@ internal static class VolumeHolds
         var warned = live.SelectMany(t => t.Status.Warnings, (task, text) => (task, $"warning: {text}"));
         var lost = work.Tasks
             .Where(t => t.IsLost && t.DesiredState <= TaskState.Complete)
-            .Select(
-                t => (t, $"lost with node {work.NodeOf(t)?.DisplayName()}, and kept until a replacement is assigned"));
+            .Select(t => (t, $"lost with node {work.NodeOf(t)?.DisplayName()}, and kept in case the node returns"));
         return Group(Kind.VolumeGuard, waiting)
             .Concat(Group(Kind.VolumeWarning, warned))
             .Concat(Group(Kind.LostTasks, lost));

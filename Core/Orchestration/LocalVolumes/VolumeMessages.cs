@@ -19,7 +19,8 @@ public static class VolumeMessages
 
     internal static string Split(IEnumerable<VolumeLocation> locations, INodeEligibility nodes) =>
         $"{Waiting}no node has all of it ({string.Join("; ", locations.Select(l => $"{l.Title} is on {Names(l.NodeIds, nodes)}"))}); "
-        + "bring it together with \"swarmctl volume move NAME --to NODE\", \"swarmctl volume claim NAME --node NODE\" or \"swarmctl volume restore NAME FILE --node NODE\"";
+        + "bring it together with \"swarmctl volume move NAME --to NODE\", "
+        + "\"swarmctl volume claim NAME --node NODE\" or \"swarmctl volume restore NAME FILE --node NODE\"";
 
     internal static string Ambiguous(string volume, IReadOnlyList<string> nodeIds, INodeEligibility nodes) =>
         $"{Waiting}volume {volume} has unclaimed copies on {Names(nodeIds, nodes)}; choose one with \"swarmctl volume claim {volume} --node NODE\"";

@@ -20,7 +20,7 @@ internal sealed class NodeLoadReader(Func<string, IEnumerable<SwarmTask>> tasksO
         {
             if (counts(task))
             {
-                load.Add(GroupOf(task), task.IsWanted(), task.AssignedGenericResources);
+                load.Add(GroupOf(task), task.IsActiveOn(node), task.AssignedGenericResources);
             }
         }
 

@@ -30,6 +30,7 @@ public sealed partial class Scheduler
         var isOther = _engines.Replace(node.Node, now);
         node.Set(now);
         Reevaluate(node);
+        RecountLost(id);
 
         // With the swarm's first engine, and without its last, other nodes can run other tasks.
         foreach (var other in isOther ? _nodes.FindAll(n => n is { Node: not null } && n != node) : [])

@@ -15,6 +15,7 @@ public sealed partial class Scheduler
     public void SetTask(SwarmTask? old, SwarmTask? now)
     {
         var id = (now ?? old ?? throw new ArgumentNullException(nameof(now))).Id;
+        ForgetLost(id);
         if (now is null || now.HasEnded())
         {
             Remove(id, now);
@@ -81,7 +82,7 @@ public sealed partial class Scheduler
     {
         ref var entry = ref EntryOf(id, task, out _);
         StopWaiting(ref entry);
-        var isActive = task.IsWanted();
+        var isActive = task.Lost ? NoteLost(task) : task.IsWanted();
         var claims = TaskClaims.Of(task);
         if (entry.Node != TaskEntry.NoNode)
         {

@@ -18,6 +18,13 @@ public static class TaskFacts
     /// </summary>
     public static bool IsWanted(this SwarmTask task) => task.DesiredState <= TaskState.Complete && !task.Lost;
 
+    /// <summary>
+    /// It counts among its service's tasks on the node. A lost task does again as soon as the node is back, which is
+    /// before its reconciler has let it continue (NOD-3).
+    /// </summary>
+    public static bool IsActiveOn(this SwarmTask task, Node? node) =>
+        task.DesiredState <= TaskState.Complete && !(task.Lost && IsDown(node));
+
     /// <summary>It has ended or never will begin (TM-1).</summary>
     public static bool HasEnded(this SwarmTask task) => task.Observed() > TaskState.Running;
 

@@ -48,9 +48,18 @@ internal static class UpdateWatch
         return failed.Count > 0 && failed.Count / (float)run.Total > config.MaxFailureRatio ? failed[^1] : null;
     }
 
+    // With start-first, even exit status 0 is a failure if it leaves the outdated task running.
+    private static bool EndedBeforeItsPredecessor(Workspace work, SwarmTask task)
+    {
+        return task.HasEndedItself() && Array.Exists(
+            work.InSlot(work.KeyOf(task)),
+            other => other.IsWanted() && other.Observed() == TaskState.Running && work.IsDirty(other));
+    }
+
     private static void Settle(Workspace work, Slot slot, SwarmTask? task, TimeSpan deadline)
     {
-        if (task is null || (!task.IsWanted() && !task.HasFailed()))
+        var hasFailed = task is not null && (task.HasFailed() || EndedBeforeItsPredecessor(work, task));
+        if (task is null || (!task.IsWanted() && !hasFailed))
         {
             // The task lost its node or was deleted: follow its replacement, if any.
             var successor = OverlapStep.Best(work, work.InSlot(new SlotKey(slot.Slot_, slot.NodeId)));
@@ -60,7 +69,7 @@ internal static class UpdateWatch
         else if (task.HasEnded() || task.Observed() == TaskState.Running)
         {
             slot.SettledAt = work.Timestamp;
-            slot.Failed = slot.Created && task.HasFailed();
+            slot.Failed = slot.Created && hasFailed;
         }
         else if (deadline > TimeSpan.Zero && slot.StartedAt is not null)
         {

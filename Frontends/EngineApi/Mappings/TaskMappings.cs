@@ -83,7 +83,12 @@ internal static class TaskMappings
     {
         if (task.IsLost)
         {
-            return new SwarmTaskStatus(task.Status) { State = TaskState.Orphaned, Err = SwarmTask.LostMessage };
+            return new SwarmTaskStatus(task.Status)
+            {
+                State = TaskState.Orphaned,
+                Err = SwarmTask.LostMessage,
+                Timestamp = task.Meta?.UpdatedAt ?? task.Status.Timestamp,
+            };
         }
 
         if (task.Status is { Warnings.Count: > 0 } status)

@@ -6,7 +6,8 @@ namespace SwarmOrleans.Web.Swarm;
 public sealed class Tally
 {
     private static readonly TaskCondition[] Shown =
-        [TaskCondition.Running, TaskCondition.Starting, TaskCondition.Waiting, TaskCondition.Failed, TaskCondition.Lost, TaskCondition.Stopping];
+        [TaskCondition.Running, TaskCondition.Starting, TaskCondition.Waiting, TaskCondition.Failed,
+            TaskCondition.Lost, TaskCondition.Stopping];
 
     private readonly int[] _counts = new int[Shown.Length + 1];
 

@@ -14,7 +14,8 @@ internal sealed class JobChecker : IChecker
         }
 
         var atWork = state.OfService(service.Id)
-            .Where(t => Equals(t.JobIteration, now.JobIteration) && t.DesiredState <= TaskState.Complete && !t.Lost && t.Status.State < TaskState.Complete)
+            .Where(t => Equals(t.JobIteration, now.JobIteration) && t.DesiredState <= TaskState.Complete
+                && !t.Lost && t.Status.State < TaskState.Complete)
             .Select(t => t.Slot).Distinct().Count();
         if ((ulong)atWork > job.MaxConcurrent)
         {

@@ -24,7 +24,10 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
     /// <summary>Its place among the agents, from 1.</summary>
     public int Number => number;
 
-    public SimExecutor Machine { get; init; } = new(world.Group, hasNetworks ? SimMachines.DescribeWithNetworks(nodeId, number) : SimMachines.Describe(nodeId, number));
+    public SimExecutor Machine { get; init; } =
+        new(
+            world.Group,
+            hasNetworks ? SimMachines.DescribeWithNetworks(nodeId, number) : SimMachines.Describe(nodeId, number));
 
     /// <summary>Its state directory. Replace it only while the agent is down.</summary>
     public MemoryTaskDatabase Disk { get; set; } = new();

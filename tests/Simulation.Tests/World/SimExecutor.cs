@@ -34,7 +34,8 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
 
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => PullAsync(Behaviour.Of(spec.Image), cancellationToken);
+    public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) =>
+        PullAsync(Behaviour.Of(spec.Image), cancellationToken);
 
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {

@@ -55,7 +55,8 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
     public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
     {
         await TravelAsync(sourceNodeId, 50, cancellationToken);
-        if (world.Agents[sourceNodeId].Machine.UsersOf(volume).Count > 0 || !Content.TryGetValue((sourceNodeId, volume), out var content))
+        if (world.Agents[sourceNodeId].Machine.UsersOf(volume).Count > 0
+            || !Content.TryGetValue((sourceNodeId, volume), out var content))
         {
             throw new NodeStreamException("in use or missing", isTransient: true);
         }

@@ -93,7 +93,8 @@ internal sealed partial class JobSpecification
             return state;
         }
 
-        state = state with { Tasks = state.Tasks.Add(New(state, place, TaskState.Ready, new StartHold(state.IsMisplaced(task) || row.EndedWhileLost ? 0 : Delay, StartHold.FullTimeout))) };
+        var hold = new StartHold(state.IsMisplaced(task) || row.EndedWhileLost ? 0 : Delay, StartHold.FullTimeout);
+        state = state with { Tasks = state.Tasks.Add(New(state, place, TaskState.Ready, hold)) };
         if (settings.Attempts > 0 && row.HasEndedItself && !row.EndedWhileLost)
         {
             var before = state.Restarts.TryGetValue(place, out var r) && r.Iteration == state.Iteration ? r.Count : 0;
@@ -106,7 +107,8 @@ internal sealed partial class JobSpecification
     // RST-5, RST-6, RST-8.
     private bool IsDue(JobState state, JobTask ended) => settings.Condition != Condition.None && ended.Row.Observed != TaskState.Complete
         && (settings.Attempts == 0 || !ended.Row.HasEndedItself || ended.Row.EndedWhileLost
-            || !state.Restarts.TryGetValue(ended.PlaceIn(_isGlobal), out var r) || r.Iteration != state.Iteration || r.Count < settings.Attempts);
+            || !state.Restarts.TryGetValue(ended.PlaceIn(_isGlobal), out var r)
+            || r.Iteration != state.Iteration || r.Count < settings.Attempts);
 
     // One success is enough: a node that came back may still be at what another has finished.
     private JobState StopBesideSuccess(JobState state) => state.Map(t =>

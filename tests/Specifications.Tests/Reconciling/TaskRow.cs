@@ -32,7 +32,8 @@ internal readonly record struct TaskRow(int Slot, int Version, int Node, TaskSta
     /// <summary>Its agent has it and it has not ended.</summary>
     public bool IsAlive => Observed is >= TaskState.Assigned and <= TaskState.Running;
 
-    public override string ToString() => $"[{(Slot > 0 ? $"slot {Slot} " : "")}v{Version} {(Node < 0 ? "" : $"@{(char)('a' + Node)} ")}{Observed}/{Desired}{(Lost ? " lost" : "")}]";
+    public override string ToString() =>
+        $"[{(Slot > 0 ? $"slot {Slot} " : "")}v{Version} {(Node < 0 ? "" : $"@{(char)('a' + Node)} ")}{Observed}/{Desired}{(Lost ? " lost" : "")}]";
 }
 
 /// <summary>What a node is like.</summary>

@@ -60,7 +60,8 @@ internal sealed class RestartSpecification(Policy policy) : IServiceSpecificatio
             case Reconciling.Act.Tick:
                 return state with
                 {
-                    Tasks = [.. state.Tasks.Select(t => t with { Row = LostTasks.Older(t.Row), Age = Math.Min(t.Age + 1, OldAge), Hold = t.Hold?.Older() })],
+                    Tasks = [.. state.Tasks
+                        .Select(t => t with { Row = LostTasks.Older(t.Row), Age = Math.Min(t.Age + 1, OldAge), Hold = t.Hold?.Older() })],
                     Times = [.. state.Times.Select(a => a + 1).Where(a => a < OldAge)],
                 };
             case Reconciling.Act.Delete:

@@ -31,7 +31,7 @@ public static class ContainerVerdicts
         if (task is not null && ShouldRun(view, task))
         {
             verdict.Kind = isCaller || view.IsConnected(labels.NodeId) ? Kind.Wanted : Kind.Lost;
-            verdict.Released.AddRange(ReleasedBy(task, service, node));
+            verdict.Released.AddRange(ReleasedBy(view, task, service, node));
             return verdict;
         }
 
@@ -67,7 +67,7 @@ public static class ContainerVerdicts
     }
 
     // One deployment can hand a volume from one service to another.
-    private static IEnumerable<string> ReleasedBy(SwarmTask task, Service? service, Node? node)
+    private static List<string> ReleasedBy(StoreView view, SwarmTask task, Service? service, Node? node)
     {
         if (service is null || task.Spec?.OneOff is not null)
         {
@@ -75,6 +75,41 @@ public static class ContainerVerdicts
         }
 
         var successor = new SwarmTask(task) { Spec = service.Spec.Task };
-        return WrittenSources(task, node).Except(WrittenSources(successor, node));
+        var released = WrittenPaths(task, node).Except(WrittenPaths(successor, node)).ToList();
+        if (released.Count == 0)
+        {
+            return released;
+        }
+
+        // Services that have shared it all along must not wait for each other's updates.
+        foreach (var other in view.Tasks.OfNode(task.NodeId).Where(other => RanBeside(other, task, service)))
+        {
+            var theirs = WrittenPaths(other, node).ToList();
+            released.RemoveAll(source => theirs.Exists(path => LocalMounts.Overlap(path, source)));
+        }
+
+        return released;
     }
+
+    private static bool RanBeside(SwarmTask other, SwarmTask task, Service service)
+    {
+        if (other.ServiceId == task.ServiceId || other.Observed() < TaskState.Running)
+        {
+            return false;
+        }
+
+        if (other.Observed() == TaskState.Running)
+        {
+            return true;
+        }
+
+        // A task that was created during the update may have done nothing but wait.
+        var precedesUpdate = other.Meta.CreatedAt?.ToDateTimeOffset()
+            < service.UpdateStatus?.StartedAt?.ToDateTimeOffset();
+        return precedesUpdate && other.StateTime() > task.StateTime();
+    }
+
+    // As agents spell them.
+    private static IEnumerable<string> WrittenPaths(SwarmTask task, Node? node) =>
+        WrittenSources(task, node).Select(LocalMounts.Normalize);
 }

@@ -94,15 +94,9 @@ internal sealed class TaskAdmission
             copy.Reason = "";
         }
 
-        if (copy.WarnedTaskId != _task.Id && own?.Role == Role.Writer)
-        {
-            copy.Warning = "";
-            copy.WarnedTaskId = "";
-        }
-
         Judge(copy, own, claims);
         Store(stored, copy);
-        if (copy.WarnedTaskId == _task.Id)
+        if (copy.Warning.Length > 0)
         {
             _response.Warnings.Add(copy.Warning);
         }
@@ -165,7 +159,8 @@ internal sealed class TaskAdmission
         }
 
         copy.Expected = copy.Identity;
-        copy.Warning = warning;
+        copy.Warning = $"{warning}; dismiss this with "
+            + $"\"swarmctl volume claim {copy.Volume} --node {_view.NodeName(copy.NodeId)}\"";
         copy.WarnedTaskId = _task.Id;
     }
 

@@ -176,6 +176,15 @@ public sealed class VolumeGuardTests : IDisposable
     }
 
     [Fact]
+    public void ContainerOfComposeRun_IsStoppedByItsName()
+    {
+        var container = TaskContainer("shop-db-run-1") with { Task = null, ComposeProject = "shop" };
+        _engine.Containers.Add(container with { IsComposeOneOff = true });
+
+        AssertWaits("docker stop shop-db-run-1");
+    }
+
+    [Fact]
     public void OtherStandaloneContainer_IsAWarning_ThatStaysWithTheTask()
     {
         _engine.Containers.Add(TaskContainer("backup") with { Task = null, ComposeProject = "tools" });

@@ -38,6 +38,9 @@ internal sealed class ClaimWorld : IVolumeAgents
 
     public Func<SwarmTask, bool> Rejects { get; set; } = _ => false;
 
+    /// <summary>Tasks that exit with status 0 before they are healthy.</summary>
+    public Func<SwarmTask, bool> Completes { get; set; } = _ => false;
+
     /// <summary>What the agents answer, by node.</summary>
     public Dictionary<string, NodeVolumes> Answers { get; } = [];
 
@@ -174,6 +177,11 @@ internal sealed class ClaimWorld : IVolumeAgents
     private void Obey(SwarmTask task)
     {
         var goal = !task.IsWanted() ? TaskState.Shutdown : task.Observed() == TaskState.Assigned && Rejects(task) ? TaskState.Rejected : task.DesiredState;
+        if (goal == TaskState.Running && Completes(task))
+        {
+            goal = TaskState.Complete;
+        }
+
         if (goal > task.Observed() && !TaskFacts.IsDown(View.Find<Node>(task.NodeId)))
         {
             SetState(task, goal);

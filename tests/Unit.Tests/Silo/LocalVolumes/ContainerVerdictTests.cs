@@ -13,6 +13,8 @@ public sealed class ContainerVerdictTests : IAsyncLifetime
     private readonly ClaimWorld _world = new();
     private TaskLabels _labels = null!;
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     public async ValueTask InitializeAsync()
     {
         var spec = ClaimWorld.Spec("db", "data", affinity: VolumeAffinity.Require);
@@ -30,7 +32,7 @@ public sealed class ContainerVerdictTests : IAsyncLifetime
     [Fact]
     public async Task TaskOfARemovedService_IsStoppedOnlyByItsOwnNode_BeforeTheReconcilerHasActed()
     {
-        await _world.Services.RemoveAsync(_labels.ServiceId, default);
+        await _world.Services.RemoveAsync(_labels.ServiceId, Token);
 
         Assert.Equal([Kind.Unwanted, Kind.StoppingElsewhere], KindsFor("a", "b"));
     }
@@ -41,7 +43,7 @@ public sealed class ContainerVerdictTests : IAsyncLifetime
         await _world.SetNodeAsync("a", NodeState.Down);
         Assert.Equal([Kind.Lost], KindsFor("b"));
 
-        await new Nodes(_world.Store, managers: null!, TimeProvider.System).RemoveAsync("a", force: true, default);
+        await new Nodes(_world.Store, managers: null!, TimeProvider.System).RemoveAsync("a", force: true, Token);
         var verdict = ContainerVerdicts.Of(_world.View, "b", _labels);
         Assert.Equal(Kind.Unwanted, verdict.Kind);
         Assert.Equal(90, verdict.StopGracePeriod.Seconds);
@@ -52,7 +54,7 @@ public sealed class ContainerVerdictTests : IAsyncLifetime
     {
         await _world.ChangeNodeAsync("a", node => node.Description.IsEngine = true);
         await _world.SetNodeAsync("a", NodeState.Down);
-        await _world.Services.RemoveAsync(_labels.ServiceId, default);
+        await _world.Services.RemoveAsync(_labels.ServiceId, Token);
 
         Assert.Equal([Kind.StoppingElsewhere], KindsFor("b"));
     }
@@ -76,6 +78,25 @@ public sealed class ContainerVerdictTests : IAsyncLifetime
 
         Assert.Equal(["data"], ContainerVerdicts.Of(_world.View, "a", _labels).Released);
     }
+
+    [Fact]
+    public async Task VolumeThatAnotherServiceHasSharedAllAlong_IsNotReleased()
+    {
+        await _world.DeployAsync(ClaimWorld.Spec("sidecar", "data"));
+        var service = _world.Service("db").Clone();
+        service.Spec.Task.Container.Mounts.Clear();
+        _world.Commit(new StoreTransaction().Update(service));
+
+        Assert.Empty(ContainerVerdicts.Of(_world.View, "a", _labels).Released);
+    }
+
+    [Theory]
+    [InlineData("/srv/data/", "/srv/data")]
+    [InlineData("//srv/./x/../data", "/srv/data")]
+    [InlineData("/..", "/")]
+    [InlineData("data", "data")]
+    public void ReleasedPaths_AreSpelledAsAgentsSpellThem(string source, string expected) =>
+        Assert.Equal(expected, LocalMounts.Normalize(source));
 
     private Kind[] KindsFor(params string[] callers) =>
         [.. callers.Select(caller => ContainerVerdicts.Of(_world.View, caller, _labels).Kind)];

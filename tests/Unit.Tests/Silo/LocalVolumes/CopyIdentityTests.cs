@@ -8,6 +8,8 @@ namespace SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 /// <summary>A claimed volume that has vanished, was recreated or was rolled back is not the data (VOL-11).</summary>
 public sealed class CopyIdentityTests
 {
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     public static TheoryData<string, string> Losses => new()
     {
         { "deleted", "volume data on a is missing" },
@@ -35,14 +37,28 @@ public sealed class CopyIdentityTests
 
     [Theory]
     [MemberData(nameof(Losses))]
-    public async Task Prefer_Starts_AndWarnsOnce(string loss, string problem)
+    public async Task Prefer_Starts_AndWarnsUntilTheCopyIsClaimed(string loss, string problem)
     {
         var world = await GuardWorld.StartAsync(VolumeAffinity.Prefer);
         await LoseAsync(world, loss);
 
         Assert.StartsWith($"a; {problem}", await world.RestartAsync(), StringComparison.Ordinal);
         Assert.StartsWith(problem, LocalVolumeQueries.List(world.View).Single().Note, StringComparison.Ordinal);
+        Assert.StartsWith($"a; {problem}", await world.RestartAsync(), StringComparison.Ordinal);
+
+        await world.OperateAsync(VolumeOperation.Types.Type.Claim, "a");
         Assert.Equal("a", await world.RestartAsync());
+    }
+
+    [Fact]
+    public async Task Prefer_WarnsEveryServiceThatMountsTheVolume()
+    {
+        var world = await GuardWorld.StartAsync(VolumeAffinity.Prefer);
+        await world.Swarm.DeployAsync(ClaimWorld.Spec("sidecar", GuardWorld.Data));
+        await LoseAsync(world, "deleted");
+
+        Assert.Contains("is missing", await world.RestartAsync("sidecar"), StringComparison.Ordinal);
+        Assert.Contains("is missing", await world.RestartAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +82,7 @@ public sealed class CopyIdentityTests
         held.Status.WaitsForVolume = true;
         world.Swarm.Commit(new StoreTransaction().Update(held));
 
-        await world.Swarm.Catalog.ReleaseAsync(new LocalVolumeRequest { Volume = GuardWorld.Data }, default);
+        await world.Swarm.Catalog.ReleaseAsync(new LocalVolumeRequest { Volume = GuardWorld.Data }, Token);
 
         Assert.Equal("a", await world.AdmitAsync());
         Assert.Equal("a=Claimed", world.Swarm.Copies(GuardWorld.Data));
@@ -104,7 +120,7 @@ public sealed class CopyIdentityTests
     public async Task VolumeOfARemovedService_MayBeReplaced()
     {
         var world = await GuardWorld.StartAsync(VolumeAffinity.Require);
-        await world.Swarm.Services.RemoveAsync(world.Swarm.Service("db").Id, default);
+        await world.Swarm.Services.RemoveAsync(world.Swarm.Service("db").Id, Token);
         await world.Swarm.SettleAsync();
         world.Disks["a"] = null;
         await world.ReportAsync("a");
@@ -146,7 +162,7 @@ public sealed class CopyIdentityTests
         var inventory = new VolumeInventory { Local = { GuardWorld.Data }, HasIdentities = true };
         Assert.Equal(
             new LocalVolumeResponse { AwaitsUpgrade = true },
-            await world.Swarm.Catalog.ReportAsync("a", inventory, default));
+            await world.Swarm.Catalog.ReportAsync("a", inventory, Token));
         Assert.Null(world.Disks["a"]);
     }
 
@@ -166,10 +182,10 @@ public sealed class CopyIdentityTests
         var world = await GuardWorld.StartAsync(VolumeAffinity.Prefer);
         var admissions = new VolumeAdmissions(world.Swarm.Store);
         var request = new AdmitTaskRequest { TaskId = world.Swarm.Tasks("db")[0].Id };
-        Assert.NotEmpty((await admissions.AdmitAsync("b", request, default)).WaitReason);
+        Assert.NotEmpty((await admissions.AdmitAsync("b", request, Token)).WaitReason);
 
-        await world.Swarm.Services.RemoveAsync(world.Swarm.Service("db").Id, default);
-        Assert.NotEmpty((await admissions.AdmitAsync("a", request, default)).WaitReason);
+        await world.Swarm.Services.RemoveAsync(world.Swarm.Service("db").Id, Token);
+        Assert.NotEmpty((await admissions.AdmitAsync("a", request, Token)).WaitReason);
     }
 
     // Returns the identity that the right data has.

@@ -19,6 +19,8 @@ public sealed class LostTaskTests
 
     private SwarmTask First => _world.View.Find<SwarmTask>(_id)!;
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData("its replacement waits for the volume")]
     [InlineData("none is due")]
@@ -57,7 +59,7 @@ public sealed class LostTaskTests
         await LoseAsync(spec => spec.Task.Placement.VolumeAffinity = VolumeAffinity.Require);
         var waiting = _world.Tasks("db").Single();
 
-        await _world.Catalog.ReleaseAsync(new LocalVolumeRequest { Volume = "data" }, default);
+        await _world.Catalog.ReleaseAsync(new LocalVolumeRequest { Volume = "data" }, Token);
         await _world.PlaceAsync();
 
         Assert.Equal(TaskState.Shutdown, First.DesiredState);
@@ -122,6 +124,39 @@ public sealed class LostTaskTests
 
         Assert.Equal("a", _world.NodesOf("db"));
         Assert.Empty(_world.View.All<ServiceProgress>().Single().Restarts);
+    }
+
+    [Fact]
+    public async Task NodeThatReturns_CountsItsLostTask_BeforeTheReconcilerHasActed()
+    {
+        var spec = ClaimWorld.Spec("web", "data", replicas: 4, affinity: VolumeAffinity.None);
+        spec.Task.Placement.MaxReplicas = 1;
+        await _world.DeployAsync(spec);
+        await _world.SetNodeAsync("a", NodeState.Down);
+
+        var node = _world.View.Find<Node>("a")!.Clone();
+        node.Status.State = NodeState.Ready;
+        _world.Commit(new StoreTransaction().Update(node));
+        await _world.PlaceAsync();
+        await _world.SettleAsync();
+
+        Assert.Equal("-abc", string.Concat(_world.NodesOf("web").Order()));
+    }
+
+    [Fact]
+    public async Task StartFirstTaskThatExitsWithZero_WhileItsPredecessorRuns_FailsTheUpdate()
+    {
+        var spec = ClaimWorld.Spec("db", "data");
+        spec.Task.Restart = new RestartPolicy { Condition = Condition.OnFailure };
+        spec.Update = new UpdateConfig { Order = UpdateConfig.Types.UpdateOrder.StartFirst };
+        await _world.DeployAsync(spec);
+        _id = _world.Tasks("db").Single().Id;
+        _world.Completes = task => task.Id != _id;
+
+        await _world.UpdateAsync("db", changed => changed.Task.Container.Args.Add("exit"));
+
+        Assert.Equal(UpdateStatus.Types.UpdateState.Paused, _world.Service("db").UpdateStatus.State);
+        Assert.Equal(TaskState.Running, First.Observed());
     }
 
     [Fact]
