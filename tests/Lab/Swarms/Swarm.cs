@@ -63,7 +63,7 @@ public sealed class Swarm
     public async Task<IReadOnlyList<SwarmTask>> RunningAsync(string service) =>
     [
         .. (await TasksAsync(service))
-            .Where(task => task.DesiredState == TaskState.Running && task.Status.State == TaskState.Running),
+            .Where(task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running, Lost: false }),
     ];
 
     public async Task<Host> HostOfAsync(SwarmTask task) =>

@@ -25,9 +25,15 @@ internal sealed class UpdateBudgetChecker : IChecker
         {
             down.Remove(slot);
         }
+        else if (now is { Lost: true } && old is { Lost: false })
+        {
+            Forget(state, service, down);
+        }
         else if (old?.DesiredState <= TaskState.Running && now?.DesiredState > TaskState.Running)
         {
+            // The slot of a lost task was down before, also if its node has just returned.
             var isStopped = old.DesiredState == TaskState.Running && now.DesiredState == TaskState.Shutdown
+                && !old.Lost
                 && now.Status.State == TaskState.Running && IsOutOfDate(state, service, now) && !IsServed(state, now);
             if (isStopped)
             {
@@ -58,7 +64,7 @@ internal sealed class UpdateBudgetChecker : IChecker
     // node that is paused before its new task reaches it has none until it is active, and gets that one at once, like a node that joins.
     private static void Forget(ClusterState state, Service service, Dictionary<(ulong Slot, string NodeId), string> down)
     {
-        var wanted = state.OfService(service.Id).Where(t => t.DesiredState <= TaskState.Running).ToList();
+        var wanted = state.OfService(service.Id).Where(t => t.DesiredState <= TaskState.Running && !t.Lost).ToList();
         foreach (var slot in down.Keys.Where(s => !wanted.Exists(t => s.NodeId.Length > 0 ? t.NodeId == s.NodeId : t.Slot == s.Slot)).ToList())
         {
             down.Remove(slot);

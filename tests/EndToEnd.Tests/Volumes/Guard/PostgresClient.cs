@@ -21,6 +21,7 @@ internal sealed class PostgresClient : IAsyncDisposable
     private readonly ConcurrentQueue<string> _acknowledged = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
+    private string _lastError = "";
 
     public PostgresClient(Host host, string volume)
     {
@@ -37,10 +38,18 @@ internal sealed class PostgresClient : IAsyncDisposable
     public async Task<string[]> ContainersAsync() =>
         (await _host.Engine.DockerAsync("ps", "--quiet", "--filter", $"volume={_volume}")).Lines();
 
-    public Task UntilCommitsAsync()
+    public async Task UntilCommitsAsync()
     {
         var before = Commits;
-        return Wait.UntilAsync("the database commits", () => Commits > before + 20);
+        try
+        {
+            await Wait.UntilAsync("the database commits", () => Commits > before + 20);
+        }
+        catch (LabException)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine($"the client's last error: {_lastError}");
+            throw;
+        }
     }
 
     /// <summary>The acknowledged rows that the running database lacks.</summary>
@@ -71,6 +80,7 @@ internal sealed class PostgresClient : IAsyncDisposable
             {
                 sessions[container] = _host.Command("docker", "exec", container, "sh", "-c", Inserts)
                     .WithStandardOutputPipe(PipeTarget.ToDelegate(Record))
+                    .WithStandardErrorPipe(PipeTarget.ToDelegate(line => _lastError = line))
                     .WithValidation(CommandResultValidation.None)
                     .ExecuteAsync(_stop.Token);
             }

@@ -19,8 +19,8 @@ public sealed class PostgresGuardTests : LabTest
         Scripts = new Dictionary<string, string>
         {
             ["/bin/start-postgres"] = """
-                [ -e "$PGDATA" ] || initdb --auth trust
-                exec postgres -k /tmp
+                [ -e "$PGDATA" ] || initdb --auth trust --no-sync
+                exec postgres -k /tmp -c recovery_init_sync_method=syncfs
                 """,
         },
     };
