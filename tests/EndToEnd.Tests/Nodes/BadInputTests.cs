@@ -88,7 +88,7 @@ public sealed class BadInputTests(SharedSwarms shared)
         await swarm.DoAsync([.. create, "--name", "a", "--replicas", "0"]);
         await RefusedAsync(swarm, "name conflicts with an existing object", [.. create, "--name", "A"]);
         await RefusedAsync(swarm, "no changes detected", "service", "update", "a", "--replicas", "0");
-        await RefusedAsync(swarm, "service b not found", "service", "rm", "b");
+        await RefusedAsync(swarm, "service no-such not found", "service", "rm", "no-such");
         swarm.Contact = "nobody";
         await RefusedAsync(swarm, "cannot connect to the manager's control socket", "node", "ls");
     }
