@@ -23,8 +23,21 @@ internal sealed class LogGuard(string file)
     {
         if (File.Exists(file) && Read().Term is var known && term < known)
         {
-            throw new LogCorruptException(Path.Combine(directory, "state"), 29, $"the term is {term}, but this member has seen term {known}");
+            throw new LogCorruptException(
+                EngineStateFile.PathIn(directory),
+                EngineStateFile.TermOffset,
+                $"the term is {term}, but this member has seen term {known}");
         }
+    }
+
+    /// <summary>
+    /// Writes the note, with no later term than the engine has on disk: after a power cut, a note that is ahead would
+    /// stop this member's start.
+    /// </summary>
+    public void SaveFlushed(long term, long commit, string directory)
+    {
+        var flushed = term == _written.Term ? term : EngineStateFile.ReadFlushedTerm(directory);
+        Save(Math.Min(term, flushed), commit);
     }
 
     /// <summary>Writes the note if it has changed. Never concurrently with itself.</summary>

@@ -40,7 +40,7 @@ internal sealed partial class LogGuardWriter(LogGuard guard, JournaledLog log, R
     {
         try
         {
-            guard.Save(((IPersistentState)log).Term, log.CommittedIndex);
+            guard.SaveFlushed(((IPersistentState)log).Term, log.CommittedIndex, directory);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

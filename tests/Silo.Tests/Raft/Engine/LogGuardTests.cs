@@ -1,5 +1,6 @@
 using SwarmOrleans.Raft.Engine;
 using SwarmOrleans.Store.Log;
+using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Silo.Raft.Engine;
 
@@ -32,5 +33,23 @@ public sealed class LogGuardTests
         guard.Save(3, 17);
         guard.VerifyTerm(3, directory.Path);
         Assert.EndsWith("state", Assert.Throws<LogCorruptException>(() => guard.VerifyTerm(2, directory.Path)).File, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task TermThatIsNotInTheEnginesFile_IsNotNoted()
+    {
+        await using var group = new RaftGroup();
+        var member = await group.AddAsync("a", bootstrap: true);
+        var directory = Path.Combine(member.Directory, "log");
+        (await RaftGroup.CommitAsync(member, "one")).MustBeCommitted();
+        var term = member.Log.EngineTerm;
+        Assert.Equal(term, EngineStateFile.ReadFlushedTerm(directory));
+        await group.RemoveAsync(member);
+
+        var guard = new LogGuard(Path.Combine(member.Directory, "another-guard"));
+        guard.SaveFlushed(term + 1, commit: 1, directory);
+
+        guard.VerifyTerm(term, directory);
+        Assert.Throws<LogCorruptException>(() => guard.VerifyTerm(term - 1, directory));
     }
 }
