@@ -40,9 +40,14 @@ internal static class NetworkCommands
         var isAttachable = new Option<bool>("--attachable") { Description = "allow standalone containers to attach" };
         var isIngress = new Option<bool>("--ingress") { Description = "create the ingress network for the routing mesh" };
         var hasIpv6 = new Option<bool>("--ipv6") { Description = "enable IPv6" };
+        var configFrom = new Option<string?>("--config-from")
+        {
+            Description = "for a node-local driver, the config-only network on each engine that has the settings",
+        };
         var command = new Command("create", "Create a network")
         {
             name, named, driver, addresses, subnets, gateways, ranges, options, labels, isInternal, isAttachable, isIngress, hasIpv6,
+            configFrom,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -62,8 +67,24 @@ internal static class NetworkCommands
                 Ipam = AddressesOf(
                     result.GetValue(addresses), result.GetValue(subnets) ?? [], result.GetValue(ranges) ?? [], result.GetValue(gateways) ?? []),
             };
+            var isNodeLocal = spec.DriverConfig is { Name: not ("overlay" or "") };
+            if (result.GetValue(configFrom) is { } configuration)
+            {
+                spec.Network = isNodeLocal
+                    ? configuration
+                    : throw new CommandException("--config-from: needs a node-local --driver, such as macvlan");
+            }
+
             var request = new CreateNetworkRequest { Spec = spec };
             var created = (await globals.Client(result).CreateNetworkAsync(request, cancellationToken: cancellationToken)).Network;
+            var hasSettings = spec.Ipam is not null || spec.DriverConfig?.Options.Count > 0;
+            if (isNodeLocal && hasSettings)
+            {
+                globals.Error.WriteLine(
+                    $"Warning: nodes ignore the options and addresses of a {spec.DriverConfig!.Name} network; " +
+                    "put them in a config-only network on each engine, and name it with --config-from");
+            }
+
             globals.WriteResult(result, created, created.Id);
         });
         return command;

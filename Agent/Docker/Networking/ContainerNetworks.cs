@@ -71,16 +71,34 @@ internal static class ContainerNetworks
     public static NetworksCreateParameters CopyOf(Network network, Subnet? range)
     {
         var (spec, isOverlay) = (network.Spec, LocalNetwork.IsOverlay(network));
+        if (!isOverlay && spec.Network.Length > 0)
+        {
+            // The engine refuses labels and addresses beside a configuration network.
+            return new NetworksCreateParameters
+            {
+                Name = spec.Annotations.Name,
+                Driver = network.DriverState.Name,
+                Internal = spec.Internal,
+                ConfigFrom = new global::Docker.DotNet.Models.ConfigReference { Network = spec.Network },
+            };
+        }
+
         return new NetworksCreateParameters
         {
             Name = spec.Annotations.Name,
             Driver = isOverlay ? HostNames.Driver : network.DriverState.Name,
             Internal = spec.Internal,
             EnableIPv6 = spec.Ipv6Enabled && !isOverlay,
-            ConfigFrom = spec.Network.Length > 0 && !isOverlay ? new global::Docker.DotNet.Models.ConfigReference { Network = spec.Network } : null,
             IPAM = isOverlay ? new IPAM { Driver = "default", Config = [.. LocalNetwork.Of(network).Gateways.Split(' ').Select(g => PoolOf(g, range))] } : null,
             Labels = new Dictionary<string, string>(spec.Annotations.Labels) { [CarriedNetworks.Label] = network.Id },
         };
+    }
+
+    /// <summary>Whether <see cref="CopyOf"/> has made the engine's network of that name.</summary>
+    public static bool IsCopy(NetworkResponse found, Network network)
+    {
+        var hasItsConfiguration = network.Spec.Network.Length > 0 && found.ConfigFrom?.Network == network.Spec.Network;
+        return hasItsConfiguration || found.Labels?.ContainsKey(CarriedNetworks.Label) == true;
     }
 
     /// <summary>As the engine would create it, but with an MTU that fits the host's link.</summary>

@@ -54,6 +54,7 @@ public sealed class CommandTests : CommandLineTest
         await FailsAsync("network nothing not found", "network", "rm", "nothing");
         await FailsAsync("each must have its --subnet", "network", "create", "--name", "x", "--gateway", "10.1.0.1");
         await FailsAsync("invalid subnet", "network", "create", "--name", "x", "--subnet", "nonsense");
+        await FailsAsync("needs a node-local --driver", "network", "create", "x", "--config-from", "settings");
         Assert.Equal(id, await DoAsync("network", "rm", "net"));
     }
 

@@ -68,6 +68,21 @@ public sealed class EngineNetworksTests
     public void OwnAddress_IsTheFirstOfTheContainersInItsHostsFile(string hosts, string expected) =>
         Assert.Equal(Subnet.TryParseAddress(expected), ContainerNetworks.OwnAddress(hosts, ["10.1.0.5", "10.2.0.5"]));
 
+    [Fact]
+    public void CopyFromAConfigurationNetwork_HasNoLabels_AndIsRecognizedWithout()
+    {
+        var network = Network("office", "macvlan");
+        network.Spec.Network = "settings";
+        network.Spec.Annotations.Labels["team"] = "print";
+
+        var copy = ContainerNetworks.CopyOf(network, range: null);
+
+        Assert.Equal("settings", copy.ConfigFrom?.Network);
+        Assert.True(copy.Labels is not { Count: > 0 });
+        Assert.True(ContainerNetworks.IsCopy(new NetworkResponse { ConfigFrom = copy.ConfigFrom! }, network));
+        Assert.False(ContainerNetworks.IsCopy(new NetworkResponse(), network));
+    }
+
     private static CreateContainerParameters Container(SwarmTask task, int api = 46)
     {
         var container = new CreateContainerParameters { HostConfig = new() };
