@@ -170,7 +170,9 @@ internal sealed class ClaimWorld : IVolumeAgents
             Hostname = id,
             Engine = new EngineDescription { EngineVersion = "28" },
             Resources = new Resources { MemoryBytes = 1 << 30 },
-            Capabilities = { NodeCapabilities.All.Select(c => c.Name) },
+
+            // These agents answer no prefetch, for which an update would wait.
+            Capabilities = { NodeCapabilities.All.Except([NodeCapabilities.ImagePrefetch]).Select(c => c.Name) },
         },
     };
 

@@ -13,16 +13,6 @@ public sealed class SplitVolumeTests
     private readonly ClaimWorld _world = new();
     private readonly RandomIdSource _ids = new(new Random(2));
 
-    // These agents answer no prefetch, for which an update would wait.
-    public SplitVolumeTests()
-    {
-        foreach (var node in _world.View.All<Node>().Select(n => n.Clone()))
-        {
-            node.Description.Capabilities.Remove(NodeCapabilities.ImagePrefetch.Name);
-            _world.Commit(new StoreTransaction().Update(node));
-        }
-    }
-
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Theory]

@@ -30,6 +30,7 @@ public sealed class VolumeAffinityTests
         }
 
         await _world.UpdateAsync("db", s => s.Task.ForceUpdate++);
+        Assert.Contains(_world.Tasks("db"), task => task.Spec.ForceUpdate == 1);
         Assert.Equal((nodes, 0), (_world.NodesOf("db"), _world.Warnings.Count));
 
         await _world.UpdateAsync("db", s => s.Replicated.Replicas = 0);
