@@ -5,7 +5,10 @@ public static class BuiltPrograms
 {
     public static string Swarmd { get; } = Find("Node", "swarmd");
 
-    public static string Swarmctl { get; } = Find("Cli", "swarmctl");
+    /// <summary>TEST_SWARMCTL names another build, such as the package's native one.</summary>
+    public static string Swarmctl { get; } = Environment.GetEnvironmentVariable("TEST_SWARMCTL") is { Length: > 0 } path
+        ? Path.GetFullPath(path)
+        : Find("Cli", "swarmctl");
 
     /// <summary>The tree that they were built from.</summary>
     public static string Repository { get; } = Path.GetFullPath("../../../..", AppContext.BaseDirectory);

@@ -7,12 +7,14 @@ namespace SwarmOrleans.Lab;
 internal static class FailureReport
 {
     private const int LogLines = 25;
+    private const string TaskHistories = "swarmctl service ls -q | xargs -rn 1 swarmctl service ps --all";
 
     public static async Task<string> SaveAsync(TestLab lab, string name)
     {
         var report = new StringBuilder();
         await AppendOutputAsync(report, lab.Swarm.Contact, "swarmctl", "node", "ls");
         await AppendOutputAsync(report, lab.Swarm.Contact, "swarmctl", "task", "ls");
+        await AppendOutputAsync(report, lab.Swarm.Contact, "sh", "-c", TaskHistories);
         foreach (var host in lab.Hosts.Where(host => host.IsOn))
         {
             host.Swarmd.CopyHelperLogs();

@@ -23,6 +23,12 @@ public sealed record LabOptions
     /// <summary>Without engines, tasks are processes.</summary>
     public bool Engines { get; init; } = true;
 
+    /// <summary>
+    /// For scripts that start their own programs: hosts share this machine's process ids, there is no DNS server, and
+    /// <c>ip netns</c> knows the networks as swarm-lab-NAME-NUMBER and swarm-lab-NAME-switch.
+    /// </summary>
+    public bool IsBare { get; init; }
+
     /// <summary>Starts an engine on the client too, for builds.</summary>
     public bool ClientEngine { get; init; }
 

@@ -27,7 +27,7 @@ public sealed class TestLab : IAsyncDisposable
         }
 
         System.IO.Directory.CreateDirectory(Directory);
-        _watchdog = new Watchdog(Directory);
+        _watchdog = Watchdog.ForHosts(Directory);
         if (Path.Exists(LogDirectory))
         {
             System.IO.Directory.Delete(LogDirectory, recursive: true);
@@ -122,8 +122,12 @@ public sealed class TestLab : IAsyncDisposable
         await File.WriteAllTextAsync(Path.Combine(Directory, "owner"), owner);
         await Network.StartAsync();
         await Task.WhenAll(Hosts.Append(Client).Select(host => host.BootAsync()));
-        await Dns.StartAsync();
+        if (Options.IsBare)
+        {
+            return;
+        }
 
+        await Dns.StartAsync();
         var withEngine = Options.Engines ? Hosts.ToList() : [];
         if (Options.ClientEngine)
         {

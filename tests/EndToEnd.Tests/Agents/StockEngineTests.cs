@@ -1,48 +1,90 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>Stock Docker engines as workers: what their agents insist on, what they cannot be, and how they come back.</summary>
-public sealed class StockEngineTests
+/// <summary>A stock Docker engine as a worker: what it insists on, what it cannot be, and how it comes back.</summary>
+public sealed class StockEngineTests : LabTest
 {
-    private const string Image = "busybox:1";
+    private string _nodeId = "";
+
+    private Host Manager => Hosts[0];
+
+    private Host Worker => Hosts[1];
 
     [Fact]
-    public async Task Engine_IsAWorkerOnly_RunsTasksWithFiles_AndIsWaitedForByARootRotation()
+    public async Task Engine_IsAWorkerOnly_RunsTasksWithFiles_AndSurvivesRestartsAndARootRotation()
     {
-        DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
-        await using var network = await NetworkSwitch.CreateAsync(hosts: 1);
-        await using var engine = await DockerDaemon.StartAsync(network.NameOf(0));
-        await engine.ImportAsync(Image);
-        await using var swarm = new TestSwarm { Network = network.NameOf(0) };
-        var address = await swarm.StartFirstAsync("m1", $"{NetworkSwitch.AddressOf(0)}:4242");
-        var tokens = await swarm.TokensAsync();
+        await StartAsync(new LabOptions { Hosts = 2, Managers = 0, Engines = false });
+        await Manager.Swarmd.StartAsync();
+        await Worker.Engine.StartAsync();
+        await Lab.ImportAsync(Lab.Options.Images[0]);
+        await Swarm.UntilReadyAsync(Manager);
 
-        // It may not be a manager, by token or by promotion, and leaves nothing behind.
-        var refused = await engine.TryAsync(DockerDaemon.Clients[^1], "swarm", "join", "--token", tokens.Manager, address);
-        Assert.Contains("join it with the worker token", refused.StandardError, StringComparison.Ordinal);
-        Assert.Single((await swarm.DoAsync("node", "ls", "--quiet")).Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        var id = await engine.JoinAsync(address, tokens.Worker);
-        Assert.Contains("is a Docker engine", (await swarm.TryAsync("node", "promote", id)).StandardError, StringComparison.Ordinal);
+        await JoinsAsAWorkerOnlyAsync();
+        await RunsATaskWithFilesAsync();
+        await SurvivesTheManagersRestartAsync();
+        await IsWaitedForByARootRotationAsync();
 
-        await swarm.TryWithInputAsync("hidden", "secret", "create", "key");
-        await swarm.TryWithInputAsync("shown", "config", "create", "settings");
-        await swarm.DoAsync("network", "create", "--name", "shop", "--subnet", "10.77.0.0/24");
-        await swarm.DoAsync("service", "create", "--name", "web", "--image", Image, "--network", "shop", "--secret", "key", "--config", "settings:/settings");
-        await swarm.UntilAsync("a task with files", async () => (await swarm.RunningAsync("web")).Count == 1);
-        var container = (await engine.DoAsync("ps", "-q")).Trim();
-        Assert.Equal("hiddenshown", await engine.DoAsync("exec", container, "/bin/busybox", "cat", "/run/secrets/key", "/settings"));
+        await Swarm.CtlAsync("service", "rm", "web");
+        await Wait.UntilAsync("no container is left", async () => (await Worker.Engine.ContainersAsync()).Length == 0);
+    }
 
-        await engine.StopAsync();
-        await swarm.UntilAsync("its node is DOWN", async () => (await swarm.RunAsync("node", "ls")).Contains(" DOWN ", StringComparison.Ordinal));
-        await swarm.DoAsync("cluster", "update", "default", "--rotate-ca");
-        Assert.Contains($"({id}), which is DOWN", await swarm.DoAsync("cluster", "inspect", "default"), StringComparison.Ordinal);
-        await engine.StartAgainAsync();
+    // It may not be a manager, by token or by promotion, and leaves nothing behind.
+    private async Task JoinsAsAWorkerOnlyAsync()
+    {
+        var tokens = await Swarm.TokensAsync();
+        var join = $"docker swarm join --token {tokens.Manager} {Manager.Swarmd.Address}";
+        Assert.Contains("join it with the worker token", await Worker.ShellFailsAsync(join, 1));
+        Assert.Single(await Swarm.NodesAsync());
+        _nodeId = await Worker.Engine.JoinAsync(Manager, tokens.Worker);
+        await Swarm.UntilReadyAsync(Worker);
+        Assert.Contains("is a Docker engine", await Manager.ShellFailsAsync($"swarmctl node promote {_nodeId}"));
+    }
 
-        // Its agent asks at once. Later tries are up to eight seconds apart: a node that needs them would be DOWN for longer than in a swarm of engines.
-        await swarm.UntilAsync("its node is READY again", async () => !(await swarm.RunAsync("node", "ls")).Contains(" DOWN ", StringComparison.Ordinal), seconds: 20);
-        await swarm.UntilAsync("one root", async () => !(await swarm.DoAsync("cluster", "inspect", "default")).Contains("rotation in progress", StringComparison.Ordinal));
-        await swarm.UntilAsync("a task on the network again", async () => (await swarm.RunningAsync("web")).Count == 1);
-        Assert.DoesNotContain("REJECTED", await swarm.DoAsync("service", "ps", "-a", "web"), StringComparison.Ordinal);
+    private async Task RunsATaskWithFilesAsync()
+    {
+        await Manager.ShellAsync("printf hidden | swarmctl secret create key");
+        await Manager.ShellAsync("printf shown | swarmctl config create settings");
+        await Manager.ShellAsync("swarmctl network create --name shop --subnet 10.77.0.0/24");
+        await Manager.ShellAsync(
+            "swarmctl service create --name web --network shop --secret key --config settings:/settings " +
+            "tiny sh -c 'echo hello; exec serve'");
+        var task = (await Swarm.UntilRunningAsync("web")).Single();
+        Assert.Equal("hiddenshown", await Worker.InsideAsync("web", "cat /run/secrets/key /settings"));
+        await Manager.UntilPrintsAsync("swarmctl service logs web", "❯ hello\n$");
+        Assert.Equal($"web.1.{task.Id}\n", await Worker.Engine.DockerAsync("ps", "--format", "{{.Names}}"));
+    }
+
+    private async Task SurvivesTheManagersRestartAsync()
+    {
+        var before = (await Swarm.RunningAsync("web")).Single();
+        await Manager.Swarmd.Process.KillAsync();
+        await Manager.Swarmd.StartAsync();
+        await Swarm.LeaderAsync();
+        await Manager.ShellAsync("swarmctl service update web --replicas 2");
+        Assert.Contains(await Swarm.UntilRunningAsync("web", 2), task => task.Id == before.Id);
+    }
+
+    private async Task IsWaitedForByARootRotationAsync()
+    {
+        await Worker.Engine.Process.StopAsync();
+        await Swarm.UntilNodeAsync(Worker, NodeStatus.Types.State.Down);
+        await Swarm.CtlAsync("cluster", "update", "default", "--rotate-ca");
+        Assert.Contains($"({_nodeId}), which is DOWN", await Swarm.CtlAsync("cluster", "inspect", "default"));
+        await Worker.Engine.StartAsync();
+
+        // Its agent asks at once. Later tries are up to eight seconds apart: a node that needs them would be DOWN for
+        // longer than in a swarm of engines.
+        await Wait.UntilAsync(
+            "its node is READY again",
+            async () => (await Swarm.NodeAsync(Worker)).Status.State == NodeStatus.Types.State.Ready,
+            seconds: 20);
+        await Wait.UntilAsync(
+            "there is one root",
+            async () => !(await Swarm.CtlAsync("cluster", "inspect", "default")).Contains("rotation in progress"));
+        await Swarm.UntilRunningAsync("web", 2);
+        Assert.DoesNotContain("REJECTED", await Swarm.CtlAsync("service", "ps", "-a", "web"));
     }
 }

@@ -9,7 +9,6 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// CAMPAIGN_MINUTES says for how long new ones begin.
 /// </summary>
 [Collection(typeof(Exclusive))]
-[Trait("Tier", "Extended")]
 public sealed class ApplicationCampaignTests : LabTest
 {
     private const int DefaultSeed = 1;

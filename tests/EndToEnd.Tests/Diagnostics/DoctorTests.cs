@@ -1,77 +1,72 @@
 using System.Formats.Tar;
-using System.Globalization;
 using System.IO.Compression;
-using CliWrap.Buffered;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-[Collection(typeof(Exclusive))]
-public sealed class DoctorTests
+public sealed class DoctorTests : LabTest
 {
+    private Host Leader => Hosts[0];
+
+    private Host Follower => Hosts[1];
+
+    private Host Worker => Hosts[2];
+
     [Fact]
     public async Task Doctor_FindsAnotherMtu_ASlowDisk_AndAClosedPort()
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root makes network namespaces");
-        await using var network = await NetworkSwitch.CreateAsync(3);
-        await using var swarm = new TestSwarm { Network = network.NameOf(0), ArgumentsOf = _ => ["--election-timeout", "3000"] };
-        var first = await swarm.StartFirstAsync("m1", $"{NetworkSwitch.AddressOf(0)}:4242");
-        var (worker, token) = await swarm.TokensAsync();
-        swarm.Network = network.NameOf(1);
-        swarm.Join("m2", first, token, $"{NetworkSwitch.AddressOf(1)}:4242");
-        swarm.Network = network.NameOf(2);
-        swarm.Join("w1", first, worker, $"{NetworkSwitch.AddressOf(2)}:4242");
-        await swarm.UntilAsync("all nodes", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " READY ") == 3);
-
-        var archive = await SupportAsync(swarm);
-        Assert.Contains("m2", archive["cluster-status.txt"], StringComparison.Ordinal);
-        Assert.Contains("web", archive["service-ls.txt"], StringComparison.Ordinal);
-        Assert.Contains("Certificate expiry", archive["doctor.txt"], StringComparison.Ordinal);
+        await StartAsync(
+            new LabOptions { Managers = 2, Engines = false, SwarmdFlags = ["--election-timeout", "5000"] },
+            "pgrep",
+            "strace");
+        var archive = await SupportAsync();
+        Assert.Contains("h1", archive["cluster-status.txt"]);
+        Assert.Contains("web", archive["service-ls.txt"]);
+        Assert.Contains("Certificate expiry", archive["doctor.txt"]);
         Assert.All(archive, file => Assert.DoesNotMatch("hunter2|SWMTKN|PRIVATE", file.Value));
 
         // Times depend on this machine; nothing else does.
-        var healthy = await swarm.TryAsync("doctor");
-        Assert.DoesNotContain("MTU 1", healthy.StandardOutput, StringComparison.Ordinal);
+        var healthy = await Swarm.TryCtlAsync("doctor");
+        Assert.DoesNotContain("MTU 1", healthy.StandardOutput);
         Assert.DoesNotMatch("unreachable from|cannot reach", healthy.StandardOutput);
 
-        await NetworkNamespace.IpAsync($"-n {network.NameOf(1)} link set eth0 mtu 1400");
-        using var slowness = NodeProcess.Start(
-            "strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fsync", "-e", "inject=fsync:delay_exit=400000", "-p", IdOf(swarm["m2"]), "-p", IdOf(swarm["w1"]));
-        var sick = await UntilFoundAsync(swarm, "m2: slow disk: fsync takes", "w1: slow disk: fsync takes");
-        slowness.Signal(2);
-        await slowness.WaitAsync(TimeSpan.FromSeconds(10));
-        Assert.Equal(1, sick.ExitCode);
-        Assert.Contains("m2: network interface has MTU 1400, but m1 has 1500", sick.StandardOutput, StringComparison.Ordinal);
+        await Follower.ShellAsync("ip link set eth0 mtu 1400");
+        var tracers = await Task.WhenAll(SlowDownAsync(Follower), SlowDownAsync(Worker));
+        await UntilFoundAsync(
+            "h1: slow disk: fsync takes",
+            "h2: slow disk: fsync takes",
+            "h1: network interface has MTU 1400, but h0 has 1500");
+        await Task.WhenAll(tracers.Select(tracer => tracer.StopAsync()));
 
-        await NetworkNamespace.IpAsync($"-n {network.NameOf(2)} route add blackhole {NetworkSwitch.AddressOf(1)}/32");
-        await UntilFoundAsync(swarm, "w1: cannot reach manager m2 at");
-        await NetworkNamespace.IpAsync($"-n {network.NameOf(0)} route add blackhole {NetworkSwitch.AddressOf(1)}/32");
-        await UntilFoundAsync(swarm, "m2: unreachable from m1 at");
+        await Worker.ShellAsync($"ip route add blackhole {Follower.Address}/32");
+        await UntilFoundAsync("h2: cannot reach manager h1 at");
+        await Leader.ShellAsync($"ip route add blackhole {Follower.Address}/32");
+        await UntilFoundAsync("h1: unreachable from h0 at");
     }
 
-    private static string IdOf(NodeProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
+    private static Task<HostProcess> SlowDownAsync(Host host) => host.StartAsync(
+        "strace",
+        "bash",
+        "-c",
+        "exec strace -f -qq -o /dev/null -e trace=fsync -e inject=fsync:delay_exit=400000 -p $(pgrep -ox swarmd)");
 
-    private static async Task<BufferedCommandResult> UntilFoundAsync(TestSwarm swarm, params string[] findings)
+    private Task UntilFoundAsync(params string[] findings) => Wait.UntilAsync(string.Join(", ", findings), async () =>
     {
-        BufferedCommandResult? found = null;
-        await swarm.UntilAsync(string.Join(", ", findings), async () =>
-        {
-            found = await swarm.TryAsync("doctor");
-            return findings.All(f => found.StandardOutput.Contains(f, StringComparison.Ordinal));
-        });
-        return found!;
-    }
+        var result = await Swarm.TryCtlAsync("doctor");
+        return result.ExitCode == 1 && findings.All(result.StandardOutput.Contains);
+    });
 
     // The files of the archive that users send to others, with a service that knows a password in three ways.
-    private static async Task<Dictionary<string, string>> SupportAsync(TestSwarm swarm)
+    private async Task<Dictionary<string, string>> SupportAsync()
     {
-        await swarm.TryWithInputAsync("hunter2", "secret", "create", "password");
-        await swarm.DoAsync(
-            "service", "create", "--name", "web", "--image", "none", "--env", "PASSWORD=hunter2", "--secret", "password", "--command", "sleep", "--args", "1000",
-            "--label", "password=hunter2");
-        var path = Path.Combine(swarm.DirectoryOf("m1"), "support.tar.gz");
-        await swarm.DoAsync("support", path);
-        await using var archive = new TarReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
+        await Leader.ShellAsync("printf hunter2 | swarmctl secret create password");
+        await Leader.ShellAsync(
+            "swarmctl service create --name web --env PASSWORD=hunter2 --secret password --label password=hunter2 " +
+            "--image none --command sleep --args 1000");
+        await Swarm.CtlAsync("support", "support.tar.gz");
+        var file = File.OpenRead(Leader.PathOf("support.tar.gz"));
+        await using var archive = new TarReader(new GZipStream(file, CompressionMode.Decompress));
         var files = new Dictionary<string, string>();
         while (await archive.GetNextEntryAsync(copyData: true) is { } entry)
         {

@@ -15,7 +15,7 @@ public sealed class DockerCliTests
         var (_, manager) = await swarm.TokensAsync();
         var socket = Path.Combine(swarm.DirectoryOf("m2"), "docker.sock");
         swarm.Join("m2", first, manager);
-        await swarm.UntilAsync("two nodes", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " READY ") == 2);
+        await swarm.UntilReadyAsync(2);
         await swarm.KillAsync("m2");
         swarm.Restart("m2", "--listen-docker-api", $"unix://{socket}");
         await swarm.UntilAsync("m2 answers docker", async () => (await TryAsync(socket, "node", "ls")).StandardOutput.Split("Ready").Length == 3);

@@ -1,62 +1,43 @@
+using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>Tasks that mount <c>docker.sock</c>, and the node's other Docker API sockets.</summary>
-public sealed class DockerSocketTests
+public sealed class DockerSocketTests : LabTest
 {
-    private const string Image = "busybox:1";
+    private const string Listener = "/run/api.sock";
+    private const string WorkersAnswer = "Worker nodes can't be used";
 
     [Fact]
     public async Task MountedSocket_ServesTheApiOfTheNodesRole_AlsoAfterARestart()
     {
-        DockerDaemon.RequireDocker();
-        Assert.SkipUnless(File.Exists("/usr/bin/curl"), "curl is not installed");
-        await using var docker = await DockerDaemon.StartAsync();
-        await docker.ImportAsync(Image);
-        await using var swarm = new TestSwarm("docker", docker.Socket);
-        await swarm.StartAsync(managers: 1, workers: 1);
-        var onManager = await StartAsync("proxy", "m1", "/var/run/docker.sock");
-        var onWorker = await StartAsync("monitor", "w1", "/run/docker.sock");
+        var image = LabImage.Tiny with { Programs = ["busybox", "curl"] };
+        await StartAsync(new LabOptions { Hosts = 2, Images = [image], SwarmdFlags = ["--election-timeout", "3000"] });
+        var manager = Hosts[0];
+        var worker = Hosts[1];
+        await MountAsync(manager, "proxy", "/var/run/docker.sock");
+        var monitor = await MountAsync(worker, "monitor", "/run/docker.sock");
 
-        await ExpectAsync(onManager, "/services", "\"monitor\"");
-        await ExpectAsync(onWorker, "/containers/json", onWorker);
-        await ExpectAsync(onWorker, "/services", "Worker nodes can't be used");
-        await swarm.DoAsync("node", "promote", "w1");
-        await ExpectAsync(onWorker, "/services", "\"proxy\"");
-        await swarm.UntilAsync("demoted", async () => (await swarm.TryAsync("node", "demote", "w1")).ExitCode == 0);
-        await ExpectAsync(onWorker, "/services", "Worker nodes can't be used");
+        await ExpectAsync(manager, "proxy", "/services", "\"monitor\"");
+        await ExpectAsync(worker, "monitor", "/containers/json", monitor);
+        await ExpectAsync(worker, "monitor", "/services", WorkersAnswer);
+        await Swarm.CtlAsync("node", "promote", "h1");
+        await ExpectAsync(worker, "monitor", "/services", "\"proxy\"");
+        await Wait.UntilAsync("h1 is demoted", async () => (await Swarm.TryCtlAsync("node", "demote", "h1")).IsSuccess);
+        await ExpectAsync(worker, "monitor", "/services", WorkersAnswer);
 
-        var listener = Path.Combine(swarm.DirectoryOf("m1"), "api.sock");
-        await swarm.KillAsync("m1");
-        swarm.Restart("m1", "--listen-docker-api", listener);
-        await ExpectAsync(onManager, "/services", "\"monitor\"");
-        var onListener = await StartAsync("explicit", "m1", listener);
+        await manager.Swarmd.Process.KillAsync();
+        manager.Swarmd.Flags.AddRange(["--listen-docker-api", Listener]);
+        await manager.Swarmd.StartAsync();
+        await ExpectAsync(manager, "proxy", "/services", "\"monitor\"");
+        await MountAsync(manager, "explicit", Listener);
 
-        await swarm["m1"].StopAsync();
-        swarm.Restart("m1");
-        await ExpectAsync(onManager, "/services", "\"explicit\"");
-        await ExpectAsync(onListener, "/services", "\"explicit\"");
-        Assert.Equal(1, TestSwarm.Count(await docker.DoAsync("exec", onManager, "/bin/busybox", "cat", "/proc/self/mountinfo"), " /var/run/docker.sock ro,"));
-
-        // The container borrows this machine's curl.
-        async Task<string> StartAsync(string name, string node, string source)
-        {
-            await swarm.DoAsync(
-            [
-                "service", "create", "--name", name, "--image", Image, "--constraint", $"node.hostname=={node}", "--read-only",
-                "--mount", $"type=bind,src={source},dst=/var/run/docker.sock,ro",
-                .. ((string[])["/usr", "/lib", "/lib64"]).Where(Directory.Exists).SelectMany(d => (string[])["--mount", $"type=bind,src={d},dst={d},ro"]),
-            ]);
-            await swarm.UntilAsync($"{name} is running", async () => (await swarm.RunningAsync(name)).Count == 1);
-            var container = (await docker.DoAsync("ps", "-q", "--filter", $"name={name}")).Trim();
-            Assert.DoesNotContain("run/docker.sock", await docker.DoAsync("inspect", "--format", "{{range .Mounts}}{{.Source}} {{end}}", container), StringComparison.Ordinal);
-            return container;
-        }
-
-        Task ExpectAsync(string container, string path, string text) => swarm.UntilAsync($"{path} contains {text}", async () =>
-            (await docker.TryAsync(DockerDaemon.Clients[0], "exec", container, "/usr/bin/curl", "-s", "-m", "10", "--unix-socket", "/var/run/docker.sock", $"http://docker{path}"))
-            .StandardOutput.Contains(text, StringComparison.Ordinal));
+        await manager.Swarmd.RestartAsync();
+        await ExpectAsync(manager, "proxy", "/services", "\"explicit\"");
+        await ExpectAsync(manager, "explicit", "/services", "\"explicit\"");
+        Assert.Equal("1\n", await manager.InsideAsync("proxy", "grep -c 'run/docker.sock ro,' /proc/self/mountinfo"));
     }
 
     [Theory]
@@ -77,5 +58,25 @@ public sealed class DockerSocketTests
         }
 
         Directory.Delete(directory, recursive: true);
+    }
+
+    private static Task ExpectAsync(Host host, string service, string path, string text)
+    {
+        var request = $"curl -s -m 10 --unix-socket /var/run/docker.sock http://docker{path}";
+        return Wait.UntilAsync(
+            $"{path} contains {text}", async () => (await host.InsideAsync(service, request)).Contains(text));
+    }
+
+    /// <summary>Starts a task that mounts a socket, and returns its container.</summary>
+    private async Task<string> MountAsync(Host host, string service, string source)
+    {
+        await Swarm.CtlAsync(
+            "service", "create", "--name", service, "--constraint", $"node.hostname=={host}", "--read-only",
+            "--mount", $"type=bind,src={source},dst=/var/run/docker.sock,ro", "tiny");
+        await Swarm.UntilRunningAsync(service);
+        var container = (await host.Engine.ContainersAsync(service)).Single();
+        var sources = await host.Engine.InspectAsync(container, "{{range .Mounts}}{{.Source}} {{end}}");
+        Assert.DoesNotContain("run/docker.sock", sources);
+        return container;
     }
 }

@@ -1,41 +1,33 @@
+using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Swarms;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>One socket for the swarm and for the containers of one machine.</summary>
-public sealed class LocalEngineTests
+public sealed class LocalEngineTests : StandbyLabTest
 {
-    private const string Image = "busybox:1";
-
     [Fact]
     public async Task Containers_AreUsedThroughTheSwarmsSocket_StreamsIncluded()
     {
-        DockerDaemon.RequireDocker();
-        await using var docker = await DockerDaemon.StartAsync();
-        await docker.ImportAsync(Image);
-        await using var node = await StandbyNode.StartAsync("first", "--docker-socket", docker.Socket);
-        foreach (var client in DockerDaemon.Clients)
+        // It reads until the client has no more to say, and then answers.
+        const string Repeat = "sh -c 'read x; read end; echo $x'";
+        const string Listen = "sh -c 'echo begun; read x; echo got $x; sleep 1000'";
+        await StartAsync();
+        foreach (var client in Engine.Clients)
         {
-            // Each reads until the client has no more to say, and then answers.
-            Assert.Equal("one", await SayAsync(client, "one", "run", "-i", "--rm", "--network", "none", Image, "sh", "-c", "read x; read end; echo $x"));
-            await SayAsync(client, "", "run", "-d", "--name", "box", "--network", "none", Image, "sh", "-c", "echo begun; read x; echo got $x; sleep 1000");
-            Assert.Equal("two", await SayAsync(client, "two", "exec", "-i", "box", "sh", "-c", "read x; read end; echo $x"));
-            Assert.Equal("begun\ngot", (await SayAsync(client, "", "logs", "box")).Trim());
-            await SayAsync(client, "", "rm", "-f", "box");
+            var docker = $"{client} --host {Swarmd.DockerApi}";
+            Assert.Equal("one\n", await Node.ShellAsync($"echo one | {docker} run -i --rm --net none tiny {Repeat}"));
+            await Node.ShellAsync($"{docker} run -d --name box --network none tiny {Listen}");
+            Assert.Equal("two\n", await Node.ShellAsync($"echo two | {docker} exec -i box {Repeat}"));
+            Assert.Equal("begun\ngot\n", await Node.ShellAsync($"{docker} logs box"));
+            await Node.ShellAsync($"{docker} rm -f box");
         }
 
-        await docker.StopAsync();
-        Assert.Contains("cannot connect to the Docker engine", (await node.TryAsync("ps")).StandardError, StringComparison.Ordinal);
-        var address = TestSwarm.FreeAddress();
-        await node.DoAsync("swarm", "init", "--listen-addr", address, "--advertise-addr", address);
-        await docker.StartAgainAsync();
-        await node.DoAsync("ps");
-
-        async Task<string> SayAsync(string client, string input, params string[] arguments)
-        {
-            var result = await node.RunAsync(client, input.Length > 0 ? input + "\n" : "", [], arguments);
-            Assert.True(result.ExitCode == 0, $"{client} {string.Join(' ', arguments)}: {result.StandardError}");
-            return result.StandardOutput.Trim();
-        }
+        await Node.Engine.Process.StopAsync();
+        Assert.Contains("cannot connect to the Docker engine", await DockerFailsAsync("ps"));
+        await InitAsync();
+        await Node.Engine.StartAsync();
+        await DockerAsync("ps");
     }
 }

@@ -1,6 +1,6 @@
 using CliWrap;
 using CliWrap.Buffered;
-using SwarmOrleans.Tests.EndToEnd.Harness;
+using SwarmOrleans.Lab.Engines;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
@@ -10,10 +10,10 @@ public sealed class RecordingTests
     [Fact]
     public async Task MakingAndJoiningASwarm_IsAsWithAnEngine()
     {
-        DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
-        ImageRegistry.Require();
+        var missing = new LabOptions().FindMissing(Registry.Program);
+        Assert.SkipWhen(missing is not null, missing ?? "");
         var result = await Cli.Wrap(BuiltPrograms.Find("Recordings", "recordings"))
-            .WithArguments(["run", "--client", DockerDaemon.Clients[0], "--until", "node-ls-filter"])
+            .WithArguments(["run", "--client", Engine.Clients[0], "--until", "node-ls-filter"])
             .WithValidation(CommandResultValidation.None)
             .ExecuteBufferedAsync(TestContext.Current.CancellationToken);
         Assert.True(result.ExitCode == 0, result.StandardOutput + result.StandardError);

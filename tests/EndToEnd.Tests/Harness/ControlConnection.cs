@@ -19,6 +19,8 @@ internal sealed class ControlConnection : IDisposable
         HttpHandler = UnixSocketHandler.To(socketPath),
     }));
 
+    public async Task<int> TasksAsync() => (await Client.ListTasksAsync(new ListTasksRequest())).Tasks.Count;
+
     public async Task<int> ConfigsAsync() => (await Client.ListConfigsAsync(new ListConfigsRequest())).Configs.Count;
 
     /// <summary>Creates a config of 300 bytes.</summary>

@@ -1,3 +1,5 @@
+using SwarmOrleans.Lab.Hosts;
+
 namespace SwarmOrleans.Tests.EndToEnd.Harness;
 
 /// <summary>
@@ -11,6 +13,17 @@ public abstract class SharedLabTest(SharedLab shared) : LabTest
 
     /// <summary>Runs swarmctl on the client. It must succeed.</summary>
     protected Task<string> CtlAsync(string line) => Client.ShellAsync($"swarmctl {line}");
+
+    /// <summary>Creates a service on one host, and returns the id of its container once that runs.</summary>
+    /// <param name="host">Where it runs.</param>
+    /// <param name="name">The service's name.</param>
+    /// <param name="arguments">More flags, the image, and the command.</param>
+    protected async Task<string> RunOnAsync(Host host, string name, string arguments)
+    {
+        await CtlAsync($"service create --name {name} --constraint node.hostname=={host} {arguments}");
+        await Swarm.UntilRunningAsync(name);
+        return (await host.Engine.ContainersAsync(name)).Single();
+    }
 
     /// <summary>The ids of a service's running tasks, in order.</summary>
     protected async Task<string[]> TaskIdsAsync(string service) =>

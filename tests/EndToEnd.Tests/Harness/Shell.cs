@@ -40,6 +40,28 @@ internal static class Shell
         return await host.Engine.DockerAsync("exec", containers[0], "sh", "-c", line);
     }
 
+    /// <summary>The addresses of a name, in order, as the host's container of a service resolves it.</summary>
+    public static async Task<string[]> LookUpAsync(this Host host, string service, string name)
+    {
+        var lookUp = $"nslookup -type=a {name} | sed -n '/^Name:/,$s/^Address: //p'";
+        return [.. (await host.InsideAsync(service, lookUp)).Lines().Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Waits until the host's container of a service resolves a name to exactly these addresses.</summary>
+    public static Task UntilResolvesAsync(this Host host, string service, string name, params string[] addresses) =>
+        Wait.UntilAsync(
+            $"{service} on {host} resolves {name} to {string.Join(' ', addresses)}",
+            async () => (await host.LookUpAsync(service, name)).SequenceEqual(addresses.Order(StringComparer.Ordinal)));
+
+    /// <summary>Waits until the host's container of a service reaches a task of the image tiny.</summary>
+    public static Task UntilTaskReachesAsync(this Host host, string service, string target) => Wait.UntilAsync(
+        $"{service} on {host} reaches {target}",
+        async () => await host.InsideAsync(service, $"timeout 2 wget -qO- http://{target}/cgi-bin/who") != "");
+
+    /// <summary>The address of a container in one of its networks.</summary>
+    public static Task<string> AddressOfAsync(this Host host, string container, string network) =>
+        host.Engine.InspectAsync(container, $$$"""{{(index .NetworkSettings.Networks "{{{network}}}").IPAddress}}""");
+
     private static Task<BufferedCommandResult> TryAsync(Host host, string line) =>
         host.TryAsync("bash", "-eo", "pipefail", "-c", $"exec 2>&1; {line}");
 

@@ -1,76 +1,89 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>What images bring along: their health checks, and new content under an old tag.</summary>
-public sealed class ImageTests(SharedSwarms shared)
+public sealed class ImageTests(SharedLab shared) : SharedLabTest(shared)
 {
+    private const string Image = $"{Registry.Address}/web:1";
+
+    private Host Worker => Hosts[2];
+
     [Fact]
     public async Task HealthCheckOfTheImage_Counts_AndAContainerThatBecomesUnhealthyIsReplaced()
     {
-        var (swarm, docker) = await shared.WithDockerAsync();
-        await MakeAsync(docker, "checked:1", "HEALTHCHECK --interval=1s --retries=1 CMD test ! -e /ill");
-        await swarm.DoAsync("service", "create", "--name", "checked", "--image", "checked:1");
-        await swarm.UntilAsync("healthy and running", async () => (await swarm.RunningAsync("checked")).Count == 1);
-        var task = (await swarm.RunningAsync("checked"))[0].Id;
-        Assert.Equal("healthy", (await docker.DoAsync("inspect", "--format", "{{.State.Health.Status}}", $"checked.1.{task}")).Trim());
-        await docker.DoAsync("exec", $"checked.1.{task}", "/bin/sh", "-c", "echo > /ill");
-        await swarm.UntilAsync("replaced", async () => (await swarm.RunningAsync("checked")) is [var next] && next.Id != task);
-        Assert.Contains("unhealthy container", await swarm.DoAsync("service", "ps", "-a", "checked"), StringComparison.Ordinal);
+        await StartAsync();
+        await MakeAsync("checked:1", "HEALTHCHECK --interval=1s --retries=1 CMD test ! -e /ill");
+        var container = await RunOnAsync(Worker, "checked", "--restart-delay 1s checked:1");
+        var before = await TaskIdsAsync("checked");
+        Assert.Equal("healthy", await Worker.Engine.InspectAsync(container, "{{.State.Health.Status}}"));
+
+        await Worker.InsideAsync("checked", "touch /ill");
+
+        await UntilReplacedAsync("checked", before);
+        Assert.Contains("unhealthy container", await CtlAsync("service ps -a checked"));
     }
 
     [Fact]
     public async Task Tag_IsLookedUpAtEachStart_WithTheServicesCredentials_AndServesFromTheNodeWithoutItsRegistry()
     {
-        var (swarm, docker) = await shared.WithDockerAsync();
-        ImageRegistry.Require();
-        await using var registry = await ImageRegistry.StartAsync();
-        var image = $"{registry.Address}/web:1";
-        await PublishAsync("old");
+        await StartAsync(Registry.Program);
+        await using var registry = await Registry.StartAsync(Worker);
+        await PublishAsync(registry, "old");
 
-        await swarm.DoAsync("service", "create", "--name", "stranger", "--image", image, "--restart-condition", "none");
-        await swarm.UntilAsync("rejected", async () => (await swarm.RunAsync("service", "ps", "-a", "stranger")).Contains("no basic auth credentials", StringComparison.Ordinal));
-        using var connection = ControlConnection.Open(swarm.SocketOf("m1"));
+        await CtlAsync($"service create --name guest --constraint node.hostname==h2 --restart-condition none {Image}");
+        await Client.UntilPrintsAsync("swarmctl service ps -a guest", "no basic auth credentials");
         var spec = new ServiceSpec
         {
             Annotations = new Annotations { Name = "web" },
-            Task = new TaskSpec { Container = new ContainerSpec { Image = image, PullOptions = new() { RegistryAuth = registry.Credentials } } },
+            Task = new TaskSpec
+            {
+                Container = new() { Image = Image, PullOptions = new() { RegistryAuth = Registry.Credentials } },
+                Placement = new() { Constraints = { "node.hostname==h2" } },
+            },
             Replicated = new ReplicatedService { Replicas = 1 },
         };
-        await connection.Client.CreateServiceAsync(new CreateServiceRequest { Spec = spec }, cancellationToken: TestContext.Current.CancellationToken);
-        await RunsAsync("old");
+        await Swarm.Control.CreateServiceAsync(
+            new CreateServiceRequest { Spec = spec }, cancellationToken: TestContext.Current.CancellationToken);
+        await Swarm.UntilRunningAsync("web");
+        Assert.Equal("old", await ContentAsync());
 
-        await PublishAsync("new");
-        await swarm.DoAsync("service", "update", "web", "--force");
-        await RunsAsync("new");
+        await PublishAsync(registry, "new");
+        await RestartAsync();
+        Assert.Equal("new", await ContentAsync());
 
         await registry.StopAsync();
-        var before = (await swarm.RunningAsync("web"))[0].Id;
-        await swarm.DoAsync("service", "update", "web", "--force");
-        await swarm.UntilAsync("another task", async () => (await swarm.RunningAsync("web")) is [var next] && next.Id != before);
-        await RunsAsync("new");
-        Assert.Contains("using the local copy", swarm["m1"].Log, StringComparison.Ordinal);
-
-        // On the node the tag goes on meaning what it meant.
-        async Task PublishAsync(string content)
-        {
-            var before = (await docker.DoAsync("images", "-q", image)).Trim();
-            await MakeAsync(docker, image, $"LABEL content={content}");
-            await registry.TakeAsync(docker, image);
-            await docker.DoAsync(before.Length > 0 ? ["tag", before, image] : ["rmi", image]);
-        }
-
-        Task RunsAsync(string content) => swarm.UntilAsync($"{content} runs", async () =>
-            (await swarm.RunningAsync("web")) is [var task]
-            && (await docker.TryAsync(DockerDaemon.Clients[0], "inspect", "--format", "{{.Config.Labels.content}}", $"web.1.{task.Id}")).StandardOutput.Trim() == content);
+        await RestartAsync();
+        Assert.Equal("new", await ContentAsync());
+        Assert.Contains("using the local copy", Worker.Swarmd.Process.Log);
     }
 
-    // As busybox:1, changed.
-    private static async Task MakeAsync(DockerDaemon docker, string name, string change)
+    // On the node the tag goes on meaning what it meant.
+    private async Task PublishAsync(Registry registry, string content)
     {
-        var container = (await docker.DoAsync("create", "busybox:1")).Trim();
-        await docker.DoAsync("commit", "--change", change, container, name);
-        await docker.DoAsync("rm", container);
+        var before = (await Worker.Engine.DockerAsync("images", "-q", Image)).Trim();
+        await MakeAsync(Image, $"LABEL content={content}");
+        await registry.PushAsync(Image);
+        await Worker.ShellAsync(before.Length > 0 ? $"docker tag {before} {Image}" : $"docker rmi {Image}");
     }
+
+    private Task<string> MakeAsync(string name, string change) =>
+        Worker.ShellAsync($"id=$(docker create tiny); docker commit --change '{change}' $id {name}; docker rm $id");
+
+    private async Task RestartAsync()
+    {
+        var before = await TaskIdsAsync("web");
+        await CtlAsync("service update web --force");
+        await UntilReplacedAsync("web", before);
+    }
+
+    private Task UntilReplacedAsync(string service, string[] before) => Wait.UntilAsync(
+        $"the task of {service} is replaced",
+        async () => await TaskIdsAsync(service) is [var next] && !before.Contains(next));
+
+    private async Task<string> ContentAsync() => await Worker.Engine.InspectAsync(
+        (await Worker.Engine.ContainersAsync("web")).Single(), "{{.Config.Labels.content}}");
 }

@@ -57,6 +57,32 @@ public sealed class LabTests : LabTest
     }
 
     [Fact]
+    public async Task BareLab_PowersAHostOffAndOn_AndEndsWithItsScript()
+    {
+        var missing = new LabOptions().FindMissing();
+        Assert.SkipWhen(missing is not null, missing ?? "");
+        var name = $"bare{Environment.ProcessId}";
+        const string Script = """
+            lab() { "$0" "$1" --name "$name" "${@:2}"; }
+            start() { lab exec h0 -- sh -c 'setsid sleep 1000 > /dev/null 2>&1 & echo $!'; }
+            name=$1
+            lab up --bare --hosts 1 --until-exit $$ > /dev/null
+            first=$(start)
+            lab power off h0
+            if [ -e "/proc/$first/exe" ]; then exit 1; fi
+            lab power on h0
+            ip -n "swarm-lab-$name-0" link show eth0 > /dev/null
+            start
+            """;
+
+        var sleeper = (await Tools.RunAsync("bash", "-ec", Script, BuiltPrograms.Find("Lab", "lab"), name)).Trim();
+
+        await Wait.UntilAsync("the lab is gone", () => !Directory.Exists($"{Path.GetTempPath()}swarm-lab-{name}"));
+        Assert.False(Directory.Exists($"/proc/{sleeper}/root/run"));
+        Assert.DoesNotContain(name, await Tools.RunAsync("ip", "netns"));
+    }
+
+    [Fact]
     public async Task KilledOwner_LeavesNothing()
     {
         var options = new LabOptions();

@@ -45,14 +45,14 @@ public sealed class CatchUpTests
         using var first = ControlConnection.Open(swarm.SocketOf("m1"));
         string[] nowhere = ["--constraint", "node.hostname==m1"];
         await swarm.DoAsync(["service", "create", "--name", "big", "--image", "x", "--command", "sleep", "--args", "1000", "--replicas", $"{Backlog}", .. nowhere]);
-        await swarm.UntilAsync("all tasks", async () => await TestSwarm.TasksAsync(first) == Backlog, 180);
+        await swarm.UntilAsync("all tasks", async () => await first.TasksAsync() == Backlog, 180);
 
         await using var load = WriteLoad.Start(swarm.SocketOf("m1"), clients: 4);
         swarm.Join("m2", address, (await swarm.TokensAsync()).Manager);
         await swarm.UntilAsync("m2 is a manager", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " REACHABLE") == 2, 120);
         using var second = ControlConnection.Open(swarm.SocketOf("m2"));
         var known = load.Acknowledged;
-        await swarm.UntilAsync("m2 has caught up", async () => await CountAsync(second) >= known && await TestSwarm.TasksAsync(second) == Backlog);
+        await swarm.UntilAsync("m2 has caught up", async () => await CountAsync(second) >= known && await second.TasksAsync() == Backlog);
         var written = await load.StopAsync();
         Assert.True(written > known, "no write was accepted while the manager joined");
         await swarm.UntilAsync("m2 has everything", async () => await CountAsync(second) == written);

@@ -6,57 +6,13 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class HealTests
 {
     [Fact]
-    [Covers("TestRestartLeader")]
-    public async Task KilledLeader_WritesGoOn_AndNoTaskMoves()
+    [Covers("TestRestartLeader", "TestRestartClusterSimultaneously")]
+    public async Task Swarm_Heals_AfterItsLeader_AllItsNodes_AndAWorkerAreKilled()
     {
         await using var swarm = await TwelveTasksAsync();
-        var before = await swarm.RunningAsync("web");
-        var leader = await swarm.LeaderAsync();
-        swarm.Contact = swarm.Names.First(name => name != leader);
-        await swarm.KillAsync(leader);
-        await using (var load = WriteLoad.Start(swarm.SocketOf(swarm.Contact), clients: 1))
-        {
-            await swarm.UntilAsync("a write is accepted", () => Task.FromResult(load.Acknowledged > 0));
-        }
-
-        swarm.Restart(leader);
-        await swarm.UntilAsync("three managers", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " REACHABLE") == 3);
-        await AllAgentsReportAsync(swarm);
-        Assert.Equal(before.Select(t => (t.Id, t.Node)).Order(), (await swarm.RunningAsync("web")).Select(t => (t.Id, t.Node)).Order());
-    }
-
-    [Fact]
-    public async Task KilledWorker_ItsTasksRunElsewhereAfterTheGrace()
-    {
-        await using var swarm = await TwelveTasksAsync();
-        await swarm.KillAsync("w1");
-        await swarm.UntilAsync(
-            "twelve tasks without w1",
-            async () =>
-            {
-                var running = await swarm.RunningAsync("web");
-                return running.Count == 12 && running.TrueForAll(t => t.Node != "w1");
-            });
-        Assert.Matches(@"w1\s+ACCEPTED\s+DOWN", await swarm.DoAsync("node", "ls"));
-    }
-
-    [Fact]
-    [Covers("TestRestartClusterSimultaneously")]
-    public async Task EverythingKilled_ComesBackWithItsServicesAndTasks()
-    {
-        await using var swarm = await TwelveTasksAsync();
-        var before = await swarm.RunningAsync("web");
-        var cluster = (await swarm.DoAsync("cluster", "ls", "-q")).Trim();
-        await Task.WhenAll(swarm.Names.Select(swarm.KillAsync));
-        foreach (var name in swarm.Names.ToList())
-        {
-            swarm.Restart(name);
-        }
-
-        await swarm.UntilAsync("all ready", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " READY ") == 6);
-        await AllAgentsReportAsync(swarm);
-        Assert.Equal(cluster, (await swarm.DoAsync("cluster", "ls", "-q")).Trim());
-        Assert.Equal(before.Select(t => (t.Id, t.Node)).Order(), (await swarm.RunningAsync("web")).Select(t => (t.Id, t.Node)).Order());
+        await KilledLeaderMovesNoTaskAsync(swarm);
+        await EverythingKilledComesBackAsync(swarm);
+        await KilledWorkersTasksRunElsewhereAsync(swarm);
     }
 
     [Fact]
@@ -91,11 +47,60 @@ public sealed class HealTests
         Assert.Equal(13, (await swarm.RunningAsync("web")).Count);
     }
 
-    // An agent that runs a new task has a session, and has processed its earlier assignments.
-    private static async Task AllAgentsReportAsync(TestSwarm swarm)
+    private static async Task KilledLeaderMovesNoTaskAsync(TestSwarm swarm)
     {
-        await swarm.DoAsync("service", "create", "--name", "probe", "--image", "x", "--mode", "global", "--command", "sleep", "--args", "1000");
-        await swarm.UntilAsync("a new task on each node", async () => TestSwarm.Count(await swarm.RunAsync("service", "ps", "probe"), " RUNNING ") == 2 * swarm.Names.Count());
+        var before = await swarm.RunningAsync("web");
+        var leader = await swarm.LeaderAsync();
+        swarm.Contact = swarm.Names.First(name => name != leader);
+        await swarm.KillAsync(leader);
+        await using (var load = WriteLoad.Start(swarm.SocketOf(swarm.Contact), clients: 1))
+        {
+            await swarm.UntilAsync("a write is accepted", () => Task.FromResult(load.Acknowledged > 0));
+        }
+
+        swarm.Restart(leader);
+        await swarm.UntilAsync("three managers", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " REACHABLE") == 3);
+        await AllAgentsReportAsync(swarm, "leader");
+        Assert.Equal(before.Select(t => (t.Id, t.Node)).Order(), (await swarm.RunningAsync("web")).Select(t => (t.Id, t.Node)).Order());
+    }
+
+    private static async Task KilledWorkersTasksRunElsewhereAsync(TestSwarm swarm)
+    {
+        await swarm.KillAsync("w1");
+        await swarm.UntilAsync(
+            "twelve tasks without w1",
+            async () =>
+            {
+                var running = await swarm.RunningAsync("web");
+                return running.Count == 12 && running.TrueForAll(t => t.Node != "w1");
+            });
+        Assert.Matches(@"w1\s+ACCEPTED\s+DOWN", await swarm.DoAsync("node", "ls"));
+    }
+
+    private static async Task EverythingKilledComesBackAsync(TestSwarm swarm)
+    {
+        var before = await swarm.RunningAsync("web");
+        var cluster = (await swarm.DoAsync("cluster", "ls", "-q")).Trim();
+        await Task.WhenAll(swarm.Names.Select(swarm.KillAsync));
+        foreach (var name in swarm.Names.ToList())
+        {
+            swarm.Restart(name);
+        }
+
+        await swarm.UntilReadyAsync(6);
+        await AllAgentsReportAsync(swarm, "everything");
+        Assert.Equal(cluster, (await swarm.DoAsync("cluster", "ls", "-q")).Trim());
+        Assert.Equal(before.Select(t => (t.Id, t.Node)).Order(), (await swarm.RunningAsync("web")).Select(t => (t.Id, t.Node)).Order());
+    }
+
+    // An agent that runs a new task has a session, and has processed its earlier assignments.
+    private static async Task AllAgentsReportAsync(TestSwarm swarm, string after)
+    {
+        var name = $"probe-{after}";
+        await swarm.DoAsync(
+            "service", "create", "--name", name, "--image", "x", "--mode", "global",
+            "--command", "sleep", "--args", "1000");
+        await swarm.UntilAsync("a new task on each node", async () => TestSwarm.Count(await swarm.RunAsync("service", "ps", name), " RUNNING ") == 2 * swarm.Names.Count());
     }
 
     // Without quorum, reads are marked as stale, writes fail and tasks keep running.

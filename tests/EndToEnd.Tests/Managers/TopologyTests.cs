@@ -36,7 +36,7 @@ public sealed class TopologyTests
         await swarm.DoAsync("node", "demote", "m1");
         await AreManagersAsync(swarm, "m2");
         Assert.Contains("last manager", (await swarm.TryAsync("node", "demote", "m2")).StandardError, StringComparison.Ordinal);
-        await swarm.UntilAsync("all ready", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " READY ") == 3);
+        await swarm.UntilReadyAsync(3);
         // The killed node may have been away for longer than its grace, and its tasks replaced; no others.
         await swarm.UntilAsync("six tasks", async () => (await swarm.RunningAsync("web")).Count == 6);
         Assert.Subset((await swarm.RunningAsync("web")).ToHashSet(), before.Where(t => t.Node != "w1").ToHashSet());

@@ -9,8 +9,8 @@ public sealed class NodeNetworkTests : LabTest
     [Fact]
     public async Task ServicesOnThreeMachines_AreReachedByPortAndName_AndByNobodyElse()
     {
-        await StartAsync(new LabOptions(), "curl");
-        await Swarm.CtlAsync("network", "create", "--name", "shop");
+        await StartAsync(new LabOptions(), "curl", "pgrep");
+        await Swarm.CtlAsync("network", "create", "--name", "shop", "--attachable");
         await Swarm.CtlAsync("network", "create", "--name", "vault", "--internal");
         await ServeAsync(
             "web",
@@ -31,6 +31,7 @@ public sealed class NodeNetworkTests : LabTest
         await NamesLeadToTasksAsync();
         await TenantsAreApartAsync();
         await UpdateLosesNoRequestAsync();
+        await NetworksWorkWithoutAgentsAsync();
         await RebootLosesNoNetworkAsync();
     }
 
@@ -38,15 +39,8 @@ public sealed class NodeNetworkTests : LabTest
     private static Task<string> AskFromAsync(Host host, string service, string target) =>
         host.InsideAsync(service, $"timeout 2 wget -qO- http://{target}/cgi-bin/who || true");
 
-    private static async Task<string[]> LookUpAsync(Host host, string service, string name) =>
-        (await host.InsideAsync(service, $"nslookup -type=a {name} | sed -n '/^Name:/,$s/^Address: //p'")).Lines();
-
-    private static async Task<string> AddressAsync(Host host, string service, string network)
-    {
-        var container = (await host.Engine.ContainersAsync(service)).Single();
-        var format = "{{.NetworkSettings.Networks." + network + ".IPAddress}}";
-        return (await host.Engine.DockerAsync("inspect", "--format", format, container)).Trim();
-    }
+    private static async Task<string> AddressAsync(Host host, string service, string network) =>
+        await host.AddressOfAsync((await host.Engine.ContainersAsync(service)).Single(), network);
 
     private Task<string> ServeAsync(string name, string flags) =>
         Hosts[0].ShellAsync($"swarmctl service create --name {name} {flags} tiny httpd -f -vv -p 0.0.0.0:80 -h /www");
@@ -72,9 +66,9 @@ public sealed class NodeNetworkTests : LabTest
     {
         var here = await AddressAsync(Hosts[0], "web", "shop");
         var there = await AddressAsync(Hosts[1], "web", "shop");
-        Assert.Equal(new[] { here, there }.Order(), (await LookUpAsync(Hosts[0], "web", "tasks.web")).Order());
-        Assert.Equal([await AddressAsync(Hosts[1], "near", "shop")], await LookUpAsync(Hosts[0], "web", "near"));
-        Assert.Equal(await LookUpAsync(Hosts[0], "web", "web"), await LookUpAsync(Hosts[1], "near", "www"));
+        Assert.Equal(new[] { here, there }.Order(), (await Hosts[0].LookUpAsync("web", "tasks.web")).Order());
+        Assert.Equal([await AddressAsync(Hosts[1], "near", "shop")], await Hosts[0].LookUpAsync("web", "near"));
+        Assert.Equal(await Hosts[0].LookUpAsync("web", "web"), await Hosts[1].LookUpAsync("near", "www"));
         Assert.NotEmpty(await AskFromAsync(Hosts[0], "web", "web"));
         Assert.EndsWith($" {here}", await AskFromAsync(Hosts[0], "web", there));
     }
@@ -85,7 +79,7 @@ public sealed class NodeNetworkTests : LabTest
         // The engine does not know a task's address in the ingress network.
         var ingress = (await Hosts[1].InsideAsync("open", "ip -4 addr show ingress0")).Split("inet ")[1].Split('/')[0];
         Assert.Empty(await AskFromAsync(Hosts[0], "web", await AddressAsync(Hosts[0], "safe", "vault")));
-        Assert.Empty(await LookUpAsync(Hosts[0], "web", "safe"));
+        Assert.Empty(await Hosts[0].LookUpAsync("web", "safe"));
         Assert.Empty(await AskFromAsync(Hosts[0], "safe", $"{Hosts[2].Address}:8081"));
         Assert.Empty(await AskFromAsync(Hosts[0], "web", ingress));
         Assert.NotEmpty(await AskFromAsync(Hosts[0], "web", $"{Hosts[2].Address}:8081"));
@@ -105,6 +99,28 @@ public sealed class NodeNetworkTests : LabTest
         }
 
         await Task.WhenAll(update, updated);
+    }
+
+    private async Task NetworksWorkWithoutAgentsAsync()
+    {
+        const string FindDaemon = "pgrep -of '[n]etwork-daemon --state-dir'";
+        var host = Hosts[1];
+        var daemon = await host.ShellAsync(FindDaemon);
+        await Hosts[0].Swarmd.Process.KillAsync();
+        await host.Swarmd.Process.StopAsync();
+        Assert.NotEmpty(await AskFromAsync(host, "near", "web"));
+        Assert.Equal([Client.Address], await host.LookUpAsync("near", "client"));
+        Assert.NotEmpty(await host.ShellAsync("docker run --rm --network shop tiny wget -qO- http://web/cgi-bin/who"));
+
+        // Without a manager, the agent restores the backends, keeps the network daemon, and restarts a killed one.
+        await host.ShellAsync("nsenter --net=$(echo /run/netns/swarm-*) nft flush map ip swarmorleans virtual");
+        await host.Swarmd.StartAsync();
+        await host.UntilTaskReachesAsync("near", "web");
+        Assert.Equal(daemon, await host.ShellAsync(FindDaemon));
+        await host.ShellAsync($"kill -KILL {daemon}");
+        await host.UntilTaskReachesAsync("near", "web");
+        await Hosts[0].Swarmd.StartAsync();
+        await Swarm.UntilReadyAsync(Hosts);
     }
 
     // Without the network daemon the engine could start no container.

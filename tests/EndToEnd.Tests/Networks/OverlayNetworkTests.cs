@@ -1,89 +1,83 @@
-using System.Text.Json;
-using CliWrap;
-using CliWrap.Buffered;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>Networks that span machines: carried by stock Docker daemons, two machines on one switch, when our manager does its part.</summary>
-public sealed class OverlayNetworkTests
+/// <summary>Overlay networks that stock Docker engines carry, when our manager does its part.</summary>
+public sealed class OverlayNetworkTests : LabTest
 {
-    private const string Image = "busybox:1";
+    private Host First => Hosts[0];
+
+    private Host Second => Hosts[1];
 
     [Fact]
     public async Task StockDockerds_CarryOverlayNetworks()
     {
-        DockerDaemon.RequireDocker(needsNetworkNamespaces: true);
-        await using var network = await NetworkSwitch.CreateAsync(hosts: 2);
-        await using var first = await DockerDaemon.StartAsync(network.NameOf(0));
-        await using var second = await DockerDaemon.StartAsync(network.NameOf(1));
-        await Task.WhenAll(first.ImportAsync(Image), second.ImportAsync(Image));
-        await using var swarm = new TestSwarm { Network = network.NameOf(0) };
-        var address = await swarm.StartFirstAsync("m1", $"{NetworkSwitch.AddressOf(0)}:4242");
-        await swarm.DoAsync("network", "create", "--name", "shop", "--subnet", "10.77.0.0/24", "--attachable");
+        await StartAsync(new LabOptions { Hosts = 2, Managers = 0 }, "ss");
+        First.Swarmd.UsesEngine = false;
+        await First.Swarmd.StartAsync();
+        await Swarm.UntilReadyAsync(First);
+        await First.ShellAsync("swarmctl network create --name shop --subnet 10.77.0.0/24 --attachable");
 
-        // The manager's own agent alone, which runs processes: what they cannot have is refused with the way out.
-        string[] web = ["--image", Image, "--command", "/bin/busybox", "--args", "httpd", "--args", "-f", "--args", "-p", "--args", "80"];
-        var refused = await swarm.TryAsync(["service", "create", "--name", "web", "--network", "shop", .. web]);
-        Assert.Contains("cannot attach to shop: use the network host, or add a node with a Docker engine first", refused.StandardError, StringComparison.Ordinal);
-        refused = await swarm.TryAsync(["service", "create", "--name", "open", "--publish", "8080:80", .. web]);
-        Assert.Contains("publish port 80 with mode=host", refused.StandardError, StringComparison.Ordinal);
+        await ProcessesAreRefusedAsync();
+        await JoinAsync();
+        await TasksAndVisitorsReachEachOtherAsync();
+        await VirtualIpsReachTheEnginesAsync();
 
-        var token = (await swarm.TokensAsync()).Worker;
-        // Engines find each other through the one on a manager's machine. Who is there before it asks again only after a minute.
-        await first.JoinAsync(address, token);
-        await swarm.UntilAsync("the engine on the manager's machine hears others", () => ListensAsync(network.NameOf(0), 7946));
-        await second.JoinAsync(address, token);
-        await swarm.DoAsync(["service", "create", "--name", "web", "--network", "shop", "--endpoint-mode", "dnsrr", "--replicas", "2", "--replicas-max-per-node", "1", .. web]);
-        await swarm.UntilAsync("a task on each engine", async () => (await swarm.RunningAsync("web")).Count == 2);
-
-        // Each reaches the service under its name, whichever of the two answers; by their addresses both.
-        var (inFirst, inSecond) = (await ContainerOfAsync(first, "web"), await ContainerOfAsync(second, "web"));
-        var (here, there) = (await AddressAsync(first, inFirst), await AddressAsync(second, inSecond));
-        await swarm.UntilAsync("both are found by name", async () => await FindsAsync(first, inFirst, "web", here, there) && await FindsAsync(second, inSecond, "web", here, there));
-        await swarm.UntilAsync("HTTP to the other machine", async () => await AnswersAsync(first, inFirst, there) && await AnswersAsync(second, inSecond, here));
-        Assert.True(await AnswersAsync(first, inFirst, "web"));
-
-        // A container of nobody's service, on the same network.
-        await second.DoAsync("run", "-d", "--name", "visitor", "--network", "shop", Image);
-        Assert.True(await AnswersAsync(second, "visitor", here));
-        Assert.True(await FindsAsync(first, inFirst, "visitor", await AddressAsync(second, "visitor")));
-
-        // This kernel may not balance loads: that virtual IPs and ingress ports reach the engines is what can be seen everywhere.
-        await swarm.DoAsync(["service", "create", "--name", "open", "--network", "shop", "--publish", "8080:80", .. web]);
-        await swarm.UntilAsync("ingress ports are taken now", async () => (await swarm.RunningAsync("open")).Count == 1);
-        using var service = JsonDocument.Parse(await swarm.DoAsync("service", "inspect", "open", "--output", "json"));
-        var endpoint = service.RootElement.GetProperty("endpoint");
-        Assert.Equal(8080, endpoint.GetProperty("ports")[0].GetProperty("publishedPort").GetInt32());
-        var addresses = endpoint.GetProperty("virtualIps").EnumerateArray().Select(v => v.GetProperty("addr").GetString()!.Split('/')[0]).ToList();
-        var inShop = Assert.Single(addresses, a => a.StartsWith("10.77.0.", StringComparison.Ordinal));
-        await swarm.UntilAsync("the virtual IP is found by name", () => FindsAsync(first, inFirst, "open", inShop));
-
-        await second.DoAsync("rm", "-f", "visitor");
-        await swarm.DoAsync("service", "rm", "web");
-        await swarm.DoAsync("service", "rm", "open");
-        await swarm.DoAsync("network", "rm", "shop");
-        await swarm.UntilAsync("the network goes with its last task", async () => !(await swarm.RunAsync("network", "ls")).Contains("shop", StringComparison.Ordinal));
+        await Second.ShellAsync("docker rm -f visitor");
+        await First.ShellAsync("swarmctl service rm web open; swarmctl network rm shop");
+        await Wait.UntilAsync(
+            "the network goes with its last task",
+            async () => !(await Swarm.CtlAsync("network", "ls")).Contains("shop"));
     }
 
-    private static async Task<bool> ListensAsync(string networkNamespace, int port) =>
-        (await Cli.Wrap("ip").WithArguments(["netns", "exec", networkNamespace, "ss", "-Hltn", $"sport = :{port}"]).ExecuteBufferedAsync()).StandardOutput.Length > 0;
-
-    private static async Task<string> ContainerOfAsync(DockerDaemon docker, string service) => (await docker.DoAsync("ps", "-q", "--filter", $"name={service}")).Trim();
-
-    private static async Task<string> AddressAsync(DockerDaemon docker, string container) =>
-        (await docker.DoAsync("inspect", "--format", "{{(index .NetworkSettings.Networks \"shop\").IPAddress}}", container)).Trim();
-
-    private static async Task<bool> FindsAsync(DockerDaemon docker, string container, string name, params string[] addresses)
+    // The manager's own agent runs processes: what they cannot have is refused with the way out.
+    private async Task ProcessesAreRefusedAsync()
     {
-        var answer = (await docker.TryAsync(DockerDaemon.Clients[0], "exec", container, "/bin/busybox", "nslookup", name)).StandardOutput;
-        return Array.TrueForAll(addresses, a => answer.Split('\n').Any(l => l.Trim() == $"Address: {a}"));
+        Assert.Contains(
+            "cannot attach to shop: use the network host, or add a node with a Docker engine first",
+            await First.ShellFailsAsync("swarmctl service create --name web --network shop tiny serve"));
+        Assert.Contains(
+            "publish port 80 with mode=host",
+            await First.ShellFailsAsync("swarmctl service create --name open --publish 8080:80 tiny serve"));
     }
 
-    // There is no page; that there is an answer is the point.
-    private static async Task<bool> AnswersAsync(DockerDaemon docker, string container, string host)
+    // Engines find each other through the one on a manager's machine. One that is there first waits a minute.
+    private async Task JoinAsync()
     {
-        string[] ask = ["exec", container, "/bin/sh", "-c", $"printf 'GET / HTTP/1.0\\r\\n\\r\\n' | /bin/busybox nc -w 2 {host} 80"];
-        return (await docker.TryAsync(DockerDaemon.Clients[0], ask)).StandardOutput.Contains("404 Not Found", StringComparison.Ordinal);
+        var token = (await Swarm.TokensAsync()).Worker;
+        await First.Engine.JoinAsync(First, token);
+        await First.UntilPrintsAsync("ss -Hltn sport = :7946", "LISTEN");
+        await Second.Engine.JoinAsync(First, token);
+    }
+
+    private async Task TasksAndVisitorsReachEachOtherAsync()
+    {
+        await First.ShellAsync(
+            "swarmctl service create --name web --network shop --endpoint-mode dnsrr --replicas 2 " +
+            "--replicas-max-per-node 1 tiny");
+        await Swarm.UntilRunningAsync("web", 2);
+        var here = await First.AddressOfAsync((await First.Engine.ContainersAsync("web")).Single(), "shop");
+        var there = await Second.AddressOfAsync((await Second.Engine.ContainersAsync("web")).Single(), "shop");
+        await First.UntilResolvesAsync("web", "web", here, there);
+        await Second.UntilResolvesAsync("web", "web", here, there);
+        await First.UntilTaskReachesAsync("web", there);
+        await Second.UntilTaskReachesAsync("web", here);
+        await First.UntilTaskReachesAsync("web", "web");
+
+        await Second.ShellAsync("docker run -d --name visitor --network shop tiny");
+        Assert.NotEmpty(await Second.ShellAsync($"docker exec visitor timeout 10 wget -qO- {here}/cgi-bin/who"));
+        await First.UntilResolvesAsync("web", "visitor", await Second.AddressOfAsync("visitor", "shop"));
+    }
+
+    // The kernel may lack IPVS, so no request is sent to the virtual IP or the ingress port.
+    private async Task VirtualIpsReachTheEnginesAsync()
+    {
+        await First.ShellAsync("swarmctl service create --name open --network shop --publish 8080:80 tiny");
+        await Swarm.UntilRunningAsync("open");
+        var endpoint = (await Swarm.ServiceAsync("open")).Endpoint;
+        Assert.Equal(8080u, endpoint.Ports.Single().PublishedPort);
+        var inShop = Assert.Single(endpoint.VirtualIps, ip => ip.Addr.StartsWith("10.77.0.", StringComparison.Ordinal));
+        await First.UntilResolvesAsync("web", "open", inShop.Addr.Split('/')[0]);
     }
 }

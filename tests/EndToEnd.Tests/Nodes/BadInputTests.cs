@@ -32,7 +32,7 @@ public sealed class BadInputTests(SharedSwarms shared)
         await swarm.DoAsync("cluster", "update", "default", "--rotate-join-token", "worker");
         await FailsAsync("A valid join token is necessary", "-d", swarm.DirectoryOf("w1"), "--join-addr", address, "--join-token", worker);
         swarm.Join("w2", address, (await swarm.TokensAsync()).Worker);
-        await swarm.UntilAsync("w2", async () => TestSwarm.Count(await swarm.RunAsync("node", "ls"), " READY ") == 2);
+        await swarm.UntilReadyAsync(2);
     }
 
     [Fact]

@@ -1,12 +1,13 @@
 using CliWrap;
 using CliWrap.Buffered;
-using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>The stock docker CLI makes swarms of nodes that stand by, and reaches them over the network.</summary>
 public sealed class StandbyTests
 {
+    public StandbyTests() => Assert.SkipWhen(Tools.Find("docker") is null, "not installed: docker");
+
     [Fact]
     public async Task Nodes_EnterASwarm_ComeBackAfterARestart_AndLeave()
     {
@@ -45,7 +46,7 @@ public sealed class StandbyTests
         Assert.Equal((0, ""), await AsAsync("alice", "config", "create", "conf", "-"));
         Assert.Equal((0, ""), await AsAsync("bob", "config", "ls"));
         Assert.Contains("login bob is read-only", (await AsAsync("bob", "config", "rm", "conf")).Errors, StringComparison.Ordinal);
-        Assert.DoesNotContain("SWMTKN", (await node.RunAsync(DockerDaemon.Clients[0], "", Login("bob"), "swarm", "join-token", "-q", "worker")).StandardOutput, StringComparison.Ordinal);
+        Assert.DoesNotContain("SWMTKN", (await node.RunAsync("", Login("bob"), "swarm", "join-token", "-q", "worker")).StandardOutput, StringComparison.Ordinal);
 
         // Every worker has a certificate of its own: it is no login.
         Directory.CreateDirectory($"{node.Directory}/node");
@@ -71,7 +72,7 @@ public sealed class StandbyTests
         async Task<Task> FollowAsync(params string[] arguments)
         {
             var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var command = Cli.Wrap(DockerDaemon.Clients[0]).WithArguments(arguments).WithEnvironmentVariables(Login("alice")).WithValidation(CommandResultValidation.None)
+            var command = Cli.Wrap("docker").WithArguments(arguments).WithEnvironmentVariables(Login("alice")).WithValidation(CommandResultValidation.None)
                 .WithStandardOutputPipe(PipeTarget.ToDelegate(_ => { started.TrySetResult(); })).ExecuteAsync(TestContext.Current.CancellationToken);
             await started.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
             return command.Task;
@@ -86,7 +87,7 @@ public sealed class StandbyTests
 
         async Task<(int Exit, string Errors)> AsAsync(string name, params string[] arguments)
         {
-            var result = await node.RunAsync(DockerDaemon.Clients[0], "content", Login(name), arguments);
+            var result = await node.RunAsync("content", Login(name), arguments);
             return (result.ExitCode, result.StandardError);
         }
 

@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>A failed or interrupted init or join can be repeated.</summary>
 public sealed class StartupTests
 {
+    public StartupTests() => Assert.SkipWhen(Tools.Find("docker") is null, "not installed: docker");
+
     [Fact]
     public async Task InitAndJoin_SucceedOnceThePortIsFree()
     {

@@ -10,12 +10,10 @@ public sealed class ExecTests(SharedSwarms shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData("process")]
-    [InlineData("docker")]
-    public async Task ExecRunAndCp_BehaveAsInDocker(string executor)
+    [Fact]
+    public async Task ExecRunAndCp_BehaveAsInDocker()
     {
-        var swarm = executor == "docker" ? (await shared.WithDockerAsync()).Swarm : await shared.WithProcessesAsync();
+        var swarm = await shared.WithProcessesAsync();
         await StartAsync(swarm, "sessions");
 
         var result = await Cli.Wrap(Path.Combine(BuiltPrograms.Repository, "tests", "exec", "session.sh")).WithArguments(["sessions"])

@@ -15,7 +15,9 @@ internal sealed class Pebble(Host host, HostProcess process, string directory)
 
     public int Orders => process.Log.Lines().Count(line => line.Contains("Added order", StringComparison.Ordinal));
 
-    public static async Task<Pebble> StartAsync(TestLab lab)
+    /// <param name="lab">Its client runs the CA.</param>
+    /// <param name="validity">Of the certificates that it issues.</param>
+    public static async Task<Pebble> StartAsync(TestLab lab, TimeSpan validity)
     {
         var host = lab.Client;
         var directory = Directory.CreateDirectory(Path.Combine(lab.Directory, "pebble")).FullName;
@@ -30,6 +32,7 @@ internal sealed class Pebble(Host host, HostProcess process, string directory)
             privateKey = $"{directory}/api.key",
             httpPort = 80,
             tlsPort = 443,
+            certificateValidityPeriod = (int)validity.TotalSeconds,
         };
         await host.WriteAsync($"{directory}/config.json", JsonSerializer.Serialize(new { pebble = settings }));
         var process = await host.StartAsync(

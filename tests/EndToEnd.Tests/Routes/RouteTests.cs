@@ -8,7 +8,7 @@ public sealed class RouteTests(SharedLab shared) : SharedLabTest(shared)
     public async Task Route_GetsOneAcmeCertificate_AndLosesNoRequestInAnUpdate()
     {
         await StartAsync("curl", "openssl", "pebble");
-        var pebble = await Pebble.StartAsync(Lab);
+        var pebble = await Pebble.StartAsync(Lab, TimeSpan.FromDays(90));
         await Lab.Dns.AddAsync("shop.test", Hosts[2]);
         await Hosts[0].ShellAsync($"swarmctl ingress enable {pebble.Flags}");
         await CtlAsync(

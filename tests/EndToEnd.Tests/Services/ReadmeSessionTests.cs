@@ -23,7 +23,7 @@ public sealed class ReadmeSessionTests(SharedSwarms shared)
         Assert.Contains("the service has no command to run as a host process", await swarm.RunAsync("service", "explain", "redis"), StringComparison.Ordinal);
     }
 
-    internal static async Task SessionAsync(TestSwarm swarm, string[] command)
+    private static async Task SessionAsync(TestSwarm swarm, string[] command)
     {
         var address = await swarm.StartFirstAsync("node-1");
         var cluster = await swarm.DoAsync("cluster", "inspect", "default");

@@ -38,22 +38,4 @@ public sealed class SecretTests(SharedSwarms shared)
         await swarm.DoAsync("secret", "rm", "key");
         await swarm.DoAsync("config", "rm", "text");
     }
-
-    [Fact]
-    public async Task DockerExecutor_MountsThem_ReadOnly()
-    {
-        var (swarm, docker) = await shared.WithDockerAsync();
-        var file = Path.Combine(swarm.DirectoryOf("m1"), "secret.txt");
-        await File.WriteAllTextAsync(file, Hidden, TestContext.Current.CancellationToken);
-        await swarm.DoAsync("secret", "create", "key", "--file", file);
-        await swarm.DoAsync("config", "create", "text", "--file", file);
-        await swarm.DoAsync(
-            "service", "create", "--name", "reader", "--image", "busybox:1", "--user", "1000:1000", "--secret", "key", "--config", "text:/etc/app/text",
-            "--command", "/bin/sh", "--args", "-c", "--args", "cat /run/secrets/key /etc/app/text; echo x > /run/secrets/key || echo; echo read-only; sleep 1000");
-        await swarm.UntilAsync("running", async () => (await swarm.RunningAsync("reader")).Count == 1);
-        var container = $"reader.1.{(await swarm.RunningAsync("reader"))[0].Id}";
-        await swarm.UntilAsync("seen", async () => (await docker.DoAsync("logs", container)).Contains(Hidden + Hidden, StringComparison.Ordinal));
-        Assert.Contains("read-only", await docker.DoAsync("logs", container), StringComparison.Ordinal);
-        Assert.DoesNotContain(Hidden, await docker.DoAsync("inspect", container), StringComparison.Ordinal);
-    }
 }

@@ -24,21 +24,4 @@ public sealed class ServiceCommandTests(SharedSwarms shared)
         Assert.Contains("Error: the update is paused: ", failed.StandardError, StringComparison.Ordinal);
         await swarm.DoAsync("service", "rm", "web");
     }
-
-    [Fact]
-    public async Task Logs_ThatAreFollowed_HaveAllThatLaterContainersWrite_AndTheirDetails()
-    {
-        var (swarm, _) = await shared.WithDockerAsync();
-        await swarm.DoAsync(
-            "service", "create", "--name", "talk", "--entrypoint", "/bin/sh", "--container-label", "tier=front", "--log-driver", "json-file", "--log-opt", "labels=tier",
-            "busybox:1", "-c", "echo hello; echo last; exec sleep 1000");
-        await swarm.UntilAsync("the first task has logged", async () => (await swarm.RunAsync("service", "logs", "talk")).Contains("❯ last", StringComparison.Ordinal));
-        using var follower = NodeProcess.Start(BuiltPrograms.Swarmctl, "--socket", swarm.SocketOf("m1"), "service", "logs", "--follow", "--details", "--tail", "1", "talk");
-        await swarm.UntilAsync("the follower has subscribed", () => Task.FromResult(follower.Log.Contains("tier=front last", StringComparison.Ordinal)));
-        await swarm.DoAsync("service", "scale", "talk=3");
-        await swarm.UntilAsync("both read", () => Task.FromResult(TestSwarm.Count(follower.Log, "@m1❯ tier=front hello") == 2));
-        await swarm.DoAsync("service", "update", "talk", "--force");
-        await swarm.UntilAsync("all five read", () => Task.FromResult(TestSwarm.Count(follower.Log, "@m1❯ tier=front hello") == 5));
-        await follower.KillAsync();
-    }
 }

@@ -15,18 +15,25 @@ var managers = new Option<int>("--managers")
     Description = "number of managers among them; 0 for engines without a swarm",
     DefaultValueFactory = _ => 1,
 };
+var noEngines = new Option<bool>("--no-engines") { Description = "start no engine; tasks are processes" };
 var disk = new Option<int>("--disk") { Description = "give each host a file system of this many MiB" };
 var postgres = new Option<bool>("--postgres") { Description = "import the image postgres besides tiny" };
 var swarmd = new Option<FileInfo>("--swarmd") { Description = "another build of swarmd" }.AcceptExistingOnly();
 var flags = new Option<string[]>("--swarmd-flag") { Description = "flag for swarmd, --FLAG=VALUE (repeatable)" };
 var foreground = new Option<bool>("--foreground") { Description = "keep running, and remove the lab at Ctrl-C" };
+var bare = new Option<bool>("--bare")
+{
+    Description = "start nothing on the hosts, and share this machine's process ids with them; for scripts",
+};
+var until = new Option<int?>("--until-exit") { Description = "remove the lab when the process with this id exits" };
+var state = new Argument<string>("STATE").AcceptOnlyFromAmong("on", "off");
 var host = new Argument<string>("HOST") { Description = "h0, h1 and so on, or client" };
 var command = new Argument<string[]>("COMMAND") { Description = "program and arguments, after --; bash by default" };
 var logHost = new Argument<string?>("HOST") { Description = "all hosts by default", Arity = ArgumentArity.ZeroOrOne };
 
 var up = new Command("up", "Start hosts with an engine each, a swarm on them, and a client")
 {
-    hosts, managers, disk, postgres, swarmd, flags, foreground,
+    hosts, managers, noEngines, disk, postgres, swarmd, flags, foreground, bare, until,
 };
 up.SetAction((result, cancellationToken) =>
 {
@@ -36,16 +43,24 @@ up.SetAction((result, cancellationToken) =>
         Hosts = result.GetValue(hosts),
         Managers = result.GetValue(managers),
         DiskMegabytes = result.GetValue(disk),
-        ClientEngine = true,
+        IsBare = result.GetValue(bare),
+        Engines = !result.GetValue(noEngines),
+        ClientEngine = !result.GetValue(noEngines),
         Images = result.GetValue(postgres) ? [LabImage.Tiny, LabImage.Postgres] : [LabImage.Tiny],
         Swarmd = result.GetValue(swarmd)?.FullName ?? BuiltPrograms.Swarmd,
         SwarmdFlags = result.GetValue(flags) ?? [],
     };
-    return result.GetValue(foreground) ? UpCommand.HoldAsync(options, cancellationToken) : UpCommand.DetachAsync(args);
+    return result.GetValue(foreground)
+        ? UpCommand.HoldAsync(options, result.GetValue(until), cancellationToken)
+        : UpCommand.DetachAsync(args);
 });
 
 var exec = new Command("exec", "Run a command on a host; swarmctl and docker are on its PATH") { host, command };
 exec.SetAction(result => Running(result).Exec(result.GetRequiredValue(host), result.GetValue(command) ?? []));
+
+var power = new Command("power", "Cut a host's power, or boot it again") { state, host };
+power.SetAction((result, _) =>
+    Running(result).PowerAsync(result.GetRequiredValue(state), result.GetRequiredValue(host)));
 
 var logs = new Command("logs", "Print the logs of swarmd and the engines") { logHost };
 logs.SetAction(result => Running(result).PrintLogs(result.GetValue(logHost)));
@@ -53,7 +68,10 @@ logs.SetAction(result => Running(result).PrintLogs(result.GetValue(logHost)));
 var down = new Command("down", "Remove the lab; its logs stay in artifacts/lab");
 down.SetAction((result, _) => Running(result).RemoveAsync());
 
-var root = new RootCommand("Test hosts in namespaces of this machine. Needs root.") { name, up, exec, logs, down };
+var root = new RootCommand("Test hosts in namespaces of this machine. Needs root.")
+{
+    name, up, exec, power, logs, down,
+};
 var configuration = new InvocationConfiguration
 {
     EnableDefaultExceptionHandler = false,

@@ -32,6 +32,10 @@ internal sealed class RunningLab(string name)
         return process.ExitCode;
     }
 
+    public Task PowerAsync(string state, string host) => IsUp()
+        ? PowerSwitch.RequestAsync(_directory, state, host)
+        : throw new LabException($"there is no lab {name}");
+
     public void PrintLogs(string? host)
     {
         var directory = TestLab.LogDirectoryOf(name);
@@ -58,7 +62,7 @@ internal sealed class RunningLab(string name)
         if (!IsUp())
         {
             // A reboot of this machine has left the directory.
-            await new Watchdog(_directory).DisposeAsync();
+            await Watchdog.ForHosts(_directory).DisposeAsync();
             return;
         }
 

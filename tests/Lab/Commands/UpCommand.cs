@@ -28,7 +28,10 @@ internal static class UpCommand
         return 1;
     }
 
-    public static async Task<int> HoldAsync(LabOptions options, CancellationToken cancellationToken)
+    /// <param name="options">The lab.</param>
+    /// <param name="userId">A process whose exit removes the lab.</param>
+    /// <param name="cancellationToken">Removes the lab.</param>
+    public static async Task<int> HoldAsync(LabOptions options, int? userId, CancellationToken cancellationToken)
     {
         if (options.Hosts is < 1 or > MaxHosts)
         {
@@ -46,8 +49,23 @@ internal static class UpCommand
             Console.WriteLine($"{host.Name,-7} {host.Address}");
         }
 
-        Console.WriteLine(Ready);
-        await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var serving = PowerSwitch.ServeAsync(lab, () => Console.WriteLine(Ready), stop.Token);
+        while (!serving.IsCompleted && (userId is null || Directory.Exists($"/proc/{userId}")))
+        {
+            await Task.WhenAny(serving, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None));
+        }
+
+        await stop.CancelAsync();
+        try
+        {
+            await serving;
+        }
+        catch (OperationCanceledException)
+        {
+            // That is the ordinary end.
+        }
+
         return 0;
     }
 }

@@ -16,6 +16,10 @@ public sealed class Engine
         Flags = [.. host.Lab.Options.EngineFlags];
     }
 
+    /// <summary>Each docker CLI of this machine: one that was installed by hand, and Debian's.</summary>
+    public static IReadOnlyList<string> Clients { get; } =
+        [.. ((string[])["/usr/local/bin/docker", "/usr/bin/docker"]).Where(File.Exists)];
+
     /// <summary>Stops, kills or freezes the engine.</summary>
     public HostProcess Process { get; }
 
@@ -59,6 +63,17 @@ public sealed class Engine
     {
         string[] filter = service is null ? [] : ["--filter", $"label=com.docker.swarm.service.name={service}"];
         return (await DockerAsync(["ps", "--quiet", "--no-trunc", .. filter])).Lines();
+    }
+
+    /// <summary>Applies a Go template to a container, an image or a network.</summary>
+    public async Task<string> InspectAsync(string name, string format) =>
+        (await DockerAsync("inspect", "--format", format, name)).Trim();
+
+    /// <summary>Joins Docker's swarm mode to a manager, and returns the new node's id.</summary>
+    public async Task<string> JoinAsync(Host manager, string token)
+    {
+        await DockerAsync("swarm", "join", "--token", token, manager.Swarmd.Address);
+        return (await DockerAsync("info", "--format", "{{.Swarm.NodeID}}")).Trim();
     }
 
     public async Task ImportAsync(LabImage image)

@@ -142,10 +142,14 @@ public sealed class Host
         }
 
         var disk = await Disk.PrepareAsync();
-        _namespaces = await Namespaces.CreateAsync(Lab.Directory, Setup, Name, disk, Lab.Client.Address);
+        _namespaces = await Namespaces.CreateAsync(Lab, Setup, Name, disk, Lab.Client.Address);
         var initId = _namespaces.InitId.ToString(CultureInfo.InvariantCulture);
         await File.WriteAllTextAsync(Path.Combine(Directory, "init"), initId);
         await Lab.Network.PlugAsync(this);
+        if (Lab.Options.IsBare)
+        {
+            await _namespaces.NameNetworkAsync($"{Path.GetFileName(Lab.Directory)}-{Number}");
+        }
     }
 
     public override string ToString() => Name;

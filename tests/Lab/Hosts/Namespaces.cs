@@ -19,7 +19,23 @@ internal sealed class Namespaces
         while read -r; do :; done
         """;
 
+    // Without a PID namespace, init itself has to kill the processes that are in its network.
+    private const string BareInit = """
+        ip link set lo up
+        eval "$0"
+        echo $$
+        while read -r; do :; done
+        for _ in 1 2 3; do
+          for process in /proc/[0-9]*; do
+            if [ "$process" != /proc/$$ ] && [ "$process/ns/net" -ef /proc/$$/ns/net ]; then
+              kill -KILL "${process#/proc/}" 2> /dev/null || true
+            fi
+          done
+        done
+        """;
+
     private readonly Process _process;
+    private string? _networkName;
 
     private Namespaces(Process process, int initId)
     {
@@ -30,16 +46,17 @@ internal sealed class Namespaces
     /// <summary>The id of the init process, as this machine sees it.</summary>
     public int InitId { get; }
 
-    /// <param name="labDirectory">Has the lock that <see cref="Watchdog"/> waits for.</param>
+    /// <param name="lab">Has the lock that <see cref="Watchdog"/> waits for.</param>
     /// <param name="setup">A bash script that runs first.</param>
     /// <param name="arguments">The script's arguments.</param>
-    public static async Task<Namespaces> CreateAsync(string labDirectory, string setup, params string[] arguments)
+    public static async Task<Namespaces> CreateAsync(TestLab lab, string setup, params string[] arguments)
     {
+        string[] processes = lab.Options.IsBare ? [] : ["--pid", "--fork"];
         string[] command =
         [
-            "flock", "--shared", Path.Combine(labDirectory, "lock"),
-            "unshare", "--pid", "--fork", "--net", "--mount", "--uts", "--ipc", "--propagation", "slave",
-            "bash", "-ec", Init, setup, .. arguments,
+            "flock", "--shared", Path.Combine(lab.Directory, "lock"),
+            "unshare", .. processes, "--net", "--mount", "--uts", "--ipc", "--propagation", "slave",
+            "bash", "-ec", lab.Options.IsBare ? BareInit : Init, setup, .. arguments,
         ];
         var process = Process.Start(new ProcessStartInfo("setsid", command)
         {
@@ -64,9 +81,21 @@ internal sealed class Namespaces
         .WithStandardInputPipe(CliWrap.PipeSource.FromString(string.Join('\n', commands) + "\n"))
         .RunAsync();
 
+    /// <summary>Gives the network namespace a name for <c>ip netns</c>, until it is destroyed.</summary>
+    public async Task NameNetworkAsync(string name)
+    {
+        await Tools.RunAsync("ip", "netns", "attach", name, InitId.ToString(CultureInfo.InvariantCulture));
+        _networkName = name;
+    }
+
     /// <summary>Returns when all processes are gone.</summary>
     public async Task DestroyAsync()
     {
+        if (_networkName is not null)
+        {
+            await Tools.RunAsync("ip", "netns", "delete", _networkName);
+        }
+
         _process.StandardInput.Close();
         await _process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
         _process.Dispose();

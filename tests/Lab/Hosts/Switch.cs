@@ -47,8 +47,14 @@ public sealed class Switch
         }
     }
 
-    internal async Task StartAsync() =>
-        _namespaces = await Namespaces.CreateAsync(_lab.Directory, "ip link add name switch up type bridge");
+    internal async Task StartAsync()
+    {
+        _namespaces = await Namespaces.CreateAsync(_lab, "ip link add name switch up type bridge");
+        if (_lab.Options.IsBare)
+        {
+            await _namespaces.NameNetworkAsync($"{Path.GetFileName(_lab.Directory)}-switch");
+        }
+    }
 
     internal Task StopAsync() => _namespaces?.DestroyAsync() ?? Task.CompletedTask;
 

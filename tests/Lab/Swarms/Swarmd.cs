@@ -36,6 +36,9 @@ public sealed class Swarmd
     /// <summary>The build for the next start.</summary>
     public string Program { get; set; }
 
+    /// <summary>False makes tasks processes, and leaves the host's engine to the test.</summary>
+    public bool UsesEngine { get; set; } = true;
+
     /// <summary>More flags for the next start.</summary>
     public List<string> Flags { get; }
 
@@ -51,7 +54,7 @@ public sealed class Swarmd
     /// <param name="flags">Flags for this start only.</param>
     public Task StartAsync(params IEnumerable<string> flags)
     {
-        string[] executor = _host.Engine.Process.WasStarted
+        string[] executor = UsesEngine && _host.Engine.Process.WasStarted
             ? ["--executor", "docker", "--docker-socket", "unix:///var/run/docker.sock"]
             : ["--executor", "process"];
 

@@ -4,7 +4,7 @@ using SwarmOrleans.Agent.Networks;
 
 namespace SwarmOrleans.Tests.Unit.Agent.Networks;
 
-/// <summary>The network driver without a kernel. With real engines: <c>NetworkCaseTests</c>.</summary>
+/// <summary>The network driver without a kernel. With real engines: <c>ContainerNetworkTests</c>.</summary>
 public sealed class OverlayDriverTests : IShell, IDisposable
 {
     private const string First = "aaaaaaaaaaaa01", Second = "bbbbbbbbbbbb02";

@@ -1,17 +1,19 @@
 using CliWrap;
 using CliWrap.Buffered;
 
-namespace SwarmOrleans.Tests.EndToEnd.Harness;
+namespace SwarmOrleans.Lab.Loopback;
 
 /// <summary>A <c>swarmd</c> that stands by, driven by the stock docker CLI.</summary>
-internal sealed class StandbyNode : IAsyncDisposable
+public sealed class StandbyNode : IAsyncDisposable
 {
     private readonly string[] _arguments;
+    private readonly Watchdog _watchdog;
     private NodeProcess _process;
 
     private StandbyNode(string name, string[] more)
     {
         Directory = System.IO.Directory.CreateTempSubdirectory($"{name}-").FullName;
+        _watchdog = Watchdog.ForProcesses(Directory);
         _arguments = ["-d", Path.Combine(Directory, "state"), "--hostname", name, "--executor", "process", "--standby", "--listen-docker-api", Socket, .. more];
         _process = NodeProcess.Start(BuiltPrograms.Swarmd, _arguments);
     }
@@ -38,17 +40,22 @@ internal sealed class StandbyNode : IAsyncDisposable
     public async Task<string> DoAsync(params string[] arguments)
     {
         var result = await TryAsync(arguments);
-        Assert.True(result.ExitCode == 0, $"docker {string.Join(' ', arguments)}: {result.StandardError}");
+        if (!result.IsSuccess)
+        {
+            throw new LabException($"docker {string.Join(' ', arguments)}: {result.StandardError}");
+        }
+
         return result.StandardOutput.Trim();
     }
 
-    public Task<BufferedCommandResult> TryAsync(params string[] arguments) => RunAsync(DockerDaemon.Clients[0], "", [], arguments);
+    public Task<BufferedCommandResult> TryAsync(params string[] arguments) => RunAsync("", [], arguments);
 
     /// <summary>Runs a docker command with a text that it reads, and with more variables in its environment.</summary>
-    public async Task<BufferedCommandResult> RunAsync(string client, string input, Dictionary<string, string?> environment, params string[] arguments)
+    public async Task<BufferedCommandResult> RunAsync(
+        string input, Dictionary<string, string?> environment, params string[] arguments)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        return await Cli.Wrap(client).WithArguments(arguments).WithStandardInputPipe(PipeSource.FromString(input))
+        return await Cli.Wrap("docker").WithArguments(arguments).WithStandardInputPipe(PipeSource.FromString(input))
             .WithEnvironmentVariables(new Dictionary<string, string?>(environment) { ["DOCKER_HOST"] = environment.GetValueOrDefault("DOCKER_HOST", Socket) })
             .WithValidation(CommandResultValidation.None)
             .ExecuteBufferedAsync(timeout.Token);
@@ -60,8 +67,12 @@ internal sealed class StandbyNode : IAsyncDisposable
         var began = TimeProvider.System.GetTimestamp();
         while (await TryAsync(arguments) is var result && (result.ExitCode != 0 || (text != "_" && !result.StandardOutput.Contains(text, StringComparison.Ordinal))))
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(60), $"{what}: {result.StandardOutput}{result.StandardError}\n{_process.Log}");
-            await Task.Delay(100, TestContext.Current.CancellationToken);
+            if (TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromSeconds(60))
+            {
+                throw new LabException($"{what}: {result.StandardOutput}{result.StandardError}\n{_process.Log}");
+            }
+
+            await Task.Delay(100);
         }
     }
 
@@ -69,6 +80,6 @@ internal sealed class StandbyNode : IAsyncDisposable
     {
         await _process.StopAsync();
         _process.Dispose();
-        System.IO.Directory.Delete(Directory, recursive: true);
+        await _watchdog.DisposeAsync();
     }
 }

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace SwarmOrleans.Tests.EndToEnd.Harness;
+namespace SwarmOrleans.Lab.Loopback;
 
 /// <summary>Hands out each port once, from below the ephemeral range, so that no other test or outgoing connection takes the port of a stopped node.</summary>
-internal static class TestPorts
+public static class TestPorts
 {
     private const int First = 20_000;
     private const int Count = 10_000;

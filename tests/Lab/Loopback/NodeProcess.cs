@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace SwarmOrleans.Tests.EndToEnd.Harness;
+namespace SwarmOrleans.Lab.Loopback;
 
 /// <summary>A <c>swarmd</c> process.</summary>
-internal sealed partial class NodeProcess : IDisposable
+public sealed partial class NodeProcess : IDisposable
 {
     private readonly Process _process;
     private readonly StringBuilder _log = new();

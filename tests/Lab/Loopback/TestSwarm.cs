@@ -5,24 +5,20 @@ using System.Text;
 using System.Text.Json;
 using CliWrap;
 using CliWrap.Buffered;
-using SwarmOrleans.Contracts;
 
-namespace SwarmOrleans.Tests.EndToEnd.Harness;
+namespace SwarmOrleans.Lab.Loopback;
 
-/// <summary>A swarm of real processes under a temporary directory.</summary>
-internal sealed class TestSwarm(string executor = "process", string? engine = null) : IAsyncDisposable
+/// <summary>A swarm on this machine's loopback, whose tasks are processes. It needs neither root nor Docker.</summary>
+public sealed class TestSwarm : IAsyncDisposable
 {
     public const int SigStop = 19;
     public const int SigCont = 18;
 
     private readonly string _directory = Directory.CreateTempSubdirectory("swarm-test-").FullName;
     private readonly Dictionary<string, (NodeProcess Process, string[] Arguments)> _nodes = [];
+    private readonly Watchdog _watchdog;
 
-    /// <summary>The network namespace that nodes are started in; null for this machine's own network.</summary>
-    public string? Network { get; set; }
-
-    /// <summary>Where a node runs, by its name: the network namespace of its machine, and the engine there. Null when all are on one machine.</summary>
-    public Func<string, (string Network, string Engine)>? MachineOf { get; init; }
+    public TestSwarm() => _watchdog = Watchdog.ForProcesses(_directory);
 
     /// <summary>More variables for the environment of a node, or of <c>swarmctl</c>, by its name.</summary>
     public Func<string, Dictionary<string, string>> EnvironmentOf { get; init; } = _ => [];
@@ -42,9 +38,6 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
     public string AddressOf(string name) => _nodes[name].Arguments[Array.IndexOf(_nodes[name].Arguments, "--listen-remote-api") + 1];
 
     public string SocketOf(string name) => Path.Combine(DirectoryOf(name), "swarmd.sock");
-
-    /// <summary>Number of tasks that a manager knows of.</summary>
-    public static async Task<int> TasksAsync(ControlConnection connection) => (await connection.Client.ListTasksAsync(new ListTasksRequest())).Tasks.Count;
 
     public static string FreeAddress(IPAddress? address = null) => TestPorts.Next(address ?? IPAddress.Loopback).ToString();
 
@@ -84,7 +77,7 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
             Join($"w{i}", address, worker);
         }
 
-        await UntilAsync("all nodes ready", async () => Count(await RunAsync("node", "ls"), " READY ") == managers + workers);
+        await UntilReadyAsync(managers + workers);
 
         // On a slow machine, a manager's node is READY before it has joined the Raft group.
         await UntilAsync("all managers have joined", () => Task.FromResult(Enumerable.Range(1, managers).All(i => this[$"m{i}"].Log.Contains(" is ready at ", StringComparison.Ordinal))));
@@ -101,7 +94,7 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
 
     public Task KillAsync(string name) => _nodes[name].Process.KillAsync();
 
-    /// <summary>Runs swarmctl and gives its output; fails the test when it fails.</summary>
+    /// <summary>Runs swarmctl and gives its output, or nothing if it fails.</summary>
     public async Task<string> RunAsync(params string[] arguments)
     {
         var result = await TryAsync(arguments);
@@ -112,7 +105,11 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
     public async Task<string> DoAsync(params string[] arguments)
     {
         var result = await TryAsync(arguments);
-        Assert.True(result.ExitCode == 0, $"swarmctl {string.Join(' ', arguments)}: {result.StandardError}");
+        if (!result.IsSuccess)
+        {
+            throw new LabException($"swarmctl {string.Join(' ', arguments)}: {result.StandardError}");
+        }
+
         return result.StandardOutput;
     }
 
@@ -123,8 +120,7 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
         .WithArguments(["--socket", SocketOf(Contact), .. arguments])
         .WithEnvironmentVariables(EnvironmentOf("swarmctl").ToDictionary(e => e.Key, e => (string?)e.Value))
         .WithStandardInputPipe(PipeSource.FromString(input))
-        .WithValidation(CommandResultValidation.None)
-        .ExecuteBufferedAsync(TestContext.Current.CancellationToken);
+        .TryAsync();
 
     /// <summary>Tasks of a service that should run and do, as slot, task id, image and node name.</summary>
     public async Task<List<(int Slot, string Id, string Image, string Node)>> RunningAsync(string service)
@@ -142,6 +138,13 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
         return tasks;
     }
 
+    /// <summary>Waits until so many nodes are READY. A read without quorum shows them as they were.</summary>
+    public Task UntilReadyAsync(int nodes) => UntilAsync($"{nodes} nodes are ready", async () =>
+    {
+        var result = await TryAsync("node", "ls");
+        return result.StandardError.Length == 0 && Count(result.StandardOutput, " READY ") == nodes;
+    });
+
     /// <summary>Waits for a Raft leader and returns its name.</summary>
     public async Task<string> LeaderAsync()
     {
@@ -157,11 +160,11 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
         {
             if (watch.Elapsed > TimeSpan.FromSeconds(seconds))
             {
-                Assert.Fail($"not within {seconds} s: {what}\n{await DescribeAsync()}");
+                throw new LabException($"not within {seconds} s: {what}\n{await DescribeAsync()}");
             }
 
             // Most conditions start swarmctl: back off, to leave the CPU to the swarm.
-            await Task.Delay((int)Math.Clamp(watch.ElapsedMilliseconds / 5, 100, 1000), TestContext.Current.CancellationToken);
+            await Task.Delay((int)Math.Clamp(watch.ElapsedMilliseconds / 5, 100, 1000));
         }
     }
 
@@ -176,41 +179,22 @@ internal sealed class TestSwarm(string executor = "process", string? engine = nu
             process.Dispose();
         }
 
-        KillLeftTasks();
-        Directory.Delete(_directory, recursive: true);
+        await _watchdog.DisposeAsync();
     }
 
     private void Start(string name, string[] arguments)
     {
-        (string? network, string? address) = MachineOf is null ? (Network, engine) : MachineOf(name);
-        var engineArguments = address is null ? Array.Empty<string>() : ["--engine-addr", address];
-        string[] command = ["-d", DirectoryOf(name), "--hostname", name, "--executor", executor, .. engineArguments, .. ArgumentsOf(name), .. arguments];
+        string[] command =
+        [
+            "-d", DirectoryOf(name), "--hostname", name, "--executor", "process", .. ArgumentsOf(name), .. arguments,
+        ];
         if (!command.Contains("--election-timeout"))
         {
             // A busy test machine must not cause elections. The fault campaign covers the default timeout.
             command = [.. command, "--election-timeout", "800"];
         }
 
-        _nodes[name] = (
-            network is null ? NodeProcess.StartWith(EnvironmentOf(name), BuiltPrograms.Swarmd, command) : NetworkNamespace.Start(network, BuiltPrograms.Swarmd, command),
-            arguments);
-    }
-
-    // Whatever a task has started writes to the task's files, unless it wants otherwise.
-    // The engine needs the network daemon to remove containers; it exits by itself afterwards.
-    private void KillLeftTasks()
-    {
-        foreach (var process in Process.GetProcesses())
-        {
-            using (process)
-            {
-                if (new FileInfo($"/proc/{process.Id}/fd/1").LinkTarget is { } output && output.StartsWith(_directory, StringComparison.Ordinal)
-                    && Path.GetFileName(output) != "network-daemon.log")
-                {
-                    process.Kill();
-                }
-            }
-        }
+        _nodes[name] = (NodeProcess.StartWith(EnvironmentOf(name), BuiltPrograms.Swarmd, command), arguments);
     }
 
     private async Task<string> DescribeAsync()
