@@ -70,7 +70,7 @@ for host in 0 1 2; do
   end "$lab/agent$host.pid"
   end "$lab/engine$host/pid"
   stop_host "$host"
-  { start_host "$host"; on "$host" nft flush ruleset; start_engine "$host"; } > /dev/null
+  { start_host "$host"; start_engine "$host"; } > /dev/null
 done
 engine 0 swarm init --advertise-addr "$(address 0)" --default-addr-pool 10.201.0.0/16 > /dev/null
 for host in 1 2; do engine "$host" swarm join --token "$(engine 0 swarm join-token -q worker)" "$(address 0):2377" > /dev/null; done

@@ -1,13 +1,18 @@
 #!/usr/bin/env bash
 # Follows the operator manual word for word: sets up three managers and a worker, destroys managers, and recovers as the given page says.
-# Each sh block of a page runs on the hosts that its first line names. Hosts are namespaces; a stand-in for systemctl runs the unit's command line. As root.
+# Each sh block of a page runs on the hosts that its first line names. As root.
+# The hosts are a lab's; a stand-in for systemctl runs the unit's command line.
 # Usage: tests/manual.sh backup|lost-quorum [BIN_DIR], where BIN_DIR has swarmd and swarmctl; by default the Release build.
 set -euo pipefail
 # shellcheck source=tests/lib.sh
 . "$(dirname "$0")/lib.sh"
 [[ ${1:-} =~ ^(backup|lost-quorum)$ ]] || { echo "usage: $0 backup|lost-quorum [BIN_DIR]" >&2; exit 2; }
-isolate "$@"
+[ "$(id -u)" = 0 ] || { echo 'skipped: needs root'; exit $SKIPPED; }
 root=$(realpath "$(dirname "$0")/..")
+lab() { "$root/artifacts/bin/Lab/release/lab" "$1" --name "manual$$" "${@:2}"; }
+lab up --hosts 7 --managers 0 --no-engines --until-exit $$ > /dev/null
+trap 'lab down' EXIT
+work=${TMPDIR:-/tmp}/swarm-lab-manual$$
 mkdir "$work"/{bin,storage}
 ln -s "$(realpath "${2:-$root/artifacts/bin/Node/release}/swarmd")" "$(realpath "${2:-$root/artifacts/bin/Cli/release}/swarmctl")" "$work/bin/"
 PATH=$work/bin:$PATH
@@ -27,20 +32,19 @@ echo \$! > /run/swarmd.pid
 SCRIPT
 chmod +x "$work/bin/systemctl"
 
-declare -A init_of address_of
-on() { nsenter -t "${init_of[$1]}" --net --mount --uts --pid "${@:2}"; }
+declare -A lab_host_of address_of
+on() { nsenter -t "$(cat "$work/${lab_host_of[$1]}/init")" --net --mount --uts --pid "${@:2}"; }
+
+# Gives an unused host of the lab the name and address that the manual uses.
 boot() { # HOST ADDRESS
-  unshare --net --uts --pid --mount-proc --kill-child bash -c 'while :; do sleep 1000; done' 2> /dev/null &
-  await "host $1" pgrep -P $!
-  init_of[$1]=$(pgrep -P $!) address_of[$1]=$2
-  disown
-  ip link add "$1" type veth peer name eth0 netns "${init_of[$1]}" address "02:00:00:00:00:0${2##*.}"
-  ip link set "$1" master lan up
-  on "$1" sh -ec "hostname $1; ip link set lo up; ip addr add $2/24 dev eth0; ip link set eth0 up
-    for directory in /run /var/lib /var/backups /etc/default; do mount -t tmpfs tmpfs \$directory; done
-    mount --bind $work/storage /var/backups; cp $root/deploy/debian/swarmd.default /etc/default/swarmd"
+  local unused=h${#lab_host_of[@]}
+  lab_host_of[$1]=$unused address_of[$1]=$2
+  on "$1" sh -ec "hostname $1; ip link set eth0 address 02:00:00:00:02:0${2##*.}
+    ip addr flush dev eth0; ip addr add $2/24 dev eth0
+    mount -t tmpfs tmpfs /etc/default; cp $root/deploy/debian/swarmd.default /etc/default/swarmd
+    mount --bind $work/storage /var/backups"
 }
-destroy() { for host; do ip link del "$host"; kill -KILL "${init_of[$host]}"; done; }
+destroy() { for host; do lab power off "${lab_host_of[$host]}"; done; }
 
 # Runs the next block of the open page. As a reader would, it fills in the address and the join tokens that were shown last.
 open_page() { page=$root/docs/$1 block=0; }
@@ -76,7 +80,6 @@ verify() { # MANAGER REPLICAS
 }
 
 touch "$work/terminal.log"
-ip link add lan up type bridge
 for n in 1 2 3; do boot m$n 192.0.2.$n; done
 boot w1 192.0.2.9
 

@@ -26,10 +26,7 @@ install_package() { cp "$1" "$root/root/package.deb"; guest dpkg -i /root/packag
 
 # Each boot gets a new network namespace, so no device or rule survives.
 boot() {
-  ip netns add "$machines-0"
-  ip -n "$machines-0" link add eth0 type veth peer name eth0 netns "$machines-$user"
-  for host in 0 $user; do printf 'addr add %s/24 dev eth0\nlink set eth0 up\nlink set lo up\n' "$(address "$host")" | ip -n "$machines-$host" -batch -; done
-  ip -n "$machines-0" route add default via "$(address $user)"
+  [ -e "$lab/host0.pid" ] || start_host 0
   name_server "$(address $user)" --host-record=outside.test,192.0.2.7
   SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --boot --directory "$root" --register=no --keep-unit --capability=all --resolv-conf=off \
     --console=passive --network-namespace-path="/run/netns/$machines-0" >> "$lab/console" 2>&1 &
@@ -39,16 +36,14 @@ boot() {
 
 halt() {
   end "$lab/nspawn.pid"
-  ip -n "$machines-0" link del eth0
-  ip netns del "$machines-0"
+  stop_host 0
 }
 
 cleanup() {
   set +e
   [ "$1" = 0 ] || { tail "$lab/console"; guest journalctl -n 15 -u swarmd -u swarmd-net -u docker; }
   halt
-  stop_host $user
-  ip netns del "$machines-$user"
+  run_lab down
   rm -rf --one-file-system "$lab"
 }
 
@@ -69,8 +64,7 @@ install -D -m 644 /dev/stdin "$root/etc/systemd/system/docker.service.d/cgroups.
 [Service]
 ExecStartPre=/bin/sh -c 'findmnt -lnt cgroup -o TARGET | xargs -rn1 mount -o remount,bind,rw'
 UNIT
-ip netns add "$machines-$user"
-start_host $user
+create_hosts
 make_image
 boot
 

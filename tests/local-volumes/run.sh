@@ -7,8 +7,8 @@ export LAB=${LAB:-/tmp/swarm-volumes}
 here=$(cd "$(dirname "$0")/../networks" && pwd)
 # shellcheck source=../networks/hosts.sh
 . "$here/hosts.sh"
-# shellcheck source=../networks/cases/volumes.sh
-. "$here/cases/volumes.sh"
+# shellcheck source=volumes.sh
+. "$here/../local-volumes/volumes.sh"
 # shellcheck source=../networks/real-stack/case.sh
 . "$here/real-stack/case.sh"
 # shellcheck source=policies.sh

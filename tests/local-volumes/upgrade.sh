@@ -7,8 +7,8 @@ export LAB=${LAB:-/tmp/swarm-volumes-old}
 here=$(cd "$(dirname "$0")/../networks" && pwd)
 # shellcheck source=../networks/hosts.sh
 . "$here/hosts.sh"
-# shellcheck source=../networks/cases/volumes.sh
-. "$here/cases/volumes.sh"
+# shellcheck source=volumes.sh
+. "$here/../local-volumes/volumes.sh"
 old=$1/Node/release/swarmd
 
 # stays SERVICE HOST: without its constraint, through three updates.

@@ -10,7 +10,6 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/cases/ports.sh"
 . "$here/cases/failures.sh"
 . "$here/cases/machines.sh"
-. "$here/cases/volumes.sh"
 . "$here/real-stack/case.sh"
 
 # place HOST NAME FLAGS...: a service on that host.

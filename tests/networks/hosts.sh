@@ -1,14 +1,15 @@
 # shellcheck shell=bash
-# Three test hosts on one switch, each with its own engine, agent, /run and resolv.conf, and a fourth for clients, which is also their gateway and DNS server.
-# They are namespaces of this machine, whose own network is not changed. The first dockerd on PATH is used.
+# Gives a script the three hosts and the client of a bare lab (tests/Lab), and starts engines and agents on them.
+# The client is also their gateway and DNS server. The first dockerd on PATH is used.
 # Source it as root. Needs the Debian packages docker.io, busybox-static, curl, dnsmasq-base, iproute2, iptables and nftables.
 build=${BUILD:-release}
 programs=${BUILT:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/artifacts/bin}
 lab=${LAB:-/tmp/swarm-networks}
-# Namespaces are named after the folder, so that several such sets may stand side by side.
-machines=${lab##*/}
+# The lab is named after the folder, so that several may stand side by side.
+machines=swarm-lab-${lab##*/}
+lab_program=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/artifacts/bin/Lab/$build/lab
 export DOCKER_API_VERSION=1.41
-user=3
+user=253
 
 address() { echo "10.232.0.$(($1 + 1))"; }
 # Where its name says that the image is, nobody listens: every engine has it already.
@@ -41,27 +42,30 @@ detach() {
   disown
 }
 
-# A sleeping process holds the host's mount namespace.
-start_host() {
+run_lab() { "$lab_program" "$1" --name "${lab##*/}" "${@:2}"; }
+
+# Records the process that holds the host's namespaces, and lets the script change its resolv.conf.
+adopt_host() {
+  local name=h$1
+  [ "$1" != $user ] || name=client
+  cp "${TMPDIR:-/tmp}/$machines/$name/init" "$lab/host$1.pid"
   echo "nameserver $(address $user)" > "$lab/resolv$1.conf"
-  setsid nsenter --net="/run/netns/$machines-$1" unshare --mount --uts --propagation slave sh -e > /dev/null 2>&1 <<HOST &
-hostname h$1
-mount -t tmpfs run /run
-file=\$(readlink -m /etc/resolv.conf)
-[ -e "\$file" ] || install -D /dev/null "\$file"
-mount --bind "$lab/resolv$1.conf" "\$file"
-echo \$\$ > "$lab/host$1.pid"
-exec sleep 10800
-HOST
-  disown
-  until_true 20 "host $1 is up" test -s "$lab/host$1.pid"
+  on "$1" mount --bind "$lab/resolv$1.conf" /etc/resolv.conf
 }
 
-# Kills every process of the host. Its /run and its router go with them.
-stop_host() {
-  ip netns pids "$machines-$1" 2> /dev/null | xargs -r kill -KILL 2> /dev/null || true
-  rm -f "$lab/host$1.pid"
+# Without KEEP, the lab ends with the script, even after kill -9.
+create_hosts() {
+  local host lifetime=(--until-exit $$)
+  [ -z "${KEEP:-}" ] || lifetime=()
+  mkdir -p "$lab"
+  run_lab up --bare "${lifetime[@]}" > /dev/null
+  for host in 0 1 2 $user; do adopt_host $host; done
 }
+
+start_host() { run_lab power on "h$1" && adopt_host "$1"; }
+
+# Kills every process of the host but those in containers. Its /run and its network go with them.
+stop_host() { run_lab power off "h$1" && rm "$lab/host$1.pid"; }
 
 # start_engine HOST [FLAGS...]. ENGINE_FLAG is one more for all engines.
 start_engine() {
@@ -69,7 +73,7 @@ start_engine() {
   mkdir -p "$directory"
   echo '{}' > "$directory/none.json"
   detach "$1" "$directory/pid" "$directory/log" dockerd --data-root "$directory/data" --config-file "$directory/none.json" \
-    -H "unix://$directory/socket" -H unix:///var/run/docker.sock --cgroup-parent "/$machines-$1" ${ENGINE_FLAG:+"$ENGINE_FLAG"} "${@:2}"
+    -H "unix://$directory/socket" -H unix:///var/run/docker.sock --cgroup-parent "/$machines.h$1" ${ENGINE_FLAG:+"$ENGINE_FLAG"} "${@:2}"
   until_true 120 "engine $1 answers" engine "$1" version
 }
 
@@ -156,20 +160,7 @@ IMAGE
 }
 
 hosts_up() {
-  mkdir -p "$lab"
-  ip netns add $machines-switch
-  ip -n $machines-switch link add bridge type bridge
-  ip -n $machines-switch link set bridge up
-  for host in 0 1 2 $user; do
-    ip netns add "$machines-$host"
-    ip -n $machines-switch link add "port$host" type veth peer name eth0 netns "$machines-$host"
-    ip -n $machines-switch link set "port$host" master bridge up
-    ip -n "$machines-$host" addr add "$(address "$host")/24" dev eth0
-    ip -n "$machines-$host" link set eth0 up
-    ip -n "$machines-$host" link set lo up
-    [ "$host" = $user ] || ip -n "$machines-$host" route add default via "$(address $user)"
-    start_host "$host"
-  done
+  create_hosts
   name_server "$(address $user)" --host-record=outside.test,192.0.2.7
   make_image
   for host in 0 1 2; do
@@ -191,14 +182,8 @@ lab_up() {
 ready() { [ "$(swarm node ls | grep -c ' READY ')" -ge "$1" ]; }
 
 lab_down() {
-  for host in 0 1 2; do end "$lab/agent$host.pid" KILL; done
-  for host in 0 1 2 $user; do
-    engine "$host" ps -aq 2> /dev/null | xargs -r docker -H "unix://$lab/engine$host/socket" rm -f > /dev/null 2>&1 || true
-    end "$lab/engine$host/pid"
-  done
-  for each in 0 1 2 $user switch; do stop_host "$each"; ip netns del "$machines-$each" 2> /dev/null || true; done
+  [ ! -d "${TMPDIR:-/tmp}/$machines" ] || run_lab down
   awk -v lab="$lab/" 'index($2, lab) == 1 { print $2 }' /proc/self/mounts | sort -r | xargs -r umount 2> /dev/null || true
-  find /sys/fs/cgroup -depth -type d -path "*/$machines-[0-3]*" -exec rmdir {} \; 2> /dev/null || true
   rm -rf "$lab"
 }
 

@@ -116,7 +116,6 @@ reboot() {
   end "$lab/engine1/pid"
   stop_host 1
   start_host 1
-  on 1 nft flush ruleset
   start_engine 1
   start_agent 1
 }

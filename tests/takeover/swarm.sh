@@ -5,16 +5,7 @@ export DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1
 
 lab_up() {
   local host
-  mkdir -p "$lab"
-  ip netns add "$machines-switch"
-  printf 'link add bridge type bridge\nlink set bridge up\n' | ip -n "$machines-switch" -batch -
-  for host in 0 1 2 $user; do
-    ip netns add "$machines-$host"
-    printf 'link add port%s type veth peer name eth0 netns %s\nlink set port%s master bridge up\n' "$host" "$machines-$host" "$host" | ip -n "$machines-switch" -batch -
-    printf 'addr add %s/24 dev eth0\nlink set eth0 up\nlink set lo up\n' "$(address "$host")" | ip -n "$machines-$host" -batch -
-    [ "$host" = "$user" ] || ip -n "$machines-$host" route add default via "$(address "$user")"
-    start_host "$host"
-  done
+  create_hosts
   name_server "$(address "$user")"
   make_image
   for host in 0 1 2; do

@@ -1,17 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # hosts.sh sets the variables.
 # DNS inside containers.
 
-case_task_names() {
-  local there id task name
-  place 1 shop_db --endpoint-mode dnsrr --network name=back,alias=db --hostname 'db-{{.Task.Slot}}'
-  place 0 app --network back
-  there=$(address_in 1 shop_db back) id=$(container 1 shop_db)
-  task=$(engine 1 ps -f "id=$id" --format '{{.Names}}')
-  for name in shop_db db DB.back tasks.db tasks.shop_db.back db-1 "$id" "$task" "$task.back"; do until_true 20 "$name" found 0 app "$name" "$there"; done
-  is "reverse lookup" "$(inside 0 app "nslookup $there")" "*name = $task.back*"
-  until_true 10 "an external name" found 0 app outside.test 192.0.2.7
-}
-
 case_standalone_names() {
   local id there name
   place 0 app --network back

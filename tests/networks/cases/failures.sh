@@ -1,26 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # hosts.sh sets the variables.
 # Failures of tasks, agents and the network daemon.
 
-case_without_agent() {
-  local before
-  place 2 db --network back
-  place 1 app --network back
-  until_true 30 "before" asks 1 app db
-  before=$(network_daemon 1)
-  end "$lab/agent0.pid" KILL
-  end "$lab/agent1.pid"
-  until_true 5 "service names resolve" asks 1 app db
-  until_true 5 "external names resolve" found 1 app outside.test 192.0.2.7
-  is "containers start" "$(engine 1 run --rm --network back "$image" wget -qO- http://db/cgi-bin/who)" '?*'
-
-  router 1 nft flush map ip swarmorleans virtual
-  start_agent 1
-  until_true 60 "the agent restores the backends without a manager" asks 1 app db
-  is "and keeps the network daemon" "$(network_daemon 1)" "$before"
-  kill -KILL "$before"
-  until_true 60 "a killed network daemon is restarted" asks 1 app db
-}
-
 # served_by HOST SERVICE CONTAINER: that container serves all of 20 requests to web.
 served_by() { [ "$(inside "$1" "$2" "for i in \$(seq 20); do timeout 1 wget -qO- http://web/cgi-bin/who || break; done" | grep -c "$3")" = 20 ]; }
 

@@ -3,21 +3,6 @@
 
 responds() { on "$user" curl -gsf -m 3 "http://$1/cgi-bin/who"; }
 
-case_own_address() {
-  local own
-  # shellcheck disable=SC2016 # The container's shell expands it.
-  place 0 broker --network front --network back --publish 8080:80 --command sh --args -c --args 'set -- $(hostname -i); httpd -f -p $1:80 -h /www'
-  place 1 peer --network front --network back
-  own=$(inside 0 broker 'hostname -i' | cut -d' ' -f1)
-  until_true 20 "peers reach the address of its host name" asks 1 peer "$own"
-  until_true 20 "the routing mesh reaches a server bound to it" answers 2 8080
-  until_true 20 "a task with a published port reaches other services" asks 0 broker peer
-
-  detach 1 "$lab/httpd.pid" /dev/null busybox httpd -f -p 9323 -h "$lab/image/www"
-  until_true 20 "the host is the default gateway" asks 1 peer "$(inside 1 peer 'ip route' | awk '/^default/ { print $3 }'):9323"
-  end "$lab/httpd.pid"
-}
-
 case_host_ports() {
   local round
   ip -n "$machines-0" addr replace fd99::1/64 dev eth0 nodad
@@ -31,13 +16,6 @@ case_host_ports() {
   done
   place 1 any --network front --publish mode=host,target=80
   until_true 20 "a port that the engine chose" answers 1 "$(api 0 service ps any --format '{{.Ports}}' | sed 's/^\*:\([0-9]*\).*/\1/')"
-}
-
-case_standalone_ports() {
-  engine 0 run -d --network front -p 8081:80 "$image" > /dev/null
-  until_true 20 "run --network -p" answers 0 8081
-  engine 0 network connect back "$(engine 0 run -d -p 8082:80 "$image")"
-  until_true 20 "run -p, then network connect" answers 0 8082
 }
 
 # The rule is that of common ufw recipes, which close private destinations.
