@@ -32,7 +32,7 @@ echo \$! > /run/swarmd.pid
 SCRIPT
 chmod +x "$work/bin/systemctl"
 
-declare -A lab_host_of address_of
+declare -A lab_host_of=() address_of=()
 on() { nsenter -t "$(cat "$work/${lab_host_of[$1]}/init")" --net --mount --uts --pid "${@:2}"; }
 
 # Gives an unused host of the lab the name and address that the manual uses.

@@ -18,6 +18,8 @@ public sealed class Host
     private const string Setup = """
         name=$1 disk=$2 resolver=$3
         echo "$name" > /proc/sys/kernel/hostname
+        # In a namespace that has a name, swarmd's network driver would get another name at each boot.
+        if mountpoint -q /run/netns; then umount -n --lazy /run/netns; fi
         mount -n -t tmpfs -o mode=755 run /run
         mount -n -t tmpfs shm /dev/shm
         if [ -d "$disk" ]; then
