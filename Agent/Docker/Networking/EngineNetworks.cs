@@ -93,7 +93,8 @@ internal sealed class EngineNetworks(DockerClient client, System.Version api) : 
         {
             await InTurnAsync(async () =>
             {
-                if (!_ranges.ContainsKey(network.Id) && await client.FindNetworkAsync(network.Spec.Annotations.Name) is { } found
+                if (!_ranges.ContainsKey(network.Id)
+                    && await client.FindNetworkAsync(network.Spec.Annotations.Name) is { } found
                     && ContainerNetworks.IsCopy(found, network)
                     && (await client.ListContainersOnAsync(found.Name)).Count == 0 && await client.TryDeleteNetworkAsync(found.ID))
                 {

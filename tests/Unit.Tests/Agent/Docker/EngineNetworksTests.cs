@@ -3,6 +3,7 @@ using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Contracts;
 using static SwarmOrleans.Tests.Unit.Agent.Networks.NetworkWorld;
 using CreateContainerParameters = Docker.DotNet.Models.CreateContainerParameters;
+using NetworkResponse = Docker.DotNet.Models.NetworkResponse;
 
 namespace SwarmOrleans.Tests.Unit.Agent;
 
