@@ -32,8 +32,8 @@ public sealed class ImageCleanupTests(SharedLab shared) : SharedLabTest(shared)
 
     private async Task<string[]> ImagesAsync()
     {
-        var ids = (await Worker.Engine.DockerAsync("images", "-q", "--filter", "label=name")).Lines();
-        var names = await Worker.Engine.DockerAsync(["inspect", "--format", "{{.Config.Labels.name}}", .. ids]);
+        var names = await Worker.ShellAsync(
+            "docker images -q --filter label=name | xargs -r docker inspect --format '{{.Config.Labels.name}}'");
         return [.. names.Lines().Order(StringComparer.Ordinal)];
     }
 }
