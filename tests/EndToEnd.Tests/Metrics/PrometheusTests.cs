@@ -62,7 +62,8 @@ public sealed partial class PrometheusTests : IDisposable
                 await swarm.UntilAsync($"data for {query}", async () => await ResultsAsync(client, query) > 0);
             }
 
-            Assert.Equal(5, await ResultsAsync(client, "up == 1"));
+            // On a busy machine, a scrape can miss its timeout of one second.
+            await swarm.UntilAsync("five nodes are scraped", async () => await ResultsAsync(client, "up == 1") == 5);
             foreach (Match rule in Expressions().Matches(await File.ReadAllTextAsync(Path.Combine(Deploy, "prometheus", "swarm.rules.yml"), Stop)))
             {
                 await ResultsAsync(client, rule.Groups[1].Value);
