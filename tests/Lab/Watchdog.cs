@@ -24,7 +24,9 @@ internal sealed class Watchdog : IAsyncDisposable
           kill -KILL $left
           sleep 0.1
         done
-        for network in /run/netns/"$name"-*; do ip netns delete "${network##*/}"; done
+        for network in /run/netns/"$name"-*; do
+          if [[ ${network#/run/netns/"$name"-} =~ ^(switch|[0-9]+)$ ]]; then ip netns delete "${network##*/}"; fi
+        done
         losetup --noheadings --output NAME,BACK-FILE | grep -F " $directory/" | cut -d" " -f1 |
           xargs -r losetup --detach
         find "${cgroups[@]}" -depth -type d -exec rmdir {} +

@@ -29,9 +29,9 @@ internal static class UpCommand
     }
 
     /// <param name="options">The lab.</param>
-    /// <param name="userId">A process whose exit removes the lab.</param>
+    /// <param name="scriptId">A process whose exit removes the lab.</param>
     /// <param name="cancellationToken">Removes the lab.</param>
-    public static async Task<int> HoldAsync(LabOptions options, int? userId, CancellationToken cancellationToken)
+    public static async Task<int> HoldAsync(LabOptions options, int? scriptId, CancellationToken cancellationToken)
     {
         if (options.Hosts is < 1 or > MaxHosts)
         {
@@ -51,7 +51,7 @@ internal static class UpCommand
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var serving = PowerSwitch.ServeAsync(lab, () => Console.WriteLine(Ready), stop.Token);
-        while (!serving.IsCompleted && (userId is null || Directory.Exists($"/proc/{userId}")))
+        while (!serving.IsCompleted && (scriptId is null || Directory.Exists($"/proc/{scriptId}")))
         {
             await Task.WhenAny(serving, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None));
         }
