@@ -77,17 +77,29 @@ internal static class NetworkCommands
 
             var request = new CreateNetworkRequest { Spec = spec };
             var created = (await globals.Client(result).CreateNetworkAsync(request, cancellationToken: cancellationToken)).Network;
-            var hasSettings = spec.Ipam is not null || spec.DriverConfig?.Options.Count > 0;
-            if (isNodeLocal && hasSettings)
+            if (isNodeLocal)
             {
-                globals.Error.WriteLine(
-                    $"Warning: nodes ignore the options and addresses of a {spec.DriverConfig!.Name} network; " +
-                    "put them in a config-only network on each engine, and name it with --config-from");
+                WarnOfIgnoredSettings(spec, globals.Error);
             }
 
             globals.WriteResult(result, created, created.Id);
         });
         return command;
+    }
+
+    private static void WarnOfIgnoredSettings(NetworkSpec nodeLocal, TextWriter error)
+    {
+        if (nodeLocal.Ipam is not null || nodeLocal.DriverConfig.Options.Count > 0)
+        {
+            error.WriteLine(
+                $"Warning: nodes ignore the options and addresses of a {nodeLocal.DriverConfig.Name} network; " +
+                "put them in a config-only network on each engine, and name it with --config-from");
+        }
+
+        if (nodeLocal.Ipv6Enabled && nodeLocal.Network.Length > 0)
+        {
+            error.WriteLine("Warning: nodes ignore --ipv6 beside --config-from; set it on the config-only network");
+        }
     }
 
     private static Driver? DriverOf(string? name, string[] options)

@@ -79,7 +79,8 @@ public sealed class ContainerNetworkTests(SharedLab shared) : SharedLabTest(shar
             $"docker network create --config-only -o parent=eth0 --subnet {subnet}.0/24 --ip-range {subnet}.64/28 " +
             $"--gateway {Client.Address} lan-settings");
         Assert.Contains("Warning: nodes ignore", await CtlAsync("network create -d macvlan -o parent=eth0 ignored"));
-        await CtlAsync("network create --driver macvlan --config-from lan-settings office");
+        var created = await CtlAsync("network create --driver macvlan --config-from lan-settings --ipv6 office");
+        Assert.Contains("Warning: nodes ignore --ipv6", created);
 
         var container = await RunOnAsync(Hosts[2], "printer", "--network office tiny");
 
