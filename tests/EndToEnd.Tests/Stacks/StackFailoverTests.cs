@@ -1,4 +1,3 @@
-using System.Globalization;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
@@ -24,7 +23,8 @@ public sealed class StackFailoverTests
         var deployment = swarm.TryAsync("stack", "deploy", "--detach", "-c", file, "s");
         for (var hasBegun = false; !hasBegun && !deployment.IsCompleted;)
         {
-            var listed = await connection.Client.ListServicesAsync(new(), cancellationToken: TestContext.Current.CancellationToken);
+            var listed = await connection.Client.ListServicesAsync(
+                new(), cancellationToken: TestContext.Current.CancellationToken);
             hasBegun = listed.Services.Any(s => s.Spec.Annotations.Labels["round"] == "new");
         }
 
@@ -32,11 +32,19 @@ public sealed class StackFailoverTests
         var isDone = (await deployment).ExitCode == 0;
 
         // The other two have a leader as soon as one of them writes.
-        await swarm.UntilAsync("a new leader", async () => (await swarm.TryAsync("network", "create", "--name", "next")).ExitCode == 0);
-        var moved = TestSwarm.Count(await swarm.DoAsync("stack", "services", "--output", "json", "s"), "\"round\": \"new\"");
-        Assert.True(isDone ? moved == services : moved is 0 or services, $"{moved} of {services} services have changed, and the command {(isDone ? "succeeded" : "failed")}");
+        await swarm.UntilAsync(
+            "a new leader", async () => (await swarm.TryAsync("network", "create", "--name", "next")).ExitCode == 0);
+        var listing = await swarm.DoAsync("stack", "services", "--output", "json", "s");
+        var moved = TestSwarm.Count(listing, "\"round\": \"new\"");
+        Assert.True(
+            isDone ? moved == services : moved is 0 or services,
+            $"{moved} of {services} services have changed, and the command {(isDone ? "succeeded" : "failed")}");
     }
 
-    private static string Many(int services, string round) =>
-        $"services:\n{string.Concat(Enumerable.Range(0, services).Select(i => string.Create(CultureInfo.InvariantCulture, $"  s{i}: {{image: x, command: sleep 1000, deploy: {{replicas: 0, labels: {{round: \"{round}\"}}}}}}\n")))}";
+    private static string Many(int services, string round)
+    {
+        var deploy = $"deploy: {{replicas: 0, labels: {{round: \"{round}\"}}}}";
+        var lines = Enumerable.Range(0, services).Select(i => $"  s{i}: {{image: x, command: sleep 1000, {deploy}}}\n");
+        return $"services:\n{string.Concat(lines)}";
+    }
 }
