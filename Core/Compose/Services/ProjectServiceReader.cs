@@ -24,8 +24,14 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
         return string.IsNullOrEmpty(image) ? $"{project}-{key}".ToLowerInvariant() : image;
     }
 
-    public void Apply(ServiceSpec spec, MapReader service)
+    public void Apply(string key, ServiceSpec spec, MapReader service)
     {
+        spec.Task.Project = new ProjectService
+        {
+            Project = project,
+            Service = key,
+            ContainerName = service.Text("container_name") ?? "",
+        };
         var container = spec.Task.Container;
         container.HostAccess = HostAccessReader.Read(service);
         container.ShmSize = service.Parse("shm_size", Sizes.Parse);
@@ -38,11 +44,6 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
         {
             // This is how the engine is told to clear the image's entrypoint.
             container.Command.Add("");
-        }
-
-        foreach (var mount in container.Mounts.Where(m => m is { Type: Mount.Types.Type.Volume, Source.Length: 0 }))
-        {
-            service.Warnings.Note(service.Value("volumes")!.Location, $"volumes: unlike with Compose, {mount.Target} is emptied whenever a task is replaced; name the volume to keep its data");
         }
 
         if (service.Text("network_mode") is "host" or "none" && spec.Endpoint.Ports.Count > 0)

@@ -60,7 +60,7 @@ internal sealed class ServiceReader(string stack, DeclaredObjects declared, Stac
         deploy.End();
         if (service.IsProject)
         {
-            _project.Apply(spec, service);
+            _project.Apply(key, spec, service);
         }
 
         service.Ignore("", Ignored);

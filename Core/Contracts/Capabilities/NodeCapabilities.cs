@@ -73,6 +73,17 @@ public static class NodeCapabilities
     /// <summary>Managers keep lost tasks and the identities of volumes. The agent guards its volumes.</summary>
     public static NodeCapability VolumeGuard { get; } = new("volume-guard", "the volume guard");
 
+    /// <summary>
+    /// Managers know stopped services and the tasks of projects, and the agent restarts containers in place. A project's
+    /// tasks also go to other nodes, with a warning, because they may have their data there.
+    /// </summary>
+    public static NodeCapability Lifecycle { get; } = new("container-lifecycle", "restart in place")
+    {
+        IsUsedByService = spec =>
+            spec.Task is { Project: not null } or { Restart: { HasInPlace: true } or { KeepUnhealthy: true } },
+        IsUsedByTask = task => task.Restart is { InPlace: true },
+    };
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -89,6 +100,7 @@ public static class NodeCapabilities
         ImageStore,
         ImagePrefetch,
         VolumeGuard,
+        Lifecycle,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },

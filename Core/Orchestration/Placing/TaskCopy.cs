@@ -28,6 +28,8 @@ internal static class TaskCopy
             PreferredNodeId = task.PreferredNodeId,
             Lost = task.Lost,
             ReturnedAt = task.ReturnedAt,
+            Command = task.Command,
+            StopTimeout = task.StopTimeout,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

@@ -23,6 +23,13 @@ public static class NormalSpec
             container.DnsConfig ??= new ContainerSpec.Types.DNSConfig();
         }
 
+        if (normal is { Project: not null, Container: not null })
+        {
+            // Managers derive these while tasks run.
+            normal.Project.PrefersAnonymousVolumes = false;
+            AnonymousVolumes.SetImageTargets(normal, []);
+        }
+
         normal.Resources ??= new ResourceRequirements();
         normal.Resources.Limits ??= new Resources();
         normal.Resources.Reservations ??= new Resources();

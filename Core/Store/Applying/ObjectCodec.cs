@@ -81,6 +81,8 @@ internal static class ObjectCodec
         to.PreferredNodeId = from.PreferredNodeId;
         to.Lost = from.Lost;
         to.ReturnedAt = from.ReturnedAt;
+        to.Command = from.Command;
+        to.StopTimeout = from.StopTimeout;
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);

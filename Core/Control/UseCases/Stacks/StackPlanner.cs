@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Store;
 
@@ -111,6 +112,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         if (stored is null)
         {
             StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
+            ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false);
             var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
             RecordChange(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
             return created;
@@ -137,6 +139,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
 
             // For a scheduled job, that would be a manual run.
             spec.Task.ForceUpdate += _recreated.Contains(name) && spec.Schedule is null ? 1u : 0;
+            ProjectSpecs.Complete(view, spec, stored, renewsVolumes: request.RenewedServices.Contains(name));
             ServiceChange.Check(stored.Spec, spec);
         });
         var isSame = stored.Spec.Equals(spec);

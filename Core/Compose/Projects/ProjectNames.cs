@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text;
+using SwarmOrleans.Compose.Stacks;
+
+namespace SwarmOrleans.Compose.Projects;
+
+/// <summary>The names that a project's services and networks have in the swarm.</summary>
+public static class ProjectNames
+{
+    private const int MaxLength = 63;
+    private const int HashLength = 6;
+
+    /// <summary>The name of the service that the files call <paramref name="key"/>.</summary>
+    public static string Service(string project, string key) => Fit(StackNames.Scoped(project, key));
+
+    /// <summary>
+    /// A name that the swarm accepts stays as it is. Any other is cleaned and cut, and a hash keeps it unique.
+    /// </summary>
+    public static string Fit(string name)
+    {
+        var clean = string.Concat(name.Select(c => char.IsAsciiLetterOrDigit(c) || c == '_' ? c : '-'));
+        clean = clean.Trim('-', '_');
+        if (clean == name && name.Length <= MaxLength)
+        {
+            return name;
+        }
+
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..HashLength];
+        return $"{clean[..Math.Min(clean.Length, MaxLength - HashLength - 1)]}-{hash}".TrimStart('-');
+    }
+}
