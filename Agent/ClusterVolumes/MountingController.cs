@@ -11,6 +11,11 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
     // The scheduler lists one attachment per cluster mount, in order.
     private readonly List<(Mount Mount, VolumeAttachment Volume)> _mounts = [.. task.Spec.Container.Mounts.Where(m => m.Type == Mount.Types.Type.Cluster).Zip(task.Volumes)];
 
+    public Restarting.IRestartableContainer? Restartable =>
+        inner.Restartable is { } container ? new MountingContainer(container, HoldAsync) : null;
+
+    public IReadOnlyList<string> Warnings => inner.Warnings;
+
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => inner.UpdateAsync(task, cancellationToken);
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
@@ -21,8 +26,7 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        volumes.Hold(task);
-        await MountAsync(cancellationToken);
+        await HoldAsync(cancellationToken);
         await StopOnFailureAsync(inner.StartAsync(cancellationToken), cancellationToken);
     }
 
@@ -44,6 +48,12 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
     public Task<Exec.IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => inner.OpenAsync(request, cancellationToken);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private Task HoldAsync(CancellationToken cancellationToken)
+    {
+        volumes.Hold(task);
+        return MountAsync(cancellationToken);
+    }
 
     private async Task MountAsync(CancellationToken cancellationToken)
     {

@@ -51,6 +51,9 @@ public sealed class TaskFiles
     /// <summary>The files and directories of a Compose project that the task mounts.</summary>
     public IReadOnlyList<TaskFile> Shipped { get; }
 
+    /// <summary>Whether all of them exist.</summary>
+    internal bool AreWritten => Secrets.Concat(Configs).Concat(Shipped).All(file => Path.Exists(file.Path));
+
     /// <summary>Holds a file a secret, named by its target.</summary>
     public string SecretsDirectory => Path.Combine(_directory, "secrets");
 

@@ -65,6 +65,7 @@ internal static class ContainerMapper
             labels[label.Key] = label.Value;
         }
 
+        ComposeLabels.Add(labels, task);
         labels[LabelPrefix + "task"] = "";
         labels[LabelPrefix + "task.id"] = task.Id;
         labels[LabelPrefix + "task.name"] = NameOf(task);

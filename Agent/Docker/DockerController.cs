@@ -12,7 +12,7 @@ using PortStatus = SwarmOrleans.Contracts.PortStatus;
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>Runs one task as a container. It finds the container by name, so it adopts a running one after the agent restarts.</summary>
-internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine engine, TaskOverlay? overlay = null) : ITaskController
+internal sealed partial class DockerController(SwarmTask task, TaskFiles files, Engine engine, TaskOverlay? overlay = null) : ITaskController
 {
     public const string OutOfMemory = "out of memory";
 
@@ -22,14 +22,22 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     private static readonly TimeSpan StartPeriod = TimeSpan.FromMilliseconds(200);
 
     private readonly string _name = ContainerMapper.NameOf(task);
+    private readonly ContainerName _names = new(task, engine.Client.Containers);
     private readonly ContainerSpec _spec = task.Spec.Container;
     private readonly IContainerOperations _containers = engine.Client.Containers;
 
     // The engine completes a request even if the caller cancels, so the next step must wait for it.
     private Task _request = Task.CompletedTask;
     private bool _isPulled;
+    private TimeSpan? _stopTimeout;
 
-    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
+    public IReadOnlyList<string> Warnings => _names.Warning is { } warning ? [warning] : [];
+
+    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken)
+    {
+        _stopTimeout = task.StopTimeout?.ToTimeSpan();
+        return Task.CompletedTask;
+    }
 
     public Task PrepareAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(CreateAsync(cancellationToken));
 
@@ -52,6 +60,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         // A later step may fail and be retried many times.
         await (_isPulled ? Task.CompletedTask : engine.Images.RunAsync(_spec, cancellationToken));
         _isPulled = true;
+        await ImageVolumeCheck.RequireAsync(engine.Client, task, cancellationToken);
         await engine.Seeder.SeedAsync(_spec, files, cancellationToken);
         await CreateVolumesAsync(cancellationToken);
         var traits = await engine.TraitsAsync(cancellationToken);
@@ -74,16 +83,7 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         var container = await RequireAsync(cancellationToken);
         if (container.State?.Status is null or "" or "created")
         {
-            await NetworksReadyAsync(cancellationToken);
-            await engine.Starts.WaitAsync(cancellationToken);
-            try
-            {
-                await RequestAsync(() => _containers.StartContainerAsync(_name, new ContainerStartParameters(), CancellationToken.None), cancellationToken);
-            }
-            finally
-            {
-                engine.Starts.Release();
-            }
+            await StartContainerAsync(cancellationToken);
         }
 
         await (overlay?.AttachAsync(() => RequireAsync(cancellationToken), cancellationToken) ?? Task.CompletedTask);
@@ -93,11 +93,30 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         }
     }
 
+    private async Task StartContainerAsync(CancellationToken cancellationToken)
+    {
+        await NetworksReadyAsync(cancellationToken);
+        await _names.TakeAsync(cancellationToken);
+        var id = await _names.ResolveAsync(cancellationToken);
+        await engine.Starts.WaitAsync(cancellationToken);
+        try
+        {
+            await RequestAsync(
+                () => _containers.StartContainerAsync(id, new ContainerStartParameters(), CancellationToken.None),
+                cancellationToken);
+        }
+        finally
+        {
+            engine.Starts.Release();
+        }
+    }
+
     private async Task WaitForExitAsync(CancellationToken cancellationToken)
     {
         overlay?.SetRunning((await InspectAsync(cancellationToken))?.State?.Pid ?? 0);
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var end = Errors.TranslateAsync(() => _containers.WaitContainerAsync(_name, watching.Token));
+        var id = await _names.ResolveAsync(cancellationToken);
+        var end = Errors.TranslateAsync(() => _containers.WaitContainerAsync(id, watching.Token));
         var unhealthy = WaitUntilUnhealthyAsync(watching.Token);
         try
         {
@@ -141,18 +160,25 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
     private async Task StopAsync(CancellationToken cancellationToken)
     {
         overlay?.Withdraw();
-        await RequestEndedAsync(cancellationToken);
-        var grace = _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
-        await EndAsync(() => _containers.StopContainerAsync(
-            _name, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
+        await StopContainerAsync(_stopTimeout, cancellationToken);
         overlay?.Leave();
+    }
+
+    private async Task StopContainerAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        await RequestEndedAsync(cancellationToken);
+        var id = await _names.ResolveAsync(cancellationToken);
+        var grace = timeout ?? _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
+        await EndAsync(() => _containers.StopContainerAsync(
+            id, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
     }
 
     public async Task RemoveAsync(CancellationToken cancellationToken)
     {
         await ShutdownAsync(cancellationToken);
+        var id = await _names.ResolveAsync(cancellationToken);
         await EndAsync(() => _containers.RemoveContainerAsync(
-            _name, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, cancellationToken));
+            id, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, cancellationToken));
         await EndAsync(() => engine.Networks.RemoveAsync(task));
     }
 
@@ -165,9 +191,13 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         : ContainerPorts.StatusOf((await InspectAsync(cancellationToken))?.NetworkSettings?.Ports);
 
     public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) =>
-        new DockerLogs(engine.Client, _name).ReadAsync(options, cancellationToken);
+        new DockerLogs(engine.Client, _names.ResolveAsync).ReadAsync(options, cancellationToken);
 
-    public Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => ContainerChannels.OpenAsync(engine.Client, task, request, cancellationToken);
+    public async Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken)
+    {
+        var id = await _names.ResolveAsync(cancellationToken);
+        return await ContainerChannels.OpenAsync(engine.Client, id, request, cancellationToken);
+    }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
@@ -304,7 +334,8 @@ internal sealed class DockerController(SwarmTask task, TaskFiles files, Engine e
         {
             try
             {
-                return await _containers.InspectContainerAsync(_name, cancellationToken);
+                var id = await _names.ResolveAsync(cancellationToken);
+                return await _containers.InspectContainerAsync(id, cancellationToken);
             }
             catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.NotFound)
             {

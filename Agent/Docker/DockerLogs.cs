@@ -7,7 +7,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>A container's logs, as the engine keeps them.</summary>
-internal sealed class DockerLogs(DockerClient client, string container)
+internal sealed class DockerLogs(DockerClient client, Func<CancellationToken, Task<string>> resolve)
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
 
@@ -15,7 +15,7 @@ internal sealed class DockerLogs(DockerClient client, string container)
     public async IAsyncEnumerable<LogMessage> ReadAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var (description, isNew) = await FindAsync(options.Follow, cancellationToken);
-        using var output = await OpenAsync(options, isNew, cancellationToken);
+        using var output = await OpenAsync(description.ID, options, isNew, cancellationToken);
         var stdout = new EngineLines(LogStream.Stdout);
         var stderr = new EngineLines(LogStream.Stderr);
         var details = LogDetails.Of(description);
@@ -51,6 +51,7 @@ internal sealed class DockerLogs(DockerClient client, string container)
         {
             try
             {
+                var container = await resolve(cancellationToken);
                 var found = await Errors.TranslateAsync(() => client.Containers.InspectContainerAsync(container, cancellationToken));
                 if (!isFollowed || found.State is not { Status: "created", ExitCode: 0 })
                 {
@@ -67,7 +68,8 @@ internal sealed class DockerLogs(DockerClient client, string container)
     }
 
     // All that a container writes is new to one who has waited for it to start.
-    private Task<MultiplexedStream> OpenAsync(LogSubscriptionOptions options, bool isNew, CancellationToken cancellationToken)
+    private Task<MultiplexedStream> OpenAsync(
+        string container, LogSubscriptionOptions options, bool isNew, CancellationToken cancellationToken)
     {
         var parameters = new ContainerLogsParameters
         {

@@ -9,14 +9,24 @@ internal sealed class EngineEventSignal : IProgress<Message>, IDisposable
 {
     private static readonly TimeSpan ReconnectInterval = TimeSpan.FromSeconds(1);
 
-    private readonly AsyncSignal _signal = new();
+    private readonly AsyncSignal _signal;
     private readonly CancellationTokenSource _life = new();
     private readonly TimeProvider _time;
 
     public EngineEventSignal(DockerClient client, TimeProvider time, params (string Name, string Value)[] filters)
+        : this(client, time, new AsyncSignal(), filters)
+    {
+    }
+
+    /// <summary>Sets the given signal. Filters with the same name are alternatives.</summary>
+    public EngineEventSignal(
+        DockerClient client, TimeProvider time, AsyncSignal signal, (string Name, string Value)[] filters)
     {
         _time = time;
-        _ = WatchAsync(client, new ContainerEventsParameters { Filters = filters.SelectMany(f => EngineNetworkCalls.Filter(f.Name, f.Value)).ToDictionary() }, _life.Token);
+        _signal = signal;
+        var grouped = filters.GroupBy(filter => filter.Name, filter => filter.Value)
+            .SelectMany(values => EngineNetworkCalls.Filter(values.Key, [.. values]));
+        _ = WatchAsync(client, new ContainerEventsParameters { Filters = grouped.ToDictionary() }, _life.Token);
     }
 
     /// <summary>Returns after an event, or after the polling interval.</summary>

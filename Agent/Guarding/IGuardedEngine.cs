@@ -11,6 +11,10 @@ public interface IGuardedEngine
     /// <summary>All containers that run, or are created and have not run yet.</summary>
     Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken);
 
+    /// <summary>A container in any state; null if it is gone.</summary>
+    async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
+        (await ListContainersAsync(cancellationToken)).FirstOrDefault(container => container.Id == id);
+
     /// <summary>The engine's own node id if it is a swarm member; else empty.</summary>
     Task<string> GetMemberNodeIdAsync(CancellationToken cancellationToken);
 

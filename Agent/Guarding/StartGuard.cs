@@ -38,10 +38,37 @@ internal sealed class StartGuard(
     public async Task BeforeStartAsync(
         SwarmTask task, Action<GuardDecision> report, CancellationToken cancellationToken)
     {
-        if (task.Spec?.Container?.Mounts.Any(IsGuarded) == true)
+        if (Guards(task))
         {
             await WaitAsync(() => CheckStartAsync(task, cancellationToken), report, cancellationToken);
         }
+    }
+
+    /// <summary>Whether the task has a mount that is checked before its first start.</summary>
+    public static bool Guards(SwarmTask task) => task.Spec?.Container?.Mounts.Any(IsGuarded) == true;
+
+    /// <summary>The guard for all starts of a task that restarts in place.</summary>
+    public RestartGuard ForRestarts(SwarmTask task) => new(this, engine, task);
+
+    /// <summary>One check of a container that is created or has exited.</summary>
+    /// <param name="task">The task, its templates expanded.</param>
+    /// <param name="containerId">Its container.</param>
+    /// <param name="isUnchanged">This agent has seen it run, on the copies of its volumes that are here now.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <exception cref="TaskException">The engine does not answer, or a manager that is needed.</exception>
+    public async Task<GuardDecision> CheckRestartAsync(
+        SwarmTask task, string containerId, bool isUnchanged, CancellationToken cancellationToken)
+    {
+        List<OtherWriter> others = [];
+        if (Guards(task) && await engine.FindContainerAsync(containerId, cancellationToken) is { } own)
+        {
+            others = WriterRules.OthersOf(own, await engine.ListContainersAsync(cancellationToken), localState);
+        }
+
+        var hasStranger = others.Exists(other => other is { Container.Task: not null, Local: LocalTaskState.Unknown });
+        return isUnchanged && !hasStranger
+            ? WriterRules.Decide(task, others)
+            : await AskManagerAsync(task, others, cancellationToken);
     }
 
     private static bool IsGuarded(Mount mount)
@@ -50,8 +77,8 @@ internal sealed class StartGuard(
         return LocalMounts.IsLocal(mount) || (isVolume && mount is { Readonly: false, Source.Length: > 0 });
     }
 
-    // Sorted, because their gates are taken in this order.
-    private static List<string> LocalVolumesOf(SwarmTask task)
+    /// <summary>Sorted, because their gates are taken in this order.</summary>
+    public static List<string> LocalVolumesOf(SwarmTask task)
     {
         var names = (task.Spec?.Container?.Mounts ?? [])
             .Where(mount => mount.Type == Mount.Types.Type.Volume && LocalMounts.IsLocal(mount))
@@ -96,7 +123,12 @@ internal sealed class StartGuard(
             return new GuardDecision("", []);
         }
 
-        var others = WriterRules.OthersOf(own, containers, localState);
+        return await AskManagerAsync(task, WriterRules.OthersOf(own, containers, localState), cancellationToken);
+    }
+
+    private async Task<GuardDecision> AskManagerAsync(
+        SwarmTask task, List<OtherWriter> others, CancellationToken cancellationToken)
+    {
         var verdicts = await session.IdentifyAsync(others.Select(other => other.Container), cancellationToken);
         var isYoung = time.GetElapsedTime(_startedTimestamp) < LivenessDelay;
         var judged = others.Select(other => other with

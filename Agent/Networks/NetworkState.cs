@@ -5,7 +5,8 @@ namespace SwarmOrleans.Agent.Networks;
 /// <summary>The managers' view of the overlay networks, corrected by what this node knows sooner. Not thread-safe.</summary>
 internal sealed class NetworkState
 {
-    private readonly HashSet<string> _withdrawn = [];
+    // As the managers list them.
+    private readonly Dictionary<string, NetworkTask> _withdrawn = [];
     private readonly Dictionary<string, StandaloneContainers> _standalone = [];
 
     public Dictionary<string, NetworkNode> Nodes { get; } = [];
@@ -37,7 +38,10 @@ internal sealed class NetworkState
 
         if (isComplete)
         {
-            _withdrawn.IntersectWith(Tasks.Keys);
+            foreach (var id in _withdrawn.Keys.Except(Tasks.Keys).ToList())
+            {
+                _withdrawn.Remove(id);
+            }
         }
 
         return isComplete || count > 0;
@@ -46,11 +50,29 @@ internal sealed class NetworkState
     /// <summary>True if the task's node is known and not down.</summary>
     public bool IsReachable(NetworkTask task) => Nodes.GetValueOrDefault(task.NodeId) is { IsDown: false };
 
-    /// <summary>Takes the task out of load balancing and DNS for as long as the managers list it. True if that is a change.</summary>
-    public bool Withdraw(string taskId) => _standalone.Remove(taskId) | (Tasks.ContainsKey(taskId) && _withdrawn.Add(taskId) && Correct(taskId));
+    /// <summary>Takes the task out of load balancing and DNS until its next start. True if that is a change.</summary>
+    public bool Withdraw(string taskId)
+    {
+        var isNew = Tasks.TryGetValue(taskId, out var task) && _withdrawn.TryAdd(taskId, task);
+        return _standalone.Remove(taskId) | (isNew && Correct(taskId));
+    }
 
-    /// <summary>The managers' next update of the task counts again.</summary>
-    public void Readmit(string taskId) => _withdrawn.Remove(taskId);
+    /// <summary>The managers' view of the task counts again. True if that is a change.</summary>
+    public bool Readmit(string taskId)
+    {
+        if (!_withdrawn.Remove(taskId, out var listed))
+        {
+            return false;
+        }
+
+        // Only a container that restarts in place comes back without an update from the managers.
+        if (listed.Starts > 0)
+        {
+            Tasks[taskId] = listed;
+        }
+
+        return true;
+    }
 
     /// <summary>Sets the standalone containers of a local task. True if the task is listed.</summary>
     public bool SetStandalone(string taskId, StandaloneContainers containers)
@@ -80,7 +102,7 @@ internal sealed class NetworkState
             return false;
         }
 
-        if (_withdrawn.Contains(taskId))
+        if (_withdrawn.ContainsKey(taskId))
         {
             Tasks[taskId] = new NetworkTask { Id = task.Id, ServiceId = task.ServiceId, NodeId = task.NodeId, Addresses = { task.Addresses } };
         }
@@ -106,6 +128,11 @@ internal sealed class NetworkState
                 break;
             case NetworkItem.ItemOneofCase.Task:
                 Set(Tasks, item.Task.Id, isGone ? null : item.Task);
+                if (_withdrawn.Remove(item.Task.Id, out var listed) && listed.Starts == item.Task.Starts)
+                {
+                    _withdrawn.Add(item.Task.Id, item.Task);
+                }
+
                 Correct(item.Task.Id);
                 break;
         }

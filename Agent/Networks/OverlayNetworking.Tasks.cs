@@ -112,6 +112,15 @@ public sealed partial class OverlayNetworking
         _ = others.Count == 0 ? null : _router.Peers?.Removal.AnnounceAsync(taskId, others, _life.Token);
     }
 
+    /// <summary>Undoes <see cref="Withdraw"/> for a container that was started again.</summary>
+    internal void Readmit(string taskId)
+    {
+        if (_state.Readmit(taskId))
+        {
+            _ = _router.Peers?.Removal.AnnounceRestartAsync(taskId, _state.LoadBalancersOf(taskId), _life.Token);
+        }
+    }
+
     /// <summary>The task has ended.</summary>
     internal void Leave(string taskId)
     {

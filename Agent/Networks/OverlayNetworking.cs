@@ -33,7 +33,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         _state = new OverlayState(options.NodeId, _changed.Set);
         _storage = new OverlayStorage(Files, options.Logger);
         _shell = new Shell(Files.Key);
-        _router = new Router(_shell, Time, _state.Withdraw);
+        _router = new Router(_shell, Time, _state.Withdraw, _state.Readmit);
         Daemon = new DaemonSupervisor(new DaemonLauncher(Files, _shell), Time);
         Macvlan = MacvlanDevices.Load(Files.MacvlanDevices);
         if (_storage.LoadSnapshot() is { } snapshot)

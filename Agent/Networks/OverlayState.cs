@@ -48,9 +48,22 @@ internal sealed class OverlayState(string nodeId, Action changed)
     /// <summary>The local task gets no new connections, whatever the managers say (NET-15).</summary>
     public void Withdraw(string taskId) => Change(() => _state.Withdraw(taskId));
 
-    /// <summary>The same for a task of another node, if the sender is that node's router.</summary>
-    public void Withdraw(string taskId, string sender) => Change(() => _state.Tasks.GetValueOrDefault(taskId) is { IsOpen: true } task
-        && _state.Nodes.TryGetValue(task.NodeId, out var node) && Mesh.Hop(node.Number) == sender && _state.Withdraw(taskId));
+    /// <summary>The container of the local task has been started again.</summary>
+    /// <returns>False if it was not withdrawn.</returns>
+    public bool Readmit(string taskId)
+    {
+        var wasWithdrawn = false;
+        Change(() => wasWithdrawn = _state.Readmit(taskId));
+        return wasWithdrawn;
+    }
+
+    /// <summary>Withdraws a task of another node, if the sender is that node's router.</summary>
+    public void Withdraw(string taskId, string sender) =>
+        Change(() => TaskOf(sender, taskId) is { IsOpen: true } && _state.Withdraw(taskId));
+
+    /// <summary>Readmits a task of another node, if the sender is that node's router.</summary>
+    public void Readmit(string taskId, string sender) =>
+        Change(() => TaskOf(sender, taskId) is not null && _state.Readmit(taskId));
 
     /// <summary>The standalone containers that use the addresses of a local task.</summary>
     public void SetStandalone(string taskId, StandaloneContainers containers) => Change(() => _state.SetStandalone(taskId, containers));
@@ -95,6 +108,13 @@ internal sealed class OverlayState(string nodeId, Action changed)
         {
             return read(_state, _tasks.Values);
         }
+    }
+
+    private NetworkTask? TaskOf(string sender, string taskId)
+    {
+        var task = _state.Tasks.GetValueOrDefault(taskId);
+        var node = task is null ? null : _state.Nodes.GetValueOrDefault(task.NodeId);
+        return node is not null && Mesh.Hop(node.Number) == sender ? task : null;
     }
 
     private void Change(Func<bool> change)

@@ -1,12 +1,13 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
 /// <summary>Takes one task from state to state (AGT-3) until it is removed.</summary>
-internal sealed class TaskRunner
+internal sealed partial class TaskRunner
 {
     private const int MaxBackoffFactor = 10;
 
@@ -71,7 +72,10 @@ internal sealed class TaskRunner
         }
 
         var context = new LogContext { NodeId = _task.NodeId, ServiceId = _task.ServiceId, TaskId = _task.Id };
-        await foreach (var message in controller.ReadLogsAsync(options, either.Token))
+        var messages = options.Follow && _supervisor is not null
+            ? new FollowedLogs(controller, () => Status, _time).ReadAsync(options, either.Token)
+            : controller.ReadLogsAsync(options, either.Token);
+        await foreach (var message in messages)
         {
             message.Context = context;
             yield return message;
@@ -88,6 +92,7 @@ internal sealed class TaskRunner
 
         var isNew = task.DesiredState != _task.DesiredState;
         Interlocked.Exchange(ref _task, task);
+        _supervisor?.Wake();
         _prefetcher.Request(task.Prefetch);
         if (!isNew)
         {
@@ -192,6 +197,7 @@ internal sealed class TaskRunner
                 var task = isNeeded ? await _inputs.ExpandAsync(_task, _stop.Token) : _task;
                 _controller = _executor.CreateController(task, _inputs.FilesOf(_task));
                 _expanded = task;
+                _supervisor = CreateSupervisor(task, _controller);
                 return true;
             }
             catch (OperationCanceledException)
@@ -244,6 +250,17 @@ internal sealed class TaskRunner
         {
             Report(TaskState.Complete, "finished", "", await TryGetStatusAsync());
         }
+        catch (ContainerEndedException e)
+        {
+            var isComplete = e.Error.Length == 0;
+            Report(isComplete ? TaskState.Complete : TaskState.Failed, "finished", e.Error, e.Status);
+        }
+        catch (ImageVolumesException e)
+        {
+            var container = new ContainerStatus { ImageVolumes = e.Volumes };
+            Report(_status.State, "waiting for the volumes of its image", "", container);
+            await ChangedAsync();
+        }
         catch (TaskException e) when (e.IsTemporary)
         {
             Report(_status.State, _status.Message, e.Message, _status.Container);
@@ -261,10 +278,10 @@ internal sealed class TaskRunner
     private Task CallAsync(TaskStep step, SwarmTask task, CancellationToken cancellationToken) => step switch
     {
         TaskStep.Prepare => PrepareAsync(cancellationToken),
-        TaskStep.Start => StartAsync(cancellationToken),
-        TaskStep.Wait => _prefetcher.DuringAsync(
-            _controller!.WaitAsync(container => Report(_status.State, _status.Message, "", container), cancellationToken), () => _status.PrefetchedFor, ReportPrefetch),
-        TaskStep.Shutdown => _controller!.ShutdownAsync(cancellationToken),
+        TaskStep.Start => _supervisor?.RunAsync(untilHealthy: true, cancellationToken) ?? StartAsync(cancellationToken),
+        TaskStep.Wait =>
+            _prefetcher.DuringAsync(WaitAsync(cancellationToken), () => _status.PrefetchedFor, ReportPrefetch),
+        TaskStep.Shutdown => ShutdownAsync(task, cancellationToken),
         _ => _controller!.UpdateAsync(task, cancellationToken),
     };
 
@@ -288,6 +305,27 @@ internal sealed class TaskRunner
         await _controller!.StartAsync(cancellationToken);
     }
 
+    private Task WaitAsync(CancellationToken cancellationToken)
+    {
+        return _supervisor?.RunAsync(untilHealthy: false, cancellationToken)
+            ?? _controller!.WaitAsync(status => Report(_status.State, _status.Message, "", status), cancellationToken);
+    }
+
+    private async Task ShutdownAsync(SwarmTask task, CancellationToken cancellationToken)
+    {
+        if (task.StopTimeout is not null)
+        {
+            await _controller!.UpdateAsync(task, cancellationToken);
+        }
+
+        await _controller!.ShutdownAsync(cancellationToken);
+        if (_supervisor?.IsHeldByClient == true)
+        {
+            // The tool that has stopped it would start it beside its successor.
+            await _controller.RemoveAsync(cancellationToken);
+        }
+    }
+
     private async Task<ContainerStatus?> TryGetStatusAsync()
     {
         try
@@ -302,6 +340,11 @@ internal sealed class TaskRunner
 
     private void Report(TaskState state, string message, string error, ContainerStatus? container, PortStatus? ports = null)
     {
+        if (container is { Lifecycle: null } && _status.Container?.Lifecycle is { } lifecycle)
+        {
+            container.Lifecycle = lifecycle;
+        }
+
         var status = new SwarmTaskStatus
         {
             State = state,
@@ -314,7 +357,7 @@ internal sealed class TaskRunner
             Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()),
             PrefetchedFor = _status.PrefetchedFor,
             PrefetchError = _status.PrefetchError,
-            Warnings = { _status.Warnings },
+            Warnings = { _status.Warnings.Union(_controller?.Warnings ?? []) },
         };
         Volatile.Write(ref _status, status);
         if (state > TaskState.Running)

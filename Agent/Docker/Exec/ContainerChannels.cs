@@ -12,12 +12,12 @@ internal static class ContainerChannels
 {
     private const int Inet = 2, Inet6 = 10;
 
-    public static Task<IExecChannel> OpenAsync(DockerClient client, SwarmTask task, ExecRequest request, CancellationToken cancellationToken) => Errors.TranslateAsync(() => request switch
+    public static Task<IExecChannel> OpenAsync(DockerClient client, string name, ExecRequest request, CancellationToken cancellationToken) => Errors.TranslateAsync(() => request switch
     {
-        { Exec: { } exec } => ExecProcess.StartAsync(client.Exec, ContainerMapper.NameOf(task), exec, cancellationToken),
-        { Run: { } run } => MainProcess.AttachAsync(client.Containers, ContainerMapper.NameOf(task), run, cancellationToken),
-        { Copy: { } copy } => ContainerArchive.OpenAsync(client.Containers, ContainerMapper.NameOf(task), copy, cancellationToken),
-        _ => ConnectAsync(client, task, request.PortForward, cancellationToken),
+        { Exec: { } exec } => ExecProcess.StartAsync(client.Exec, name, exec, cancellationToken),
+        { Run: { } run } => MainProcess.AttachAsync(client.Containers, name, run, cancellationToken),
+        { Copy: { } copy } => ContainerArchive.OpenAsync(client.Containers, name, copy, cancellationToken),
+        _ => ConnectAsync(client, name, request.PortForward, cancellationToken),
     });
 
     /// <summary>Whether the engine's PID means the same process here. It does not for a remote engine, or in another PID namespace.</summary>
@@ -33,9 +33,9 @@ internal static class ContainerChannels
         }
     }
 
-    private static async Task<IExecChannel> ConnectAsync(DockerClient client, SwarmTask task, uint port, CancellationToken cancellationToken)
+    private static async Task<IExecChannel> ConnectAsync(DockerClient client, string name, uint port, CancellationToken cancellationToken)
     {
-        var container = await client.Containers.InspectContainerAsync(ContainerMapper.NameOf(task), cancellationToken);
+        var container = await client.Containers.InspectContainerAsync(name, cancellationToken);
         var pid = container.State is { Running: true } state ? state.Pid : throw new TaskException("the task's container is not running");
         using var network = NetworkNamespace.TryOpen($"/proc/{pid}/ns/net");
         if (network is null || !IsVisible(pid, container.ID))

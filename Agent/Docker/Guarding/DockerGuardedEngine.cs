@@ -49,6 +49,14 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
         return containers;
     }
 
+    public async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken)
+    {
+        var parameters = new ContainersListParameters { All = true, Filters = EngineNetworkCalls.Filter("id", id) };
+        var listed = await Errors.TranslateAsync(
+            () => _client.Containers.ListContainersAsync(parameters, cancellationToken));
+        return listed is [var found] ? Describe(found, await WritesOfAsync(found, cancellationToken)) : null;
+    }
+
     public async Task<string> GetMemberNodeIdAsync(CancellationToken cancellationToken) =>
         (await engine.GetInfoAsync(cancellationToken)).Swarm?.NodeID ?? "";
 
@@ -117,10 +125,10 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
             Id = container.ID,
             Name = name,
             Task = isTask ? task : null,
-            IsMislabelled = isTask && Label(SwarmLabel + "task.name") != name,
+            IsMislabelled = isTask && Label(SwarmLabel + "task.name") != name && Label(ContainerName.Label) != name,
             ComposeProject = Label("com.docker.compose.project"),
             IsComposeOneOff = Label("com.docker.compose.oneoff") == "True",
-            IsRunning = container.State != "created",
+            IsRunning = container.State is not ("created" or "exited" or "dead"),
             CreatedAt = new DateTimeOffset(DateTime.SpecifyKind(container.Created, DateTimeKind.Utc)),
             Writes = writes,
         };

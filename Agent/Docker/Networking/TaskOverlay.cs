@@ -58,6 +58,8 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
 
     public void Withdraw() => overlay.Withdraw(task.Id);
 
+    public void Readmit() => overlay.Readmit(task.Id);
+
     public void Leave() => overlay.Leave(task.Id);
 
     // An agent in a container sees the engine's files through the host's first process.

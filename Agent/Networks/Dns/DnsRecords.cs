@@ -33,14 +33,17 @@ internal sealed class DnsRecords
             }
         }
 
+        var open = state.Tasks.Values.Where(task => task.IsOpen && state.IsReachable(task));
+        var served = open.Select(task => task.ServiceId).ToHashSet();
         foreach (var task in state.Tasks.Values)
         {
             var isReachable = state.IsReachable(task);
+            var isBackend = isReachable && (task.IsOpen || (task.IsFallback && !served.Contains(task.ServiceId)));
             foreach (var address in task.Addresses)
             {
                 if (networks.TryGetValue(address.NetworkId, out var records))
                 {
-                    records.AddService(state.Services.GetValueOrDefault(task.ServiceId), address, isBackend: task.IsOpen && isReachable);
+                    records.AddService(state.Services.GetValueOrDefault(task.ServiceId), address, isBackend);
                     var names = task.Standalone?.Containers.FirstOrDefault(c => c.Address == address.Address)?.Names ?? task.Names;
                     records.AddContainer(isReachable ? names : [], address.Address, task.IsOpen ? Rank.RunningContainer : Rank.OtherContainer);
                 }

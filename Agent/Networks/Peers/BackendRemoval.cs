@@ -14,6 +14,8 @@ internal sealed class BackendRemoval : IDisposable
     public const int Port = 4790;
 
     private const byte Query = (byte)'?', Failed = (byte)'!', Removed = (byte)'=';
+    private const byte Restarted = (byte)'+';
+    private const byte Readmitted = (byte)'#';
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2), RetryInterval = TimeSpan.FromMilliseconds(50);
 
@@ -32,6 +34,9 @@ internal sealed class BackendRemoval : IDisposable
         _ = ReceiveAsync();
     }
 
+    /// <summary>Called with the id of a task that runs again, and the address of the router that reports it.</summary>
+    public Action<string, string>? Readmit { get; init; }
+
     /// <summary>The tasks that are backends in this node's router.</summary>
     public IReadOnlySet<string> Open
     {
@@ -44,11 +49,22 @@ internal sealed class BackendRemoval : IDisposable
     /// <summary>Tells the nodes to drop a task that has failed, until they confirm or until the timeout.</summary>
     public Task AnnounceAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) => RepeatAsync(Failed, taskId, nodes, cancellationToken);
 
+    /// <summary>Tells the nodes that a task which they have dropped runs again.</summary>
+    public Task AnnounceRestartAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
+        RepeatAsync(Restarted, taskId, nodes, cancellationToken);
+
     public void Dispose() => _socket.Dispose();
 
     private async Task RepeatAsync(byte kind, string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken)
     {
-        var exchange = _exchanges[taskId] = new Exchange(nodes.Select(Mesh.Hop));
+        if (_exchanges.TryGetValue(taskId, out var earlier) && (earlier.Reply == Readmitted || kind == Restarted))
+        {
+            // It is outdated, and must not arrive after this one.
+            earlier.Waiting.Clear();
+        }
+
+        var exchange = new Exchange(nodes.Select(Mesh.Hop)) { Reply = kind == Restarted ? Readmitted : Removed };
+        _exchanges[taskId] = exchange;
         try
         {
             byte[] message = [kind, .. Encoding.ASCII.GetBytes(taskId)];
@@ -91,7 +107,12 @@ internal sealed class BackendRemoval : IDisposable
         {
             await _socket.SendAsync([Removed, .. Encoding.ASCII.GetBytes(taskId)], from);
         }
-        else if (kind == Removed && _exchanges.TryGetValue(taskId, out var exchange))
+        else if (kind == Restarted)
+        {
+            Readmit?.Invoke(taskId, from);
+            await _socket.SendAsync([Readmitted, .. Encoding.ASCII.GetBytes(taskId)], from);
+        }
+        else if (_exchanges.TryGetValue(taskId, out var exchange) && kind == exchange.Reply)
         {
             exchange.Waiting.TryRemove(from, out _);
             if (exchange.Waiting.IsEmpty)
@@ -103,6 +124,8 @@ internal sealed class BackendRemoval : IDisposable
 
     private sealed class Exchange(IEnumerable<string> nodes)
     {
+        public required byte Reply { get; init; }
+
         public ConcurrentDictionary<string, bool> Waiting { get; } = new(nodes.Select(n => KeyValuePair.Create(n, true)));
 
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -5,11 +5,12 @@ internal sealed class PeerProtocols : IDisposable
 {
     /// <param name="time">Clock.</param>
     /// <param name="withdraw">Called with the id of a failed task and the address of the router that reports it.</param>
+    /// <param name="readmit">The same for a task that runs again.</param>
     /// <exception cref="NetworkException">The router does not exist.</exception>
-    public PeerProtocols(TimeProvider time, Action<string, string> withdraw)
+    public PeerProtocols(TimeProvider time, Action<string, string> withdraw, Action<string, string>? readmit)
     {
         using var router = NetworkNamespace.Open(HostNames.RouterPath);
-        Removal = new BackendRemoval(new PeerSocket(router, BackendRemoval.Port), time, withdraw);
+        Removal = new BackendRemoval(new PeerSocket(router, BackendRemoval.Port), time, withdraw) { Readmit = readmit };
         Links = new LinkProbe(new PeerSocket(router, LinkProbe.Port), time);
     }
 

@@ -14,7 +14,8 @@ internal static class LoadBalancerPlan
         foreach (var service in state.Services.Values)
         {
             var open = tasksOf[service.Id].Where(t => t.IsOpen).ToList();
-            var backends = open.Count > 0 ? open : tasksOf[service.Id].Where(t => t.IsStarting && IsNamedLike(service, t));
+            var backends = open.Count > 0 ? open
+                : tasksOf[service.Id].Where(t => t.IsFallback || (t.IsStarting && IsNamedLike(service, t)));
             foreach (var vip in service.Addresses)
             {
                 AddVip(config, vip.Address, [.. backends.SelectMany(t => t.Addresses).Where(a => a.NetworkId == vip.NetworkId).Select(a => a.Address)]);

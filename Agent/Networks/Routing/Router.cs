@@ -4,7 +4,10 @@ namespace SwarmOrleans.Agent.Networks;
 /// <param name="shell">Runs scripts.</param>
 /// <param name="time">Clock.</param>
 /// <param name="withdraw">Called when another node reports a failed task.</param>
-internal sealed class Router(IShell shell, TimeProvider time, Action<string, string> withdraw) : IDisposable
+/// <param name="readmit">Called when it reports that such a task runs again.</param>
+internal sealed class Router(
+    IShell shell, TimeProvider time, Action<string, string> withdraw, Action<string, string>? readmit = null)
+    : IDisposable
 {
     // False while the kernel's state may differ from Applied.
     private bool _isKnown;
@@ -45,7 +48,7 @@ internal sealed class Router(IShell shell, TimeProvider time, Action<string, str
         (Applied, _isKnown) = (desired, true);
         if (Peers is null)
         {
-            (Peers, Epoch) = (new PeerProtocols(time, withdraw), $"{time.GetTimestamp()}");
+            (Peers, Epoch) = (new PeerProtocols(time, withdraw, readmit), $"{time.GetTimestamp()}");
         }
     }
 

@@ -1,0 +1,28 @@
+using Docker.DotNet;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Docker;
+
+/// <summary>
+/// Keeps a project's container from getting a volume of its image that the managers do not know, and which would
+/// therefore be lost with it (VOL-14).
+/// </summary>
+internal static class ImageVolumeCheck
+{
+    /// <exception cref="ImageVolumesException">The task does not mount the volumes that its image declares.</exception>
+    public static async Task RequireAsync(DockerClient client, SwarmTask task, CancellationToken cancellationToken)
+    {
+        if (task.Spec is not { Project: not null, OneOff: null, Container: { } spec })
+        {
+            return;
+        }
+
+        var name = SwarmImage.EngineNameOf(spec.Image);
+        var image = await Errors.TranslateAsync(() => client.Images.InspectImageAsync(name, cancellationToken));
+        var targets = AnonymousVolumes.Unmounted(spec, image.Config?.Volumes?.Keys ?? []);
+        if (!targets.SequenceEqual(AnonymousVolumes.ImageTargetsOf(spec)))
+        {
+            throw new ImageVolumesException(new ImageVolumes { Targets = { targets } });
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Globalization;
+using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Restarting;
+
+namespace SwarmOrleans.Agent.Docker.Restarting;
+
+/// <summary>Reads the engine's description of a container. Pure.</summary>
+internal static class ContainerObservations
+{
+    private const long DefaultRetries = 3;
+
+    public static ContainerObservation Of(ContainerInspectResponse container)
+    {
+        var state = container.State ?? new State();
+        var run = state switch
+        {
+            { Paused: true } => RunState.Paused,
+            { Running: true } => RunState.Running,
+            { Status: null or "" or "created" } => RunState.Created,
+            _ => RunState.Exited,
+        };
+        return new ContainerObservation(container.ID, run)
+        {
+            Health = HealthOf(container),
+            Pid = (int)state.Pid,
+            ExitCode = (int)state.ExitCode,
+            WasOutOfMemory = state.OOMKilled,
+            StartedAt = TimeOf(state.StartedAt),
+            FinishedAt = TimeOf(state.FinishedAt),
+        };
+    }
+
+    // The engine calls a container unhealthy from a pause until its next successful check, though none has failed.
+    private static HealthState HealthOf(ContainerInspectResponse container)
+    {
+        var health = container.State?.Health;
+        if (!ContainerHealth.IsChecked(container) || health?.Status == "healthy")
+        {
+            return HealthState.Healthy;
+        }
+
+        var retries = container.Config?.Healthcheck?.Retries is { } given and > 0 ? given : DefaultRetries;
+        var hasFailed = health?.Status == "unhealthy" && health.FailingStreak >= retries;
+        return hasFailed ? HealthState.Unhealthy : HealthState.Unknown;
+    }
+
+    private static DateTimeOffset TimeOf(string? text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : DateTimeOffset.MinValue;
+}

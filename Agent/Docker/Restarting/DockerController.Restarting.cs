@@ -1,0 +1,66 @@
+using SwarmOrleans.Agent.Docker.Restarting;
+using SwarmOrleans.Agent.Restarting;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Docker;
+
+// The steps of a container that restarts in place. The engine's own restart policy stays off: it knows no volume guard.
+internal sealed partial class DockerController : IRestartableContainer
+{
+    private static readonly string[] StateEvents = ["start", "die", "pause", "unpause", "health_status", "destroy"];
+
+    public IRestartableContainer Restartable => this;
+
+    async Task<ContainerObservation> IRestartableContainer.ObserveAsync(CancellationToken cancellationToken)
+    {
+        await RequestEndedAsync(cancellationToken);
+        return ContainerObservations.Of(await RequireAsync(cancellationToken));
+    }
+
+    IDisposable IRestartableContainer.Watch(string containerId, AsyncSignal changed, TimeProvider time)
+    {
+        (string, string)[] filters = [("container", containerId), .. StateEvents.Select(name => ("event", name))];
+        return new EngineEventSignal(engine.Client, time, changed, filters);
+    }
+
+    async Task IRestartableContainer.StartAsync(CancellationToken cancellationToken)
+    {
+        // They are in memory, so a reboot has removed them.
+        if (!files.AreWritten)
+        {
+            await files.WriteAsync((await engine.TraitsAsync(cancellationToken)).Users, cancellationToken);
+        }
+
+        await StartContainerAsync(cancellationToken);
+    }
+
+    async Task IRestartableContainer.AttachAsync(CancellationToken cancellationToken)
+    {
+        if (overlay is null)
+        {
+            return;
+        }
+
+        await overlay.AttachAsync(() => RequireAsync(cancellationToken), cancellationToken);
+        overlay.SetRunning((await RequireAsync(cancellationToken)).State?.Pid ?? 0);
+        overlay.Readmit();
+    }
+
+    void IRestartableContainer.Withdraw() => overlay?.Withdraw();
+
+    async Task IRestartableContainer.StopAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        overlay?.Withdraw();
+        await StopContainerAsync(timeout, cancellationToken);
+    }
+
+    async Task IRestartableContainer.UnpauseAsync(CancellationToken cancellationToken)
+    {
+        var id = await _names.ResolveAsync(cancellationToken);
+        await EndAsync(() => _containers.UnpauseContainerAsync(id, cancellationToken));
+    }
+
+    Task<ContainerExit.Types.Cause> IRestartableContainer.FindCauseAsync(
+        ContainerObservation exited, TimeProvider time, CancellationToken cancellationToken) =>
+        ExitCauses.FindAsync(engine.Client, exited, time, cancellationToken);
+}

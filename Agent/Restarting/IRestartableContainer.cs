@@ -1,0 +1,32 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Restarting;
+
+/// <summary>A task's container that can be started again. Failures are <see cref="TaskException"/>s.</summary>
+public interface IRestartableContainer
+{
+    /// <summary>Its present state. It fails for good if the container is gone.</summary>
+    Task<ContainerObservation> ObserveAsync(CancellationToken cancellationToken);
+
+    /// <summary>Sets the signal when the state may have changed, until disposed. Changes can be missed.</summary>
+    IDisposable Watch(string containerId, AsyncSignal changed, TimeProvider time);
+
+    /// <summary>Starts a container that is created or has exited.</summary>
+    Task StartAsync(CancellationToken cancellationToken);
+
+    /// <summary>Completes the networking of a running container, whoever has started it. Idempotent.</summary>
+    Task AttachAsync(CancellationToken cancellationToken);
+
+    /// <summary>Takes a container that is down out of the load balancers, without waiting for a manager.</summary>
+    void Withdraw();
+
+    /// <summary>Stops the container and keeps it. Without a timeout, the task's grace period applies.</summary>
+    Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken);
+
+    /// <summary>Lets a paused container continue.</summary>
+    Task UnpauseAsync(CancellationToken cancellationToken);
+
+    /// <summary>Why a container has exited that the agent has not stopped.</summary>
+    Task<ContainerExit.Types.Cause> FindCauseAsync(
+        ContainerObservation exited, TimeProvider time, CancellationToken cancellationToken);
+}
