@@ -73,7 +73,7 @@ internal static class ServiceCommands
         var tasks = (await client.ListTasksAsync(request, cancellationToken: cancellationToken)).Tasks;
         var iterations = services.Where(s => s.JobStatus is not null).ToDictionary(s => s.Id, s => s.JobStatus.JobIteration?.Index ?? 0);
         return (
-            Count(tasks.Where(t => t.Status.State == TaskState.Running && !down.Contains(t.NodeId))),
+            Count(tasks.Where(t => t.IsServing() && !down.Contains(t.NodeId))),
             Count(tasks.Where(t => t.Status.State == TaskState.Complete
                 && iterations.TryGetValue(t.ServiceId, out var iteration) && (t.JobIteration?.Index ?? 0) == iteration)));
     }

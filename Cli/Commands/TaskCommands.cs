@@ -67,6 +67,13 @@ internal static class TaskCommands
                 .Head("Status").Add("  Desired State", Text.Of(task.DesiredState)).Add("  Last State", Text.Of(task.Status.State))
                 .Add("  Timestamp", Text.Time(task.Status.Timestamp)).Add("  Message", task.Status.Message).Add("  Error", task.Status.Err);
             summary.Add("  Lost", task.IsLost ? "its node is down" : null);
+            if (task.Lifecycle() is { } lifecycle)
+            {
+                summary.Add("  Container", task.LivePhase() is { } phase ? Text.Upper(phase) : null);
+                summary.Add("  Restarts", lifecycle.Restarts.ToString(CultureInfo.InvariantCulture));
+                summary.Add("  Last Exit", lifecycle.LastExit?.Describe());
+            }
+
             foreach (var warning in task.Status.Warnings)
             {
                 summary.Add("  Warning", warning);

@@ -9,9 +9,28 @@ internal static class Text
 {
     public static string Of(TaskState state) => state.ToString().ToUpperInvariant();
 
-    /// <summary>A task's last state with its age, or that it is lost.</summary>
-    public static string StateOf(SwarmTask task, DateTimeOffset now) =>
-        task.IsLost ? "LOST (its node is down)" : WithAge(task.Status, now);
+    /// <summary>A task's last state with its age, or that it is lost. A container's phase takes its place.</summary>
+    public static string StateOf(SwarmTask task, DateTimeOffset now)
+    {
+        if (task.IsLost)
+        {
+            return "LOST (its node is down)";
+        }
+
+        var text = WithAge(task.Status, now);
+        if (task.LivePhase() is { } phase && phase != ContainerLifecycle.Types.Phase.Running)
+        {
+            text = Upper(phase) + text[Of(task.Status.State).Length..];
+        }
+
+        if (task.Lifecycle() is not { Restarts: > 0 } lifecycle)
+        {
+            return text;
+        }
+
+        var exit = task.Status.Err.Length == 0 ? $"; last {lifecycle.LastExit?.Describe()}" : "";
+        return FormattableString.Invariant($"{text} (restarts: {lifecycle.Restarts}{exit})");
+    }
 
     public static string Upper<T>(T value)
         where T : struct, System.Enum => value.ToString().ToUpperInvariant();

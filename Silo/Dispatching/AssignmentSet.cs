@@ -89,6 +89,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         || task.Status.State <= TaskState.Assigned
         || sent.DesiredState != task.DesiredState
         || !Equals(sent.Prefetch, task.Prefetch)
+        || !Equals(sent.Command, task.Command)
         || !Equals(sent.SpecVersion, task.SpecVersion)
         || !Equals(sent.Spec, task.Spec)
         || !Equals(sent.ServiceAnnotations, task.ServiceAnnotations)

@@ -93,9 +93,18 @@ internal static class NetworkItems
         {
             item.Task.Names.AddRange(Names.GetValue(task, t => NamesOf(t, view.Find<Node>(t.NodeId)?.Description)));
             item.Task.IsStarting = task.Status.State == TaskState.Starting && task.IsWanted();
+            item.Task.IsFallback = IsFallback(task);
         }
 
         return item;
+    }
+
+    // Servers that form a cluster must reach each other, and some themselves, before any is healthy (NET-14).
+    private static bool IsFallback(SwarmTask task)
+    {
+        var isStarting = task.Status.State == TaskState.Starting && task.Lifecycle() is null;
+        var isUp = task.HasLiveContainer() || task.LivePhase() == ContainerLifecycle.Types.Phase.Paused;
+        return task.Spec?.Project is not null && task.IsWanted() && !task.IsServing() && (isStarting || isUp);
     }
 
     // NET-14
@@ -125,7 +134,8 @@ internal static class NetworkItems
             Id = task.Id,
             ServiceId = task.ServiceId,
             NodeId = task.NodeId,
-            IsOpen = task.Status.State == TaskState.Running && task.IsWanted(),
+            IsOpen = task.IsServing() && task.IsWanted(),
+            Starts = task.Lifecycle()?.Starts ?? 0,
             IsRouted = task.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay,
             Addresses =
             {

@@ -18,6 +18,7 @@ using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Keys;
+using SwarmOrleans.Silo.Lifecycle;
 using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Managers;
@@ -112,6 +113,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddUsers();
         services.AddControlApi();
         services.AddDeployments();
+        services.AddLifecycle();
         services.AddExplanations();
         services.AddScheduling();
         services.AddLocalVolumes();

@@ -131,6 +131,8 @@ public sealed partial class Waker(
         (now ?? old)!.ServiceId.Length > 0
         && (old is null || now is null || Stage(old) != Stage(now) || old.DesiredState != now.DesiredState || old.NodeId != now.NodeId
             || old.Lost != now.Lost
+            || !Same(old.Lifecycle(), now.Lifecycle())
+            || !Same(old.Status?.Container?.ImageVolumes, now.Status?.Container?.ImageVolumes)
             || old.Slot != now.Slot || !Same(old.SpecVersion, now.SpecVersion) || !Same(old.JobIteration, now.JobIteration)
             || !Same(old.Spec, now.Spec) || !Same(old.Endpoint, now.Endpoint) || !Same(old.Status?.PrefetchedFor, now.Status?.PrefetchedFor));
 

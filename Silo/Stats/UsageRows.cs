@@ -60,7 +60,7 @@ internal static class UsageRows
         return usage;
     }
 
-    private static IEnumerable<SwarmTask> Running(IEnumerable<SwarmTask> tasks) => tasks.Where(t => t.Observed() == TaskState.Running && t.IsWanted());
+    private static IEnumerable<SwarmTask> Running(IEnumerable<SwarmTask> tasks) => tasks.Where(t => t.IsServing() && t.IsWanted());
 
     private static long LimitOf(TaskSpec? spec) => spec?.Resources?.Limits?.MemoryBytes ?? 0;
 }

@@ -27,6 +27,14 @@ internal static class PolicyFlags
             "none" => RestartCondition.None,
             _ => throw new InvalidValueException(f, v, "must be any, on-failure or none"),
         });
+        flags.Flag(
+            "--restart-in-place",
+            "restart the same container on its node instead of replacing the task",
+            (s, v) => Of(s).InPlace = v);
+        flags.Flag(
+            "--keep-unhealthy",
+            "with --restart-in-place, do not restart a container that turns unhealthy",
+            (s, v) => Of(s).KeepUnhealthy = v);
         flags.Span("--restart-delay", "delay between restart attempts", (s, v) => Of(s).Delay = v);
         flags.Span("--restart-window", "window in which restart attempts are counted", (s, v) => Of(s).Window = v);
         flags.Number("--restart-max-attempts", "maximum restart attempts; 0 for no limit", (s, _, v) => Of(s).MaxAttempts = v);

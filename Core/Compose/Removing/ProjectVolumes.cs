@@ -116,7 +116,9 @@ internal sealed class ProjectVolumes
 
     private bool IsMeant(LocalVolume volume, bool hasAnswered)
     {
-        if (_declared.Exists(v => v.Matches(volume.Name)))
+        // Only the deployed services have the names of their anonymous volumes.
+        var mounted = _declared.Concat(_deployed.Where(v => AnonymousVolumes.IsAnonymous(v.Mount)));
+        if (mounted.Any(v => v.Matches(volume.Name)))
         {
             return true;
         }

@@ -36,6 +36,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
+        (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),

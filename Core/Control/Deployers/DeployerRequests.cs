@@ -50,6 +50,7 @@ public static class DeployerRequests
         GetVolumeRequest r => scope.Read(ObjectKind.Volume, r.VolumeId),
         UpdateServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         RemoveServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        ServiceCommandRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         PlanServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         PlanRemovalRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         NoteServiceEventRequest r => scope.Write(ObjectKind.Service, r.ServiceId),

@@ -51,6 +51,18 @@ public sealed class DeployerStore(ISwarmStore store) : ISwarmStore
             await new GrantCatalog(store).ChangeAsync(service.Owner, (view, grants) => VolumeOwnership.Take(view, grants, service.Spec.Task), cancellationToken);
         }
 
+        foreach (var (_, _, item) in transaction.Objects)
+        {
+            if (item is Service { PendingDelete: true } removed
+                && VolumeOwnership.AnonymousOf(Current, removed) is { Count: > 0 } volumes)
+            {
+                await new GrantCatalog(store).ChangeAsync(
+                    removed.Owner,
+                    (_, grants) => grants.OwnedVolumes.AddRange([.. volumes.Except(grants.OwnedVolumes)]),
+                    cancellationToken);
+            }
+        }
+
         return await store.CommitAsync(transaction, cancellationToken);
     }
 }

@@ -11,7 +11,8 @@ internal static class VolumeOwnership
 
     /// <summary>The named volumes that the stack neither owns nor was granted.</summary>
     public static IEnumerable<string> Missing(StackGrants grants, TaskSpec task) => task.Container.Mounts
-        .Where(m => m is { Type: Mount.Types.Type.Volume, Source.Length: > 0 }).Select(m => m.Source)
+        .Where(m => m is { Type: Mount.Types.Type.Volume, Source.Length: > 0 } && !IsOwnAnonymous(m, task))
+        .Select(m => m.Source)
         .Where(name => !grants.OwnedVolumes.Contains(name) && !grants.Cover(GrantKind.Volume, name)).Distinct();
 
     /// <summary>Adds the missing volumes to those that the stack owns.</summary>
@@ -28,6 +29,18 @@ internal static class VolumeOwnership
             grants.OwnedVolumes.Add(name);
         }
     }
+
+    /// <summary>The anonymous volumes of a service. Its stack takes them over when the service is removed.</summary>
+    public static List<string> AnonymousOf(StoreView view, Service service)
+    {
+        var claimed = view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).Select(claim => claim.Volume);
+        var own = claimed.Where(name => name.EndsWith($".{service.Id}", StringComparison.Ordinal));
+        return [.. own.Where(name => OwnerOf(view, name) is null).Distinct()];
+    }
+
+    // Its name has the id of the service that mounts it.
+    private static bool IsOwnAnonymous(Mount mount, TaskSpec task) =>
+        task.Project is { } project && mount.Source == AnonymousVolumes.SourceOf(mount.Target, project.VolumeRenewals);
 
     private static bool IsKnown(StoreView view, string name) =>
         OwnerOf(view, name) is not null || view.LocalVolumes.CopiesOf(name).Count > 0 || view.LocalVolumes.ClaimsOf(name).Count > 0

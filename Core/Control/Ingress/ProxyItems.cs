@@ -56,7 +56,8 @@ public static class ProxyItems
     /// <summary>Null unless the task runs for a service with routes, on a node that is not down.</summary>
     internal static ProxyBackend? BackendOf(StoreView view, SwarmTask task)
     {
-        if (task is not { Status.State: TaskState.Running, Endpoint.Spec.RouteTransport: not RouteTransport.None and var transport }
+        if (!task.IsServing()
+            || task is not { Endpoint.Spec.RouteTransport: not RouteTransport.None and var transport }
             || view.Find<Service>(task.ServiceId) is not { } service || RoutesOf(service).Count == 0
             || view.Find<Node>(task.NodeId) is not { Status.State: not NodeStatus.Types.State.Down } node)
         {

@@ -15,6 +15,11 @@ internal static class DockerApiUpdates
         }
 
         var spec = requested.Clone();
+        if (spec.Task.Container is not null)
+        {
+            spec.Task.Project ??= stored.Task.Project?.Clone();
+        }
+
         foreach (var setting in SettingRows.WithComposeKey.Where(s => s.Get(spec) is null && s.Labels.All(l => l.ValueIn(stored) is null)))
         {
             if (setting.Get(stored) is { } value)

@@ -1,5 +1,6 @@
 using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Lifecycle;
 using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Store;
@@ -46,6 +47,7 @@ internal static class ServiceSettings
             spec.Replicated.Replicas = AutoscaleValidator.Replicas(spec, stored, keepCount: keepSettings);
         }
 
+        RestartSettings.Validate(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);
         ManagerCapabilities.Require(view, stored, spec);
         return spec;

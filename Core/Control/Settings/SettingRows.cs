@@ -34,6 +34,20 @@ internal static class SettingRows
         Row("schedule-deadline", s => s.Schedule?.Deadline, (s, v) => ScheduleOf(s).Deadline = ((Duration?)v)?.Clone(), Durations.Parse),
     ];
 
+    public static IEnumerable<ServiceSetting> Restart { get; } =
+    [
+        Row(
+            "restart-in-place",
+            s => s.Task?.Restart is { HasInPlace: true } policy ? policy.InPlace : null,
+            SetInPlace,
+            (k, v) => SettingTable.Boolean(k, v)),
+        Value(
+            "keep-unhealthy",
+            s => s.Task?.Restart?.KeepUnhealthy,
+            (s, v) => RestartOf(s).KeepUnhealthy = v,
+            SettingTable.Boolean),
+    ];
+
     public static ServiceSetting Route { get; } = List("route", s => s.Routes, s => s.Routes, Routes.Parse);
 
     public static ServiceSetting SecretEnv { get; } =
@@ -50,6 +64,19 @@ internal static class SettingRows
         Value("shm-size", s => s.Task?.Container?.ShmSize, (s, v) => ContainerOf(s).ShmSize = v, Sizes.Parse),
         Value("pull-policy", s => s.Task?.Container?.PullPolicy, (s, v) => ContainerOf(s).PullPolicy = v, PullPolicies.Parse),
     ];
+
+    // A policy whose condition is not set means "never restart" on the wire.
+    private static RestartPolicy RestartOf(ServiceSpec spec) =>
+        spec.Task.Restart ??= new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.Any };
+
+    private static void SetInPlace(ServiceSpec spec, object? value)
+    {
+        RestartOf(spec).ClearInPlace();
+        if (value is bool isInPlace)
+        {
+            RestartOf(spec).InPlace = isInPlace;
+        }
+    }
 
     private static AutoscalePolicy AutoscaleOf(ServiceSpec spec) => spec.Autoscale ??= new AutoscalePolicy();
 

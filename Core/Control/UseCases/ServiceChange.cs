@@ -42,6 +42,7 @@ internal static class ServiceChange
     public static Service Apply(Service stored, ServiceSpec spec, bool isRollback, Timestamp now)
     {
         var next = stored.Clone();
+        next.StopTimeout = null;
         if (isRollback)
         {
             RollBack(next, now);

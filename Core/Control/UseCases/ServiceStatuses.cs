@@ -21,7 +21,7 @@ public static class ServiceStatuses
             }
 
             var state = task.Status?.State ?? TaskState.New;
-            status.RunningTasks += state == TaskState.Running ? 1u : 0;
+            status.RunningTasks += task.IsServing() ? 1u : 0;
             status.CompletedTasks += isJob && state == TaskState.Complete ? 1u : 0;
             if (isGlobal)
             {

@@ -19,9 +19,10 @@ public static class CanaryAnalysis
         }
 
         var own = tasks.Where(t => t.CanaryId() >= canary.SpecVersion).ToList();
-        if ((policy.HasMaxErrorPercent || update.FailureAction == UpdateConfig.Types.FailureAction.Rollback) && own.Find(t => t.HasFailed()) is { } failed)
+        if ((policy.HasMaxErrorPercent || update.FailureAction == UpdateConfig.Types.FailureAction.Rollback) && own.Find(t => t.FailsRollout()) is { } failed)
         {
-            return CanaryGate.RollBack(service, $"task {failed.Id} failed: {failed.Status.Err}", now.ToTimestamp());
+            var cause = failed.Status.Err.Length > 0 ? failed.Status.Err : failed.Lifecycle()?.LastExit?.Describe();
+            return CanaryGate.RollBack(service, $"task {failed.Id} failed: {cause}", now.ToTimestamp());
         }
 
         if (!policy.HasMaxErrorPercent || requests < MinRequests(policy))
@@ -35,7 +36,7 @@ public static class CanaryAnalysis
             return CanaryGate.RollBack(service, result, now.ToTimestamp());
         }
 
-        var hasLasted = own.Exists(t => t.IsWanted() && t.Observed() == TaskState.Running && now - t.StateTime() >= policy.Duration.ToTimeSpan());
+        var hasLasted = own.Exists(t => t.IsWanted() && t.IsServing() && now - t.StateTime() >= policy.Duration.ToTimeSpan());
         return hasLasted ? CanaryGate.Promote(service, $": {result}") : null;
     }
 

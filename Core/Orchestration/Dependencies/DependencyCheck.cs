@@ -57,6 +57,17 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
             return null;
         }
 
+        if (service.IsStopped())
+        {
+            return Waiting(dependency);
+        }
+
+        var waited = unmet.SelectMany(s => s.Updatable);
+        if (dependency.Condition == Condition.Healthy && waited.FirstOrDefault(t => t.IsUnhealthy()) is { } unhealthy)
+        {
+            return Failed("is unhealthy", unhealthy);
+        }
+
         // A kept task has ended and will not be replaced.
         if (unmet.SelectMany(s => s.Updatable).FirstOrDefault(work.IsKept) is { } ended)
         {
@@ -84,6 +95,11 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
             return false;
         }
 
+        if (task.LivePhase() is not null)
+        {
+            return dependency.Condition == Condition.Started ? task.HasLiveContainer() : task.IsServing();
+        }
+
         if (dependency.Condition != Condition.Started || task.Observed() != TaskState.Starting)
         {
             return task.Observed() == TaskState.Running;
@@ -98,7 +114,7 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
         return started <= work.Now;
     }
 
-    private static SwarmTask? LastFailure(Workspace work) => work.Tasks.Where(t => t.HasFailed()).InTime().LastOrDefault();
+    private static SwarmTask? LastFailure(Workspace work) => work.Tasks.Where(t => t.FailsRollout()).InTime().LastOrDefault();
 
     // Without the task's error, which may quote its command line and is redacted in support bundles.
     private DependencyWait Failed(string reason, SwarmTask? task = null) =>

@@ -39,8 +39,8 @@ public static class ServiceExplainer
             ServiceId = service.Id,
             Name = service.Spec.Annotations.Name,
             Desired = Desired(service, work),
-            Running = (ulong)wanted.Count(t => t.Observed() == TaskState.Running && !TaskFacts.IsDown(input.FindNode(t.NodeId))),
-            Starting = (ulong)wanted.Count(t => t.Observed() is >= TaskState.Assigned and < TaskState.Running),
+            Running = (ulong)wanted.Count(t => t.IsServing() && !TaskFacts.IsDown(input.FindNode(t.NodeId))),
+            Starting = (ulong)wanted.Count(IsStarting),
             Pending = (ulong)pending.Count,
             Outdated = (ulong)wanted.Count(work.IsDirty),
             WaitsFor = service.WaitsFor,
@@ -52,6 +52,10 @@ public static class ServiceExplainer
         explanation.Summary = Summarize(explanation, service.IsPerNode(), NoEligibleNodeReason(service, explanation, input));
         return explanation;
     }
+
+    private static bool IsStarting(SwarmTask task) => task.LivePhase() is { } phase
+        ? phase == ContainerLifecycle.Types.Phase.Starting
+        : task.Observed() is >= TaskState.Assigned and < TaskState.Running;
 
     private static ulong Desired(Service service, Workspace work) => service.Spec.ModeCase switch
     {

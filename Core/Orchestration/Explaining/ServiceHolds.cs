@@ -17,7 +17,13 @@ internal static class ServiceHolds
             return [new Hold { Kind = Kind.Removal, Text = "the service is being removed: waiting for its tasks to stop", Count = (ulong)work.Tasks.Count }];
         }
 
+        if (work.Service.IsStopped())
+        {
+            return [.. LifecycleHolds.Of(work)];
+        }
+
         AddWaits(holds, work.Service);
+        holds.AddRange(LifecycleHolds.Of(work));
         AddUpdate(holds, work);
         AddStarts(holds, work);
         AddRestartsExhausted(holds, work);

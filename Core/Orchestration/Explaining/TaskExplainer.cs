@@ -48,7 +48,8 @@ public static class TaskExplainer
     {
         _ when task.HasEnded() => Phase.Ended,
         _ when !task.IsWanted() => Phase.Stopping,
-        _ when task.Observed() == TaskState.Running => Phase.Running,
+        _ when task.IsServing() => Phase.Running,
+        _ when task.IsStopped() => Phase.Stopped,
         { DesiredState: TaskState.Ready } when task.Observed() == TaskState.Ready => Phase.Held,
         _ when task.Observed() >= TaskState.Assigned => Phase.Starting,
         _ when task.Status?.Err.StartsWith(TaskNetworks.NotePrefix, StringComparison.Ordinal) == true => Phase.Allocating,
@@ -107,7 +108,10 @@ public static class TaskExplainer
         {
             null => $"node {task.NodeId} is no longer in the swarm: its service replaces the task",
             _ when TaskFacts.IsDown(node) => $"node {explanation.NodeName} is DOWN: its service replaces it",
-            _ when explanation.Phase == Phase.Running => $"it runs on node {explanation.NodeName}{Warnings(task)}",
+            _ when explanation.Phase == Phase.Running =>
+                $"it runs on node {explanation.NodeName}{Restarts(task)}{Warnings(task)}",
+            _ when task.LivePhase() is { } phase =>
+                $"its container is {Word(phase)} on node {explanation.NodeName}{note}{Restarts(task)}",
             _ => $"it is starting on node {explanation.NodeName} ({Word(task.Observed())}){note}",
         };
     }
@@ -127,13 +131,17 @@ public static class TaskExplainer
             : $"it is ready, and starts when the previous task has stopped, at {Time(explanation.Until)} at the latest";
     }
 
+    private static string Restarts(SwarmTask task) => task.Lifecycle() is { Restarts: > 0 } lifecycle
+        ? FormattableString.Invariant($"; restarts: {lifecycle.Restarts}; last exit: {lifecycle.LastExit?.Describe()}")
+        : "";
+
     private static string Warnings(SwarmTask task) =>
         string.Concat(task.Status.Warnings.Select(w => $"; warning: {w}"));
 
     private static string NameOf(string nodeId, ExplainInput input) =>
         nodeId.Length == 0 ? "" : input.FindNode(nodeId) is { } node ? node.DisplayName() : nodeId;
 
-    private static string Word(TaskState state) => state.ToString().ToUpperInvariant();
+    private static string Word(System.Enum state) => state.ToString().ToUpperInvariant();
 
     private static string Time(Timestamp time) => time.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -23,7 +23,19 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
         return new VolumeDemand(task, policy, [.. volumes]);
     }
 
-    public static VolumeAffinity PolicyOf(TaskSpec? spec, Cluster? cluster) =>
+    public static VolumeAffinity PolicyOf(TaskSpec? spec, Cluster? cluster)
+    {
+        var policy = ConfiguredPolicyOf(spec, cluster);
+        var hasOnlyScratch = spec is { Project.PrefersAnonymousVolumes: true, Container.Mounts: { Count: > 0 } mounts }
+            && mounts.Where(LocalMounts.IsLocal).All(AnonymousVolumes.IsAnonymous);
+        return policy == VolumeAffinity.Require && hasOnlyScratch ? VolumeAffinity.Prefer : policy;
+    }
+
+    /// <summary>The task may start without this volume's data, even if it requires that of its others.</summary>
+    public bool IsOptional(string volume) => Task.Spec is { Project.PrefersAnonymousVolumes: true } spec
+        && spec.Container.Mounts.Where(AnonymousVolumes.IsAnonymous).Any(mount => StableSource(mount, Task) == volume);
+
+    private static VolumeAffinity ConfiguredPolicyOf(TaskSpec? spec, Cluster? cluster) =>
         spec?.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own
         : cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default and var inherited } ? inherited
         : VolumeAffinity.Prefer;

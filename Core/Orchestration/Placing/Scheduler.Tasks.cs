@@ -27,6 +27,7 @@ public sealed partial class Scheduler
         else if (now.Observed() >= TaskState.Assigned && now.NodeId.Length > 0)
         {
             Account(id, now);
+            NoteCrashLoop(old, now);
         }
         else if (now.Observed() < TaskState.Assigned && now.DesiredState <= TaskState.Complete)
         {

@@ -117,7 +117,7 @@ public static class Rebalancer
     // Only a slot's running task moves; other steps handle tasks that are starting or being replaced.
     private static HashSet<string> Movable(BalanceInput input) => input.Tasks.Where(t => t.IsWanted()).GroupBy(t => t.Slot)
         .Where(slot => slot.Count() == 1).Select(slot => slot.First())
-        .Where(t => t.Observed() == TaskState.Running && t.DesiredState == TaskState.Running && input.MayMove(t))
+        .Where(t => t.IsServing() && t.DesiredState == TaskState.Running && input.MayMove(t))
         .Select(t => t.Id).ToHashSet();
 
     // Services begin with different nodes, so that not all of them fill the same new one first.

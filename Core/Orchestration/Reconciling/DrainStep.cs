@@ -28,7 +28,7 @@ internal static class DrainStep
             }
 
             // A task that is not running yet can stop without reducing availability.
-            var isRunning = task.Observed() == TaskState.Running;
+            var isRunning = task.IsServing();
             if (isRunning && config.Parallelism != 0 && (ulong)busy >= config.Parallelism)
             {
                 continue;
@@ -82,7 +82,7 @@ internal static class DrainStep
 
         foreach (var leaving in work.InSlot(key).Where(t => TaskFacts.IsDraining(work.NodeOf(t))))
         {
-            if (!keepsRunning || leaving.Observed() != TaskState.Running)
+            if (!keepsRunning || !leaving.IsServing())
             {
                 work.SetDesired(leaving, TaskState.Shutdown);
             }

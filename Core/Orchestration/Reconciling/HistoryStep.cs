@@ -11,6 +11,14 @@ internal static class HistoryStep
 
     public static void Run(Workspace work)
     {
+        RemoveRetired(work);
+        Trim(work);
+        RestartStep.ForgetEmptySlots(work);
+    }
+
+    /// <summary>Deletes the tasks of slots that were given up, once they have stopped.</summary>
+    public static void RemoveRetired(Workspace work)
+    {
         foreach (var task in work.Tasks)
         {
             if (task.DesiredState == TaskState.Remove && (task.IsReapable() || (task.NodeId.Length > 0 && work.NodeOf(task) is null)))
@@ -18,9 +26,6 @@ internal static class HistoryStep
                 work.Remove(task);
             }
         }
-
-        Trim(work);
-        RestartStep.ForgetEmptySlots(work);
     }
 
     private static void Trim(Workspace work)

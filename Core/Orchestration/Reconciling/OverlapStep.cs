@@ -61,7 +61,7 @@ internal static class OverlapStep
             return;
         }
 
-        var isRunning = best.Observed() == TaskState.Running;
+        var isRunning = best.IsServing();
         foreach (var other in wanted)
         {
             if (other.Id != best.Id && (isRunning || IsStaying(work, other)))

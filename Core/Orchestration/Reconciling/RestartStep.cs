@@ -40,6 +40,7 @@ internal static class RestartStep
         {
             // A job's task that has succeeded is done whatever the policy says (RST-6).
             case RestartPolicy.Types.RestartCondition.None:
+            case var _ when ended.Lifecycle() is { IsExhausted: true }:
             case var _ when ended.Observed() == TaskState.Complete && work.Service.IsJob():
                 return false;
             case var _ when LostTaskStep.EndedWhileLost(ended):

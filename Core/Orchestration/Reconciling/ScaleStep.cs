@@ -40,7 +40,7 @@ internal static class ScaleStep
     {
         var perNode = new Dictionary<string, int>();
         var ranked = new List<(SlotView Slot, int Rank)>();
-        foreach (var slot in slots.OrderBy(s => Array.Exists(s.Updatable, t => t.Observed() == TaskState.Running) ? 0 : 1).ThenBy(s => s.Key))
+        foreach (var slot in slots.OrderBy(s => Array.Exists(s.Updatable, t => t.IsServing()) ? 0 : 1).ThenBy(s => s.Key))
         {
             ranked.Add((slot, RankOf(work, slot, perNode)));
         }

@@ -19,12 +19,20 @@ public static class ServiceReconciler
         }
 
         RevisionStep.Run(work);
+        ImageVolumeStep.Learn(work);
         if (!DependencyStep.Run(work, input.FindDependency))
         {
             return work.Finish();
         }
 
         LostTaskStep.Run(work);
+        if (!CommandStep.Run(work, input.UsesLockedVolume))
+        {
+            HistoryStep.RemoveRetired(work);
+            return work.Finish();
+        }
+
+        ImageVolumeStep.Replace(work);
         switch (input.Service.Spec.ModeCase)
         {
             case ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob when work.Service.Spec.Schedule is not null:
@@ -58,6 +66,7 @@ public static class ServiceReconciler
     private static void Replicated(Workspace work)
     {
         RestartStep.Run(work);
+        CrashLoopStep.Run(work);
         OverlapStep.Run(work);
         var slots = ScaleStep.Run(work, SlotView.Of(work));
         var version = work.SpecVersion;

@@ -15,9 +15,14 @@ internal static class SlotHealth
     public static bool IsFailing(Workspace work, SlotKey key)
     {
         var tasks = work.InSlot(key);
-        if (Array.Exists(tasks, t => t.IsWanted() && t.Observed() == TaskState.Running && work.Now - t.StateTime() >= Steady))
+        if (Array.Exists(tasks, t => t.IsWanted() && t.IsServing() && work.Now - t.StateTime() >= Steady))
         {
             return false;
+        }
+
+        if (Array.Exists(tasks, t => t.IsWanted() && (t.IsUnhealthy() || t.Lifecycle()?.ConsecutiveFailures > 0)))
+        {
+            return true;
         }
 
         // The task that failed may have been trimmed: its successor waits for the delay of its restart.

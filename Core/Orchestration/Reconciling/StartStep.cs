@@ -99,7 +99,7 @@ internal static class StartStep
         var timeout = MinTimeout;
         foreach (var task in Stopping(work, key))
         {
-            var grace = task.Spec?.Container?.StopGracePeriod.Or(TaskFacts.DefaultStopGrace) ?? TaskFacts.DefaultStopGrace;
+            var grace = (task.StopTimeout ?? task.Spec?.Container?.StopGracePeriod).Or(TaskFacts.DefaultStopGrace);
             timeout = grace + BeyondGrace > timeout ? grace + BeyondGrace : timeout;
         }
 

@@ -18,6 +18,7 @@ internal static class TaskFactory
         Status = new SwarmTaskStatus { State = TaskState.New, Timestamp = now, Message = "created" },
         Endpoint = ServicePorts.EndpointForTasks(service),
         DesiredState = desired,
+        Command = service.Command is { } command ? new ServiceCommand { Sequence = command.Sequence } : null,
         LogDriver = service.Spec.Task.LogDriver ?? cluster?.Spec?.TaskDefaults?.LogDriver,
         JobIteration = service.IsJob() ? new ObjectVersion { Index = service.Iteration() } : null,
     };

@@ -39,6 +39,10 @@ public static class TaskFacts
     public static bool HasFailed(this SwarmTask task) =>
         task.HasEndedItself() && (task.Observed() != TaskState.Complete || Condition(task) == RestartPolicy.Types.RestartCondition.Any);
 
+    /// <summary>It has failed, or its container has failed in place or is unhealthy: what a rollout counts.</summary>
+    public static bool FailsRollout(this SwarmTask task) =>
+        task.HasFailed() || task.FailureCount() > 0 || task.IsUnhealthy();
+
     /// <summary>When the policy wants a task again; ANY when the task has no policy (NT-3).</summary>
     public static Condition Condition(this SwarmTask task) => task.Spec?.Restart?.Condition ?? RestartPolicy.Types.RestartCondition.Any;
 

@@ -252,7 +252,7 @@ internal sealed class UpdateStep
         return slot.SettledAt is null && task is not null && !work.IsDirty(task);
     }
 
-    private static bool IsUp(SlotView slot) => Array.Exists(slot.Updatable, t => t.IsWanted() && t.Observed() == TaskState.Running);
+    private static bool IsUp(SlotView slot) => Array.Exists(slot.Updatable, t => t.IsWanted() && t.IsServing());
 
     private static SlotKey KeyOf(Slot slot) => new(slot.Slot_, slot.NodeId);
 

@@ -28,7 +28,7 @@ internal static class UpdateWatch
             {
                 Settle(work, slot, task, isPaused ? TimeSpan.Zero : config.ProgressDeadline.Or(TimeSpan.Zero));
             }
-            else if (slot.Created && !slot.Failed && task is not null && task.HasFailed()
+            else if (slot.Created && !slot.Failed && task is not null && task.FailsRollout()
                 && task.StateTime() - slot.SettledAt.ToDateTimeOffset() <= Monitor(config))
             {
                 slot.Failed = true;
@@ -58,7 +58,7 @@ internal static class UpdateWatch
 
     private static void Settle(Workspace work, Slot slot, SwarmTask? task, TimeSpan deadline)
     {
-        var hasFailed = task is not null && (task.HasFailed() || EndedBeforeItsPredecessor(work, task));
+        var hasFailed = task is not null && (task.FailsRollout() || EndedBeforeItsPredecessor(work, task));
         if (task is null || (!task.IsWanted() && !hasFailed))
         {
             // The task lost its node or was deleted: follow its replacement, if any.
@@ -66,7 +66,7 @@ internal static class UpdateWatch
             slot.TaskId = successor?.Id ?? slot.TaskId;
             slot.SettledAt = successor is null ? work.Timestamp : null;
         }
-        else if (task.HasEnded() || task.Observed() == TaskState.Running)
+        else if (task.HasEnded() || task.IsServing() || (hasFailed && slot.Created))
         {
             slot.SettledAt = work.Timestamp;
             slot.Failed = slot.Created && hasFailed;

@@ -21,7 +21,7 @@ internal sealed class Workspace
     private SwarmTask[]? _tasks;
     private Service? _service;
     private bool _serviceChanged;
-    private bool _usesPreviousSpec;
+    private Service? _beforePreviousSpec;
     private DirtyCheck? _dirty;
     private Service? _stable;
     private bool? _managersPrefetch;
@@ -153,7 +153,12 @@ internal sealed class Workspace
     {
         if (task.DesiredState < desired)
         {
-            Edit(task).DesiredState = desired;
+            var changed = Edit(task);
+            changed.DesiredState = desired;
+            if (desired == TaskState.Shutdown && _service?.StopTimeout is { } timeout && IsDirty(task))
+            {
+                changed.StopTimeout = timeout;
+            }
         }
     }
 
@@ -227,7 +232,8 @@ internal sealed class Workspace
     /// <summary>The following steps see the previous spec, at the current scale. The stored spec does not change.</summary>
     public void UsePreviousSpec()
     {
-        (_service, _usesPreviousSpec) = (Service.Clone(), true);
+        _beforePreviousSpec = Service;
+        _service = Service.Clone();
         (_service.Spec, _service.SpecVersion) = (RollbackTarget.AtScaleOf(_service.Spec, _service.PreviousSpec), _service.PreviousSpecVersion);
     }
 
@@ -243,9 +249,9 @@ internal sealed class Workspace
     /// <param name="removesService">The service's object goes.</param>
     public ServiceDecision Finish(bool isGone = false, bool removesService = false)
     {
-        if (_usesPreviousSpec)
+        if (_beforePreviousSpec is { } current)
         {
-            (Service.Spec, Service.SpecVersion) = (_input.Service!.Spec, _input.Service.SpecVersion);
+            (Service.Spec, Service.SpecVersion) = (current.Spec, current.SpecVersion);
         }
 
         Starts.Flush();

@@ -91,6 +91,16 @@ internal static class TaskMappings
             };
         }
 
+        // Nor has it one for a container that is down or unhealthy while its task goes on.
+        if (task.LivePhase() is not null && !task.IsServing())
+        {
+            return new SwarmTaskStatus(task.Status)
+            {
+                State = task.IsStopped() ? TaskState.Shutdown : TaskState.Starting,
+                Message = task.LivePhase().ToString()!.ToLowerInvariant(),
+            };
+        }
+
         if (task.Status is { Warnings.Count: > 0 } status)
         {
             var warnings = string.Join("; ", status.Warnings);

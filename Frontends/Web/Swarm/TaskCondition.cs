@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
+using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
 namespace SwarmOrleans.Web.Swarm;
 
@@ -42,7 +43,9 @@ public static class TaskConditions
             (true, > TaskState.Running) => task.HasFailed() ? TaskCondition.Failed : TaskCondition.Past,
             (false, > TaskState.Running or < TaskState.Assigned) => TaskCondition.Past,
             (false, _) => TaskCondition.Stopping,
-            (true, TaskState.Running) => TaskCondition.Running,
+            (true, _) when task.IsServing() => TaskCondition.Running,
+            (true, _) when task.IsStopped() => TaskCondition.Waiting,
+            (true, _) when task.LivePhase() is Phase.Restarting or Phase.Unhealthy => TaskCondition.Failed,
             (true, < TaskState.Assigned) => TaskCondition.Waiting,
             _ => TaskCondition.Starting,
         };

@@ -19,7 +19,8 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
         _ => string.Join("; ", Task.Status?.Warnings ?? []),
     };
 
-    public string State => Task.IsLost ? "lost" : Task.Observed().ToString().ToLowerInvariant();
+    public string State =>
+        Task.IsLost ? "lost" : (Task.LivePhase()?.ToString() ?? Task.Observed().ToString()).ToLowerInvariant();
 
     public Timestamp? Since => Task.Status?.AppliedAt ?? Task.Status?.Timestamp;
 

@@ -22,7 +22,7 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
             var nodes = (await manager.ListNodesAsync(new ListNodesRequest(), options)).Nodes;
             var running = new ListTasksRequest { Filters = new ListTasksRequest.Types.Filters { DesiredStates = { TaskState.Running } } };
             var tasks = (await manager.ListTasksAsync(running, options)).Tasks
-                .Where(t => t.Status?.State == TaskState.Running && !t.Lost)
+                .Where(t => t.IsServing() && !t.Lost)
                 .CountBy(t => t.NodeId)
                 .ToDictionary();
             var views = new Dictionary<string, SwarmNodeView>();

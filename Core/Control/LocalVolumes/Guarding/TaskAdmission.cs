@@ -141,8 +141,9 @@ internal sealed class TaskAdmission
             return;
         }
 
-        var isRequired = claims.Exists(IsRequired);
-        var mustWait = own is null ? isRequired : _demand.Policy == VolumeAffinity.Require;
+        var isOptional = _demand.IsOptional(copy.Volume);
+        var isRequired = !isOptional && claims.Exists(IsRequired);
+        var mustWait = own is null ? isRequired : _demand.Policy == VolumeAffinity.Require && !isOptional;
         if (fault.IsDisputed || mustWait)
         {
             Wait($"{fault.Problem}; {fault.Remedy}");

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Control;
 
@@ -10,7 +11,7 @@ internal static class StackRestarts
     {
         var dependants = links.ToLookup(l => l.Dependency, l => l.Service, StringComparer.Ordinal);
         var restarted = new HashSet<string>(StringComparer.Ordinal);
-        var queue = new Queue<string>(planned.Where(p => !p.Spec.Task.Equals(p.Stored?.Spec.Task)).Select(p => p.Spec.Annotations.Name));
+        var queue = new Queue<string>(planned.Where(p => !NormalSpec.Equal(p.Spec.Task, p.Stored?.Spec.Task)).Select(p => p.Spec.Annotations.Name));
         while (queue.TryDequeue(out var dependency))
         {
             dependants[dependency].Where(restarted.Add).ToList().ForEach(queue.Enqueue);

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Lifecycle;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -84,6 +85,12 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         var now = Timestamp.FromDateTimeOffset(time.GetUtcNow());
         var ports = new Dictionary<(PortConfig.Types.Protocol, uint), string>();
         var written = plan.Services.Select(s => s.Stored is null ? ServiceChange.Create(s.Id, s.Spec, now) : ServiceChange.Apply(s.Stored, s.Spec, isRollback: false, now)).ToList();
+        ServiceCommandWrites.RequireValid(request.StopTimeout);
+        foreach (var service in written.Where(service => service.PreviousSpec is not null))
+        {
+            service.StopTimeout = request.StopTimeout;
+        }
+
         var removed = plan.Removed.Select(ServiceChange.MarkForRemoval).ToList();
         ServiceDependencies.Link(transaction, view, [.. written, .. removed]);
         SplitVolumes.Require(view, written);

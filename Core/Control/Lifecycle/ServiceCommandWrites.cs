@@ -1,0 +1,64 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Lifecycle;
+
+/// <summary>Stores the stop, start or restart of a service. Its reconciler applies it (RST-16).</summary>
+public sealed class ServiceCommandWrites(ISwarmStore store)
+{
+    private const long MaxTimeoutSeconds = 24 * 60 * 60;
+
+    /// <returns>The stored command.</returns>
+    /// <exception cref="UseCaseException">It is refused, or cannot be committed.</exception>
+    public async Task<ServiceCommand> StoreAsync(
+        ServiceCommand.Types.Action action, ServiceCommandRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        RequireValid(request.StopTimeout);
+        var command = new ServiceCommand();
+        await store.DecideAsync(
+            await store.ViewAsync(cancellationToken),
+            view =>
+            {
+                var service = Find(view, request.ServiceId);
+                command = new ServiceCommand
+                {
+                    Action = action,
+                    Sequence = (service.Command?.Sequence ?? 0) + 1,
+                    StopTimeout = request.StopTimeout,
+                };
+                return new StoreTransaction().Update(new Service(service) { Command = command });
+            },
+            cancellationToken);
+        return command;
+    }
+
+    /// <exception cref="UseCaseException">The timeout is out of range.</exception>
+    internal static void RequireValid(Duration? stopTimeout)
+    {
+        if (stopTimeout is { Seconds: < 0 or > MaxTimeoutSeconds } or { Nanos: < 0 or > 999_999_999 })
+        {
+            throw UseCaseException.Invalid("stop_timeout: must be from 0s to 24h");
+        }
+    }
+
+    private static Service Find(StoreView view, string id)
+    {
+        var service = view.Find<Service>(id) ?? throw UseCaseException.NotFound("service", id);
+        var name = service.Spec.Annotations.Name;
+        if (service.PendingDelete)
+        {
+            throw UseCaseException.Precondition($"service {name} is being removed: its tasks are stopping");
+        }
+
+        if (Services.IsJob(service.Spec))
+        {
+            throw UseCaseException.Precondition(
+                $"service {name} is a job, and cannot be stopped or started; \"service update --force\" reruns it");
+        }
+
+        ManagerCapabilities.Require(view, NodeCapabilities.Lifecycle);
+        return service;
+    }
+}

@@ -1,0 +1,129 @@
+using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>
+/// Applies a service's last stop, start or restart once to each slot (RST-16). The agent carries it out for a container
+/// that restarts in place; any other task is shut down or replaced.
+/// </summary>
+internal static class CommandStep
+{
+    /// <summary>False while the service is stopped: no other step may create or start a task then.</summary>
+    public static bool Run(Workspace work, Func<SwarmTask, bool>? usesLockedVolume)
+    {
+        if (work.Service.Command is not { } command)
+        {
+            return true;
+        }
+
+        if (command.Action == Action.Stop)
+        {
+            Stop(work, command, usesLockedVolume);
+            return false;
+        }
+
+        foreach (var key in work.Slots)
+        {
+            var tasks = Array.FindAll(work.InSlot(key), task => task.DesiredState < TaskState.Remove);
+            if (tasks.Length > 0 && Array.TrueForAll(tasks, task => IsBehind(task, command)))
+            {
+                Start(work, key, tasks, command);
+            }
+        }
+
+        return true;
+    }
+
+    private static void Stop(Workspace work, ServiceCommand command, Func<SwarmTask, bool>? usesLockedVolume)
+    {
+        foreach (var task in work.Tasks.Where(task => task.DesiredState < TaskState.Shutdown))
+        {
+            var node = work.NodeOf(task);
+            var mustLeave = node is null or { Spec.Availability: NodeSpec.Types.Availability.Drain }
+                || usesLockedVolume?.Invoke(task) == true;
+            if (task.LivePhase() is null || mustLeave)
+            {
+                ShutDown(work, task, command);
+            }
+            else if (IsBehind(task, command))
+            {
+                work.Edit(task).Command = command;
+            }
+        }
+    }
+
+    private static void Start(Workspace work, SlotKey key, SwarmTask[] tasks, ServiceCommand command)
+    {
+        var wasStopped = Array.Exists(tasks, task => task.Command?.Action == Action.Stop);
+        var hasTask = false;
+        foreach (var task in tasks.Where(task => task.DesiredState < TaskState.Shutdown))
+        {
+            if (MustBeReplaced(work, task, command, wasStopped))
+            {
+                ShutDown(work, task, command);
+            }
+            else
+            {
+                work.Edit(task).Command = command;
+                hasTask = true;
+            }
+        }
+
+        work.Restarts.Remove(key);
+        if (hasTask)
+        {
+            return;
+        }
+
+        if (IsUsable(work, key))
+        {
+            StartStep.Create(work, key);
+        }
+        else
+        {
+            work.Edit(SlotView.Newest(tasks)!).Command = command;
+        }
+    }
+
+    private static bool MustBeReplaced(Workspace work, SwarmTask task, ServiceCommand command, bool wasStopped)
+    {
+        if (task.HasEnded())
+        {
+            return true;
+        }
+
+        if (task.LivePhase() is null)
+        {
+            return command.Action == Action.Restart && task.Observed() >= TaskState.Starting;
+        }
+
+        // An outdated container must not run for a moment before an update replaces it.
+        return (wasStopped || task.IsStopped()) && work.IsDirty(task);
+    }
+
+    // The steps of the service's mode decide about a canary's slot, and about a node that takes no task.
+    private static bool IsUsable(Workspace work, SlotKey key)
+    {
+        if (key.NodeId.Length == 0)
+        {
+            return key.Slot <= Canaries.SlotBase;
+        }
+
+        var fit = new NodeFit(work);
+        return work.FindNode(key.NodeId) is { } node
+            && TaskFacts.IsOpen(node)
+            && fit.MatchesPlacement(node)
+            && fit.IsEquipped(node);
+    }
+
+    private static void ShutDown(Workspace work, SwarmTask task, ServiceCommand command)
+    {
+        var stopping = work.Edit(task);
+        stopping.DesiredState = TaskState.Shutdown;
+        stopping.StopTimeout = command.StopTimeout;
+    }
+
+    private static bool IsBehind(SwarmTask task, ServiceCommand command) =>
+        (task.Command?.Sequence ?? 0) < command.Sequence;
+}

@@ -1,0 +1,80 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>
+/// Makes a project's service mount the volumes that its image declares (VOL-14). Only an agent sees the image. Its task
+/// has not started, and is replaced so that the scheduler follows and writes the claims of those volumes.
+/// </summary>
+internal static class ImageVolumeStep
+{
+    private const int MaxVolumes = 100;
+
+    /// <summary>Changes the specs with that image. They keep their versions, since no task becomes outdated.</summary>
+    public static void Learn(Workspace work)
+    {
+        foreach (var task in Waiting(work).InTime())
+        {
+            var image = task.Spec.Container.Image;
+            var targets = TargetsOf(task);
+            if (Lacks(work.Service.Spec, image, targets))
+            {
+                AnonymousVolumes.SetImageTargets(work.EditService().Spec.Task, targets);
+            }
+
+            if (Lacks(work.Service.PreviousSpec, image, targets))
+            {
+                AnonymousVolumes.SetImageTargets(work.EditService().PreviousSpec.Task, targets);
+            }
+        }
+    }
+
+    public static void Replace(Workspace work)
+    {
+        foreach (var task in Waiting(work))
+        {
+            work.SetDesired(task, TaskState.Remove);
+            var key = work.KeyOf(task);
+            if (!JobFacts.IsCurrent(work, task) || OverlapStep.HasStaying(work, key))
+            {
+                continue;
+            }
+
+            var next = StartStep.Create(work, key);
+            if (next.Spec is { Project: not null } spec && spec.Container.Image == task.Spec.Container.Image)
+            {
+                // A tag may mean different images on different nodes.
+                next.Spec = spec.Clone();
+                AnonymousVolumes.SetImageTargets(next.Spec, TargetsOf(task));
+                next.PreferredNodeId = next.NodeId.Length == 0 ? task.NodeId : "";
+            }
+        }
+    }
+
+    private static List<SwarmTask> Waiting(Workspace work)
+    {
+        if (work.Service is { Spec.Task.Project: null, PreviousSpec: null or { Task.Project: null } })
+        {
+            return [];
+        }
+
+        return [.. work.Tasks.Where(IsWaiting)];
+    }
+
+    private static bool IsWaiting(SwarmTask task) =>
+        task is { Status.Container.ImageVolumes.Targets.Count: <= MaxVolumes, Spec.Project: not null }
+        && task.IsWanted()
+        && task.Observed() == TaskState.Preparing;
+
+    private static List<string> TargetsOf(SwarmTask task) => [.. task.Status.Container.ImageVolumes.Targets];
+
+    private static bool Lacks(ServiceSpec? spec, string image, List<string> targets)
+    {
+        if (spec?.Task is not { Project: not null, Container: { } container } || container.Image != image)
+        {
+            return false;
+        }
+
+        return !AnonymousVolumes.Unmounted(container, targets).SequenceEqual(AnonymousVolumes.ImageTargetsOf(container));
+    }
+}

@@ -1,0 +1,15 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control.Lifecycle;
+using SwarmOrleans.Silo.Features;
+
+namespace SwarmOrleans.Silo.Lifecycle;
+
+/// <summary>Registers the commands that stop, start and restart a service.</summary>
+internal static class LifecycleServices
+{
+    public static void AddLifecycle(this IServiceCollection services)
+    {
+        services.AddSingleton<ServiceCommandWrites>();
+        services.AddRpc<LifecycleService>();
+    }
+}
