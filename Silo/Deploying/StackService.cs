@@ -16,7 +16,12 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
         var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
         var before = stacks.Current;
         var changes = request.DryRun ? await planner.PlanAsync(stacks, request, context.CancellationToken) : await stacks.DeployAsync(request, context.CancellationToken);
-        return new DeployStackResponse { Changes = { changes }, Warnings = { VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) } };
+        return new DeployStackResponse
+        {
+            Changes = { changes },
+            Warnings = { VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
+            OneOffService = stacks.OneOffServiceOf(request),
+        };
     });
 
     /// <inheritdoc />

@@ -15,7 +15,13 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
         var request = await client.ReceiveAsync<ExecRequest>(cancellationToken);
         ExecRequestValidator.Validate(request, rpc);
         var view = await store.ViewAsync(cancellationToken);
-        if (request.Run is { } run)
+        if (request.ServiceSpec is not null)
+        {
+            var service = await OneOffServices.AdmitAsync(store, view, request, cancellationToken);
+            var task = OneOffPlanner.Plan(view, service, slot: null, request.Run, ids.NewId());
+            await RunAsync(task, request, client, cancellationToken);
+        }
+        else if (request.Run is { } run)
         {
             var (service, slot) = ExecTargets.FindService(view, request.Target) ?? throw UseCaseException.NotFound("service", request.Target);
             await UserCall.BeginSessionAsync(view, service, request);
@@ -43,6 +49,14 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
                 await WarnAsync(warning);
             }
 
+            if (request.ServiceSpec is not null)
+            {
+                foreach (var volume in await _oneOffs.WaitForVolumesAsync(task, cancellationToken))
+                {
+                    await WarnAsync($"the node has not reported volume {volume}; deploy once \"swarmctl volume ls\" shows it");
+                }
+            }
+
             await LoopGroup.RunAsync(cancellationToken, stop => RelayAsync(task, request, client, stop), stop => _oneOffs.WatchServiceAsync(task.Spec.OneOff.ServiceId, stop));
         }
         finally
@@ -57,7 +71,7 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
     private async Task RelayAsync(SwarmTask task, ExecRequest request, NodeStream client, CancellationToken cancellationToken)
     {
         using var agent = await dial(task, cancellationToken);
-        await agent.SendAsync(new ExecRequest(request) { Target = task.Id }, cancellationToken);
+        await agent.SendAsync(new ExecRequest(request) { Target = task.Id, ServiceSpec = null }, cancellationToken);
         await client.SendAsync(await agent.ReceiveAsync<ExecOutput>(cancellationToken), cancellationToken);
         if (request.Run is not null)
         {

@@ -46,6 +46,27 @@ public sealed record UserCall(Caller Caller, AuditRecord Record, Func<AuditRecor
         return RecordStartAsync(target.KindAndName(), AuditRecords.DetailOf(request, null));
     }
 
+    /// <summary>Running a spec of one's own is a change, and one of the deployed service if there is one.</summary>
+    /// <exception cref="UseCaseException">It is denied.</exception>
+    internal static void RequireMayRunSpec(StoreView view, string service, Service? deployed)
+    {
+        if (Current.Value is not { } call)
+        {
+            return;
+        }
+
+        call.Record.Target = $"service {service}";
+        if (AccessPolicy.Denial(call.Caller, Operation.WriteStack) is { } denial)
+        {
+            throw new UseCaseException(UseCaseError.PermissionDenied, denial);
+        }
+
+        if (Deployer is { } deployer && deployed is not null)
+        {
+            new DeployerScope(view, deployer.Stacks).RequireOwned(deployed);
+        }
+    }
+
     /// <summary>Records a long call before it has any effect. It gets no second record.</summary>
     public static Task RecordStartAsync(string target, string detail = "")
     {

@@ -38,6 +38,17 @@ internal static class DeployerWrites
         return changed;
     }
 
+    /// <summary>Checks a service that is not frozen and will not be stored.</summary>
+    /// <returns>The stack that would own it.</returns>
+    /// <exception cref="UseCaseException">Storing it would be denied.</exception>
+    public static string AdmitUnstored(DeployerScope scope, Service service)
+    {
+        var stored = scope.View.FindByName<Service>(service.Spec.Annotations.Name);
+        var owner = stored is null ? AssignOwner(scope, service) : scope.RequireOwned(stored);
+        StackObjects.Check("service", service.Spec.Annotations, () => Check(scope.View, owner, stored, service));
+        return owner;
+    }
+
     // The request chooses among the deployer's stacks once. Afterwards only the stored owner counts.
     private static string AssignOwner(DeployerScope scope, IStoreObject item)
     {

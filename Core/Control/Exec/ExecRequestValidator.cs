@@ -12,6 +12,9 @@ public static class ExecRequestValidator
         {
             null or { Target: "" } => "target: a service or task is required",
             _ when request.ActionCase != rpc => $"action: must be {rpc} for this RPC",
+            { ServiceSpec: not null, Run: null } => "service_spec: applies to run only",
+            { ServiceSpec: { } service } when service.Annotations?.Name != request.Target =>
+                "service_spec: its name must be the target",
             { HasPortForward: true, PortForward: 0 or > ushort.MaxValue } => "port_forward: must be between 1 and 65535",
             { Copy.Path: var path } when path is not ['/', ..] || HasNul(path) => "path: must be an absolute path",
             { Exec.Command: [] or ["", ..] } => "command: a program is required",

@@ -2,6 +2,7 @@ using System.Globalization;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
+using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
 namespace SwarmOrleans.Control;
 
@@ -16,11 +17,15 @@ public static class ExecTargets
         ArgumentNullException.ThrowIfNull(target);
         if (FindService(view, target) is var (service, slot))
         {
-            return RunningTask(view, service, slot) ?? throw UseCaseException.Precondition($"service {target} has no running task; see swarmctl service explain {service.Spec.Annotations.Name}");
+            var best = StartedTasks(view, service, slot).FirstOrDefault()
+                ?? throw UseCaseException.Precondition($"service {target} has no running task; see swarmctl service explain {service.Spec.Annotations.Name}");
+            RequireLiveContainer(best, $"service {target} has no running task");
+            return best;
         }
 
         // A task's full name ends with its id.
         var task = view.Find<SwarmTask>(target[(target.LastIndexOf('.') + 1)..]) ?? ByPrefix(view, target);
+        RequireLiveContainer(task, $"task {target} is not running");
         return IsRunning(task) ? task : throw UseCaseException.Precondition($"task {target} is not running: it is {task.Observed().ToString().ToUpperInvariant()}");
     }
 
@@ -52,9 +57,44 @@ public static class ExecTargets
         }
     }
 
-    internal static SwarmTask? RunningTask(StoreView view, Service service, string? slot) => view.Tasks.OfService(service.Id)
-        .Where(t => IsRunning(t) && (slot is null || slot == t.Slot.ToString(CultureInfo.InvariantCulture) || slot == t.NodeId || slot == view.Find<Node>(t.NodeId)?.DisplayName()))
-        .OrderBy(t => (TaskFacts.IsDown(view.Find<Node>(t.NodeId)), !t.IsWanted(), t.Observed() != TaskState.Running, t.Slot)).ThenBy(t => t.NodeId, StringComparer.Ordinal).FirstOrDefault();
+    /// <summary>The tasks that have a container, even a stopped one. The best target comes first.</summary>
+    internal static IEnumerable<SwarmTask> StartedTasks(StoreView view, Service service, string? slot)
+    {
+        var dirty = new DirtyCheck(service);
+        return view.Tasks.OfService(service.Id)
+            .Where(task => IsRunning(task) && (slot is null || IsAt(view, task, slot)))
+            .OrderBy(task => TaskFacts.IsDown(view.Find<Node>(task.NodeId)))
+            .ThenBy(task => !task.IsWanted())
+            .ThenBy(task => IdlenessOf(task) is not null)
+            .ThenBy(task => task.IsCanary())
+            .ThenBy(task => dirty.IsDirty(task, view.Find<Node>(task.NodeId)))
+            .ThenBy(task => task.Observed() != TaskState.Running)
+            .ThenBy(task => task.Slot)
+            .ThenBy(task => task.NodeId, StringComparer.Ordinal);
+    }
+
+    private static bool IsAt(StoreView view, SwarmTask task, string slot)
+    {
+        return slot == task.Slot.ToString(CultureInfo.InvariantCulture)
+            || slot == task.NodeId
+            || slot == view.Find<Node>(task.NodeId)?.DisplayName();
+    }
+
+    private static void RequireLiveContainer(SwarmTask task, string problem)
+    {
+        if (IdlenessOf(task) is { } idleness)
+        {
+            throw UseCaseException.Precondition($"{problem}: its container is {idleness}");
+        }
+    }
+
+    private static string? IdlenessOf(SwarmTask task) => task.LivePhase() switch
+    {
+        Phase.Stopped => "stopped",
+        Phase.Paused => "paused",
+        Phase.Restarting => "restarting",
+        _ => null,
+    };
 
     // A container that has not passed its health check yet is STARTING.
     private static bool IsRunning(SwarmTask task) => task.Spec?.Container is not null && task.Observed() is TaskState.Starting or TaskState.Running;

@@ -21,23 +21,32 @@ public static class OneOffPlanner
         }
 
         var number = slot is null ? 1 : ulong.TryParse(slot, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : 0;
-        var peer = ExecTargets.RunningTask(view, service, slot);
-        var hasData = LocalMounts.Any(spec.Task);
-        if (peer is null && (number == 0 || (hasData && service.IsPerNode())))
+        var peer = ExecTargets.StartedTasks(view, service, slot).FirstOrDefault();
+        var isolated = Isolated(spec);
+        var hasData = LocalMounts.Any(isolated);
+        var isDeployed = service.Id.Length > 0;
+        if (peer is null && (number == 0 || (hasData && isDeployed && service.IsPerNode())))
         {
             throw UseCaseException.Precondition($"cannot choose a node: service {name} has no running task{(slot is null ? "" : $" on {slot}")}");
         }
 
+        if (!isDeployed && isolated.Container.Mounts.FirstOrDefault(IsNamedAfterServiceId) is { } mount)
+        {
+            throw UseCaseException.Precondition($"volume {mount.Source} has no name until service {name} is deployed");
+        }
+
+        // The scheduler finds a volume that the running task does not have yet.
+        var followsPeer = peer is not null && hasData && (service.IsPerNode() || HasVolumesOf(peer, isolated));
         var task = new SwarmTask
         {
             Id = id,
             Annotations = new Annotations { Name = $"{name}.run.{id}" },
             ServiceAnnotations = spec.Annotations,
-            Spec = Isolated(spec),
+            Spec = isolated,
 
             // Without a running task, the scheduler follows the slot's claims.
             Slot = peer?.Slot ?? number,
-            NodeId = peer is not null && (hasData || slot is not null) ? peer.NodeId : "",
+            NodeId = peer is not null && (followsPeer || slot is not null) ? peer.NodeId : "",
             DesiredState = TaskState.Ready,
 
             // The output may be a database dump.
@@ -63,6 +72,33 @@ public static class OneOffPlanner
                select $"this task shares the writable volume {source} with {DisplayNames.Of(user)}";
     }
 
+    /// <summary>Gives a spec that is not frozen empty volumes in place of its service's anonymous ones.</summary>
+    internal static void RenewAnonymousVolumes(TaskSpec spec)
+    {
+        foreach (var mount in spec.Container?.Mounts.Where(AnonymousVolumes.IsAnonymous).ToList() ?? [])
+        {
+            if (AnonymousVolumes.IsFromImage(mount))
+            {
+                // The engine creates it.
+                spec.Container!.Mounts.Remove(mount);
+            }
+            else
+            {
+                mount.Source = "";
+                mount.VolumeOptions.Labels.Remove(AnonymousVolumes.Label);
+            }
+        }
+    }
+
+    private static bool IsNamedAfterServiceId(Mount mount) =>
+        mount.Source.Contains(".Service.ID", StringComparison.Ordinal);
+
+    private static bool HasVolumesOf(SwarmTask peer, TaskSpec spec)
+    {
+        var mounted = peer.Spec.Container.Mounts.Select(mount => mount.Source).ToHashSet();
+        return spec.Container.Mounts.Where(LocalMounts.IsLocal).All(mount => mounted.Contains(mount.Source));
+    }
+
     // Without what attracts traffic (aliases, host name, labels for proxies) and what would keep it from running next to the service's own task.
     private static TaskSpec Isolated(ServiceSpec service)
     {
@@ -71,6 +107,15 @@ public static class OneOffPlanner
         spec.Networks.AddRange(service.Networks().Select(n => new NetworkAttachmentConfig { Target = n.Target, DriverAttachmentOpts = { n.DriverAttachmentOpts } }));
         spec.Container.Labels.Clear();
         (spec.Container.Hostname, spec.Container.Healthcheck, spec.LogDriver) = ("", new HealthConfig { Test = { "NONE" } }, null);
+        if (spec.Project is { } project)
+        {
+            // As in Compose, a host name from the file stays.
+            spec.Container.Hostname = project.HasDefaultHostname ? "" : service.Task.Container.Hostname;
+            project.HasDefaultHostname = false;
+            project.ContainerName = "";
+        }
+
+        RenewAnonymousVolumes(spec);
         spec.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
         spec.Placement ??= new Placement();
         (spec.Placement.MaxReplicas, spec.Placement.VolumeAffinity) = (0, VolumeAffinity.Require);

@@ -10,6 +10,7 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Stores a planned task.</summary>
     /// <exception cref="UseCaseException">A manager or the task's node lacks support, or the commit failed.</exception>
@@ -30,8 +31,39 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
         (task.Spec.OneOff.ManagerId, task.Spec.OneOff.ManagerBootId) = (store.ManagerId, store.BootId);
         task.Status = new SwarmTaskStatus { State = TaskState.New, Message = "created", Timestamp = Timestamp.FromDateTimeOffset(time.GetUtcNow()) };
 
+        var transaction = new StoreTransaction().Create(task);
+        if (task.Spec.OneOff.ServiceId is { Length: > 0 } serviceId)
+        {
+            transaction.RequireExists<Service>(serviceId);
+        }
+
+        ServiceReferences.Require(transaction, view, new ServiceSpec { Task = task.Spec });
+
         // A cancelled commit could be applied after the cleanup.
-        await store.OrThrowAsync(new StoreTransaction().RequireExists<Service>(task.Spec.OneOff.ServiceId).Create(task), CancellationToken.None);
+        await store.OrThrowAsync(transaction, CancellationToken.None);
+    }
+
+    /// <summary>
+    /// Waits until the node of a READY task has reported its volumes. A one-off task makes no claim, so that is how a
+    /// deployment right after it finds a new one.
+    /// </summary>
+    /// <returns>The volumes that the node has not reported in time.</returns>
+    public async Task<IReadOnlyList<string>> WaitForVolumesAsync(SwarmTask task, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(task);
+        var began = time.GetTimestamp();
+        var node = store.Current.Find<Node>(task.NodeId);
+        var unknown = LocalMounts.SourcesOf(task, node).Where(LocalMounts.IsVolumeName).ToList();
+        while (true)
+        {
+            unknown.RemoveAll(volume => store.Current.LocalVolumes.Copy(task.NodeId, volume) is not null);
+            if (unknown.Count == 0 || time.GetElapsedTime(began) > ReportTimeout)
+            {
+                return unknown;
+            }
+
+            await time.DelayAsync(PollInterval, cancellationToken);
+        }
     }
 
     /// <summary>Waits until the task is READY, and reports each reason for a delay. An image pull has no timeout.</summary>
@@ -68,10 +100,10 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
         throw UseCaseException.Precondition("the task was removed before it started");
     }
 
-    /// <summary>Runs until cancelled, or throws once the service is removed.</summary>
+    /// <summary>Runs until cancelled, or throws once the service is removed. An empty id stands for none.</summary>
     public async Task WatchServiceAsync(string serviceId, CancellationToken cancellationToken)
     {
-        while (store.Current.Find<Service>(serviceId) is { PendingDelete: false })
+        while (serviceId is "" || store.Current.Find<Service>(serviceId) is { PendingDelete: false })
         {
             await time.DelayAsync(TimeSpan.FromMilliseconds(200), cancellationToken);
         }

@@ -93,7 +93,9 @@ public sealed class Networks(ISwarmStore store, IIdSource ids)
             throw UseCaseException.Precondition($"network {id} is in use by service {service.Id}");
         }
 
-        if (view.Tasks.UsingNetwork(id).FirstOrDefault(t => !IsOfRemovedService(view, t) && !t.IsGuestRange()) is { } task)
+        var users = view.Tasks.UsingNetwork(id)
+            .Where(t => t is not { Spec.OneOff: not null, DesiredState: TaskState.Remove });
+        if (users.FirstOrDefault(t => !IsOfRemovedService(view, t) && !t.IsGuestRange()) is { } task)
         {
             throw UseCaseException.Precondition($"network {id} is in use by task {task.Id}");
         }

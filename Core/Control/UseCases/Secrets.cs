@@ -67,6 +67,7 @@ public sealed class Secrets(ISwarmStore store, IIdSource ids)
     {
         var secret = Find(view, id);
         Labels.RequireUnused("secret", secret.Spec.Annotations.Name, view.Services.ReferencingSecret(id));
+        OneOffReferences.RequireUnused(view, secret);
         if (view.All<Volume>().FirstOrDefault(v => v.Spec.Secrets.Any(s => s.Secret == id)) is { } volume)
         {
             throw UseCaseException.Invalid($"secret '{secret.Spec.Annotations.Name}' is in use by cluster volume {volume.Spec.Annotations.Name}");

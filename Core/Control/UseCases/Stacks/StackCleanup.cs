@@ -20,6 +20,7 @@ internal static class StackCleanup
 
         var needed = view.All<Service>().SelectMany(s => SpecsOf(view, s)).SelectMany(IdsOf).ToHashSet(StringComparer.Ordinal);
         needed.UnionWith(view.IngressConfig?.SecretCertificates.Select(c => c.SecretId) ?? []);
+        needed.UnionWith(OneOffReferences.Needed(view));
         var removed = new List<StackChange>();
         foreach (var item in former.Where(i => !needed.Contains(i.Id)))
         {

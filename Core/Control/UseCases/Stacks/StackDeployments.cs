@@ -64,10 +64,43 @@ public sealed class StackDeployments(
     /// <summary>Deploys on a trial, where nothing is in the way of the request.</summary>
     /// <returns>What changes.</returns>
     /// <exception cref="UseCaseException">It would be refused.</exception>
-    public Task<IReadOnlyList<StackChange>> TryAsync(TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<StackChange>> TryAsync(TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(trial);
-        return new StackRun(new DeployerStore(trial), request, new StackIds(ids), time, requireSupported).DeployAsync(trial.Current, cancellationToken);
+        var run = new StackRun(new DeployerStore(trial), request, new StackIds(ids), time, requireSupported);
+        var changes = await run.DeployAsync(trial.Current, cancellationToken);
+        if (PlanOneOff(trial.Current, request) is { } oneOff)
+        {
+            var service = OneOffServices.Of(oneOff.Stored, oneOff.Spec);
+            await DeployerRuns.AdmitAsync(trial, service, cancellationToken);
+            StackObjects.Check("service", service.Spec.Annotations, () =>
+            {
+                requireSupported?.Invoke(trial.Current, oneOff.Stored?.Spec, service.Spec);
+                ServiceReferences.Require(new StoreTransaction(), trial.Current, service.Spec);
+            });
+        }
+
+        return changes;
+    }
+
+    /// <summary>The one-off service of a request that has been deployed or tried, without registry credentials.</summary>
+    /// <returns>Null if it has none.</returns>
+    public ServiceSpec? OneOffServiceOf(DeployStackRequest request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return PlanOneOff(store.Current, request)?.Spec;
+    }
+
+    private PlannedService? PlanOneOff(StoreView view, DeployStackRequest request)
+    {
+        if (request.OneOffService is null)
+        {
+            return null;
+        }
+
+        var alone = request.Clone();
+        alone.Services.Clear();
+        return new StackPlanner(new StackIds(ids), alone).Plan(view).OneOff;
     }
 
     // Runs even if the client has disconnected. Leftovers are reused by the next deployment or removed with the stack.

@@ -23,7 +23,8 @@ internal static class StackImages
     /// <returns>Why images were not pinned.</returns>
     public static async Task<IReadOnlyList<string>> PinAsync(this DeployStackRequest request, StoreView view, ImageResolver? resolve, TimeProvider time, CancellationToken cancellationToken)
     {
-        var images = request.Services.Where(s => s.Task?.Container is not null && MustAsk(request.ResolveImage, view, s)).ToLookup(s => s.Task.Container.Image);
+        var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
+        var images = specs.Where(s => s.Task?.Container is not null && MustAsk(request.ResolveImage, view, s)).ToLookup(s => s.Task.Container.Image);
         var timeout = request.ResolveTimeout is { Seconds: > 0 and < 3600 } given ? TimeSpan.FromSeconds(given.Seconds) : Timeout.InfiniteTimeSpan;
         var warnings = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken }, async (services, stop) =>

@@ -9,7 +9,11 @@ namespace SwarmOrleans.Control;
 /// <param name="Removed">Services that go.</param>
 /// <param name="Changes">All of it, in the request's order.</param>
 internal sealed record StackPlan(
-    IReadOnlyList<IStoreObject> NewObjects, IReadOnlyList<IStoreObject> Relabelled, IReadOnlyList<PlannedService> Services, IReadOnlyList<Service> Removed, IReadOnlyList<StackChange> Changes);
+    IReadOnlyList<IStoreObject> NewObjects, IReadOnlyList<IStoreObject> Relabelled, IReadOnlyList<PlannedService> Services, IReadOnlyList<Service> Removed, IReadOnlyList<StackChange> Changes)
+{
+    /// <summary>The request's one-off service, which is not stored.</summary>
+    public PlannedService? OneOff { get; init; }
+}
 
 /// <summary>A service of a stack.</summary>
 /// <param name="Stored">Null for a new one.</param>

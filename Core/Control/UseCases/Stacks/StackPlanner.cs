@@ -52,7 +52,33 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             services = PlanServices(view);
         }
 
-        return new StackPlan(_new, _relabelled, services, request.Prune ? PlanRemovals(view) : [], _changes);
+        return new StackPlan(_new, _relabelled, services, request.Prune ? PlanRemovals(view) : [], _changes)
+        {
+            OneOff = request.OneOffService is { } oneOff ? PlanOneOff(view, oneOff) : null,
+        };
+    }
+
+    // It gets neither the default host name nor the anonymous volumes of the deployed service.
+    private PlannedService PlanOneOff(StoreView view, ServiceSpec given)
+    {
+        var spec = given.Clone();
+        Resolve(view, spec);
+        var stored = view.FindByName<Service>(spec.Annotations?.Name ?? "");
+        if (stored is not null)
+        {
+            RequireChangeable(stored);
+        }
+
+        StackObjects.Check("service", spec.Annotations, () =>
+        {
+            spec = ServiceSettings.Resolve(view, spec, stored?.Spec, keepSettings: true);
+            if (stored is not null)
+            {
+                ImagePins.Apply(view, spec, stored: null);
+                StackImages.Keep(stored.Spec, spec);
+            }
+        });
+        return new PlannedService(stored, WithoutRegistryAuth(spec)!, stored?.Id ?? "");
     }
 
     private List<PlannedService> PlanServices(StoreView view) => [.. request.Services.Select(s => PlanService(view, s)).OfType<PlannedService>()];
@@ -118,16 +144,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             return created;
         }
 
-        if (!StackLabels.BelongsTo(request.Name, stored.Spec.Annotations))
-        {
-            throw new UseCaseException(UseCaseError.AlreadyExists, $"service {name} already exists and does not belong to stack {request.Name}");
-        }
-
-        if (stored.PendingDelete)
-        {
-            throw UseCaseException.Precondition($"service {name} is being removed: its tasks are stopping");
-        }
-
+        RequireChangeable(stored);
         StackObjects.Check("service", spec.Annotations, () =>
         {
             spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
@@ -146,6 +163,20 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
         _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
+    }
+
+    private void RequireChangeable(Service stored)
+    {
+        var name = stored.Spec.Annotations.Name;
+        if (!StackLabels.BelongsTo(request.Name, stored.Spec.Annotations))
+        {
+            throw new UseCaseException(UseCaseError.AlreadyExists, $"service {name} already exists and does not belong to stack {request.Name}");
+        }
+
+        if (stored.PendingDelete)
+        {
+            throw UseCaseException.Precondition($"service {name} is being removed: its tasks are stopping");
+        }
     }
 
     // Keeps the fields that stack files lack: the force-update counter and registry credentials.

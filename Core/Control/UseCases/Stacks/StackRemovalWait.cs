@@ -45,8 +45,9 @@ internal static class StackRemovalWait
     private static string? PendingRemoval(StoreView view, DeployStackRequest request)
     {
         var network = request.Networks.Select(n => view.FindByName<Network>(n.Annotations?.Name ?? "")).FirstOrDefault(n => n?.PendingDelete == true);
+        var services = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
         return network is not null ? $"network {network.Spec.Annotations.Name}"
-            : request.Services.SelectMany(s => HoldersOf(view, s)).FirstOrDefault(s => s.PendingDelete) is { } service ? $"service {service.Spec.Annotations.Name}"
+            : services.SelectMany(s => HoldersOf(view, s)).FirstOrDefault(s => s.PendingDelete) is { } service ? $"service {service.Spec.Annotations.Name}"
             : null;
     }
 

@@ -160,6 +160,46 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         Assert.Empty(SwarmOrleans.Control.AuditRecords.DetailOf(new ExecRequest { Run = new() { Command = { "-phunter2" } } }, null));
     }
 
+    [Theory]
+    [InlineData("bank_db", "{}", "outside|does not belong")]
+    [InlineData("other_job", "{}", "must begin with shop_")]
+    [InlineData("shop_job", "{'capabilityAdd':['CAP_SYS_ADMIN']}", "capability_add")]
+    [InlineData("shop_job", "{'mounts':[{'type':'BIND','source':'/srv','target':'/m'}]}", "bind mounts")]
+    [InlineData("shop_job", "{'mounts':[{'type':'VOLUME','source':'shop_old','target':'/m'}]}", "is not granted")]
+    [InlineData(
+        "shop_job", "{'secrets':[{'secretId':'bank_key','secretName':'bank_key','file':{'name':'k'}}]}", "not granted")]
+    public async Task OneOffSpec_HasTheLimitsOfAService(string name, string container, string reason)
+    {
+        var spec = OneOffSpec(name, container);
+
+        var run = new ExecRequest { Target = name, Run = new(), ServiceSpec = spec };
+        Assert.Matches(reason, await SessionErrorAsync(run));
+
+        var request = new DeployStackRequest { Name = "shop", OneOffService = spec };
+        using var deploy = new Stacks.StacksClient(_world.Grpc).DeployStackAsync(request, cancellationToken: Stop);
+        Assert.Matches(reason, (await Assert.ThrowsAsync<RpcException>(() => deploy.ResponseAsync)).Status.Detail);
+        Assert.Empty(_world.View.Tasks.WithoutService());
+    }
+
+    [Fact]
+    public async Task OneOffSpec_MakesTheStackOwnItsNewVolume()
+    {
+        var spec = OneOffSpec("shop_job", "{'mounts':[{'type':'VOLUME','source':'shop_new','target':'/m'}]}");
+        using var call = new TaskExec.TaskExecClient(_world.Grpc).Run(cancellationToken: Stop);
+        using var stream = new NodeStream("the manager", call.ResponseStream, call.RequestStream);
+
+        await stream.SendAsync(new ExecRequest { Target = "shop_job", Run = new(), ServiceSpec = spec }, Stop);
+        var answer = stream.ReceiveAsync<ExecOutput>(Stop);
+        while (_world.View.Tasks.WithoutService().Count == 0)
+        {
+            Assert.False(answer.IsFaulted, answer.Exception?.Message);
+            await Task.Delay(10, Stop);
+        }
+
+        Assert.Equal(["shop_new"], _world.View.Cluster!.StackGrants.Single().OwnedVolumes);
+        Assert.Contains("node.executor==docker", _world.View.Tasks.WithoutService().Single().Spec.Placement.Constraints);
+    }
+
     [Fact]
     public async Task OlderManager_AndDeployers_ExcludeEachOther()
     {
@@ -168,6 +208,13 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         await _world.CommitAsync(new StoreTransaction().Update(new SwarmOrleans.Contracts.Node(_world.View.Find<SwarmOrleans.Contracts.Node>("n1")) { Role = NodeRole.Manager }));
         var create = new Logins.LoginsClient(_world.Admin).CreateLoginAsync(new() { Name = "cd", Stacks = { "shop" }, ValidSeconds = 60 }, cancellationToken: Stop);
         Assert.Matches("upgrade swarmd on n1", (await Assert.ThrowsAsync<RpcException>(() => create.ResponseAsync)).Status.Detail);
+    }
+
+    private static ServiceSpec OneOffSpec(string name, string container)
+    {
+        var task = new TaskSpec { Container = ContainerSpec.Parser.ParseJson(container.Replace('\'', '"')) };
+        task.Container.Image = "job";
+        return new ServiceSpec { Annotations = new() { Name = name }, Task = task, Replicated = new() };
     }
 
     private static async Task<string> FirstMessageAsync(HttpClient browser, string path, string? greeting = null)
