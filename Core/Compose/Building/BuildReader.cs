@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
@@ -12,6 +13,14 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
     /// <summary>Whether a build context is a URL or a Git repository, and no path.</summary>
     public static bool IsRemote(string context) =>
         context.Contains("://", StringComparison.Ordinal) || ((string[])["git@", "github.com/", "service:"]).Any(prefix => context.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>The name that <c>docker compose build</c> gives an image, or a valid one that is like it.</summary>
+    public static string DefaultImageOf(string project, string key)
+    {
+        var name = $"{project}-{key}".ToLowerInvariant();
+        var isValid = ImageReference.TryParse(name) is not null;
+        return isValid ? name : ComponentOf(ProjectNames.Service(project, key));
+    }
 
     /// <param name="specs">The specs of the model's services, in their order.</param>
     /// <param name="isIgnored">The user has asked to deploy without building.</param>
@@ -45,6 +54,16 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
     // Commas and quotes in a path must not start another field.
     private static string Field(string text) => text.AsSpan().ContainsAny(',', '"') ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
 
+    // Keys such as "a..b" and "a-b" must not share an image.
+    private string ComponentOfService(string key)
+    {
+        var component = ComponentOf(key);
+        var service = ProjectNames.Service(project, key);
+        var isFitted = service != StackNames.Scoped(project, key);
+        var isAltered = !component.Equals(key, StringComparison.Ordinal);
+        return component.Length == 0 || (isFitted && isAltered) ? ComponentOf(service) : component;
+    }
+
     private ImageBuild Read(string key, string image, MapReader service, MapReader build)
     {
         if (ImageReference.TryParse(image) is not { Digest: null })
@@ -72,7 +91,7 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
         ];
         build.Ignore("build.", "entitlements", "isolation", "privileged", "provenance", "sbom", "ulimits");
         build.End();
-        return new ImageBuild(key, image, new SwarmImage($"{ComponentOf(project)}/{ComponentOf(key)}", ImageReference.DefaultTag, null), arguments)
+        return new ImageBuild(key, image, new SwarmImage($"{ComponentOf(project)}/{ComponentOfService(key)}", ImageReference.DefaultTag, null), arguments)
         {
             Input = inline,
             Variables = variables,

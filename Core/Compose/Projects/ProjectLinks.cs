@@ -12,7 +12,11 @@ internal static class ProjectLinks
         from service in model["services"].Children()
         from dependency in service.Value.Child("depends_on").Children()
         where MapReader.ForProject((StackMap)dependency.Value, new Warnings()).Flag("restart") == true
-        select new RestartLink { Service = StackNames.Scoped(project, service.Key), Dependency = StackNames.Scoped(project, dependency.Key) };
+        select new RestartLink
+        {
+            Service = ProjectNames.Service(project, service.Key),
+            Dependency = ProjectNames.Service(project, dependency.Key),
+        };
 
     /// <summary>A link is a dependency and an alias of its target. An optional dependency on a disabled service is dropped.</summary>
     public static void Resolve(string project, StackMap model, IReadOnlyList<ServiceSpec> services)
@@ -20,7 +24,7 @@ internal static class ProjectLinks
         var byName = services.ToDictionary(s => s.Annotations.Name, StringComparer.Ordinal);
         foreach (var (entry, spec) in model["services"].Children().Zip(services))
         {
-            var links = entry.Value.Child("links").AsItems().Select(l => l.AsText()!.Split(':', 2)).Select(l => (Target: StackNames.Scoped(project, l[0]), Alias: l[^1])).ToList();
+            var links = entry.Value.Child("links").AsItems().Select(l => l.AsText()!.Split(':', 2)).Select(l => (Target: ProjectNames.Service(project, l[0]), Alias: l[^1])).ToList();
             var dependencies = spec.DependsOn.Concat(links.Select(l => new ServiceDependency { Service = l.Target }))
                 .Where(d => byName.ContainsKey(d.Service)).DistinctBy(d => d.Service).OrderBy(d => d.Service, StringComparer.Ordinal).ToList();
             spec.DependsOn.Clear();

@@ -8,10 +8,22 @@ namespace SwarmOrleans.Compose.Projects;
 public static class ProjectNames
 {
     private const int MaxLength = 63;
+    private const int MaxFileLength = 64;
     private const int HashLength = 6;
 
     /// <summary>The name of the service that the files call <paramref name="key"/>.</summary>
     public static string Service(string project, string key) => Fit(StackNames.Scoped(project, key));
+
+    /// <summary>Like <see cref="Fit"/>, for a secret or config, whose name may have dots.</summary>
+    public static string FitFile(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var isAccepted = name.Length is > 0 and <= MaxFileLength
+            && char.IsAsciiLetterOrDigit(name[0])
+            && char.IsAsciiLetterOrDigit(name[^1])
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+        return isAccepted ? name : Fit(name);
+    }
 
     /// <summary>
     /// A name that the swarm accepts stays as it is. Any other is cleaned and cut, and a hash keeps it unique.

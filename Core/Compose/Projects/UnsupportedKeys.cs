@@ -17,7 +17,7 @@ internal static class UnsupportedKeys
         ["pid"] = "only host is supported",
         ["ipc"] = "only host, private and shareable are supported",
         ["volumes_from"] = "not supported; mount a named volume in each service",
-        ["networks.enable_ipv6"] = "overlay networks are IPv4 only",
+        ["networks.ipv6_address"] = "overlay networks are IPv4 only",
         ["networks.driver_opts"] = "the network becomes an overlay, which has no bridge options",
     };
 

@@ -1,4 +1,6 @@
+using SwarmOrleans.Compose.Building;
 using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
@@ -21,7 +23,7 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
             service.Unsupported(service.Has("provider") ? "provider" : throw new StackFileException(service.Location, $"services.{key}: an image or a build is required"));
         }
 
-        return string.IsNullOrEmpty(image) ? $"{project}-{key}".ToLowerInvariant() : image;
+        return string.IsNullOrEmpty(image) ? BuildReader.DefaultImageOf(project, key) : image;
     }
 
     public void Apply(string key, ServiceSpec spec, MapReader service)
@@ -97,7 +99,7 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
     {
         var dependency = new ServiceDependency
         {
-            Service = StackNames.Scoped(project, name),
+            Service = ProjectNames.Service(project, name),
             Condition = map.Parse("condition", Dependencies.ConditionOf),
             Optional = map.Flag("required") == false,
         };

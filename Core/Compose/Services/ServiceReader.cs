@@ -37,9 +37,10 @@ internal sealed class ServiceReader(string stack, DeclaredObjects declared, Stac
             : throw new StackFileException(service.Location, $"services.{key}: an image is required; stack deploy does not build images");
         var deploy = service.Map("deploy") ?? service.MapOf("deploy", new StackMap(service.Location, []));
         var limits = deploy.Map("resources");
+        var name = StackNames.Service(stack, key, service.IsProject);
         var spec = new ServiceSpec
         {
-            Annotations = StackNames.Annotations(stack, StackNames.Scoped(stack, key), deploy.Pairs("labels")),
+            Annotations = StackNames.Annotations(stack, name, deploy.Pairs("labels")),
             Task = new TaskSpec
             {
                 Container = _containers.Read(image, service),

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
 
@@ -45,7 +46,7 @@ internal sealed class MountRecord(IDictionary<string, string>? stored = null)
         set => _labels[MountPrefix + SpellingOf(source)] = $"{value}";
     }
 
-    public static string NameOf(string project) => StackNames.Scoped(project, "bind-mounts");
+    public static string NameOf(string project) => ProjectNames.FitFile(StackNames.Scoped(project, "bind-mounts"));
 
     /// <summary>How a source is stored. The names of its volume and secrets derive from that.</summary>
     public string SpellingOf(string source) => _spellings.GetValueOrDefault(source, source);

@@ -1,4 +1,5 @@
 using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
 
@@ -11,6 +12,7 @@ internal sealed class DeclaredObjects
     public const string DefaultNetwork = "default";
 
     private readonly string _stack;
+    private readonly string _defaultNetworkName;
     private readonly Dictionary<string, Declaration> _networks;
     private readonly Dictionary<string, Declaration> _volumes;
     private readonly Dictionary<string, Declaration> _secrets;
@@ -24,6 +26,14 @@ internal sealed class DeclaredObjects
         _volumes = Read(file, "volumes");
         _secrets = Read(file, "secrets");
         _configs = Read(file, "configs");
+        _defaultNetworkName = StackNames.Scoped(stack, DefaultNetwork);
+        if (file.IsProject)
+        {
+            _defaultNetworkName = ProjectNames.Fit(_defaultNetworkName);
+            Rename(_networks, ProjectNames.Fit);
+            Rename(_secrets, ProjectNames.FitFile);
+            Rename(_configs, ProjectNames.FitFile);
+        }
     }
 
     public IEnumerable<Declaration> Secrets => _secrets.Values;
@@ -39,7 +49,7 @@ internal sealed class DeclaredObjects
     public string UseNetwork(string key, SourceLocation location)
     {
         var network = _networks.TryGetValue(key, out var declared) ? declared
-            : key == DefaultNetwork ? new Declaration(key, StackNames.Scoped(_stack, key), IsExternal: false, Map: null, location)
+            : key == DefaultNetwork ? new Declaration(key, _defaultNetworkName, IsExternal: false, Map: null, location)
             : throw Undeclared("network", key, location, _networks);
         _used.TryAdd(key, network);
         return network.Name;
@@ -98,6 +108,15 @@ internal sealed class DeclaredObjects
             map.Value("labels");
             map.Value("driver_opts");
             map.End();
+        }
+    }
+
+    // External ones too: another project may have created them.
+    private static void Rename(Dictionary<string, Declaration> declared, Func<string, string> fit)
+    {
+        foreach (var declaration in declared.Values.ToList())
+        {
+            declared[declaration.Key] = declaration with { Name = fit(declaration.Name) };
         }
     }
 

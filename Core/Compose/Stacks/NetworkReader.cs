@@ -57,16 +57,30 @@ internal static class NetworkReader
         }
 
         spec.DriverConfig.Name = DefaultDriver;
-        if (spec.Ipv6Enabled)
-        {
-            map.Unsupported("enable_ipv6", "networks.");
-            spec.Ipv6Enabled = false;
-        }
-
+        RemoveIpv6(spec, map);
         foreach (var option in spec.DriverConfig.Options.Keys.Where(k => k.StartsWith("com.docker.network.bridge.", StringComparison.Ordinal)).ToList())
         {
             map.Unsupported("driver_opts", "networks.");
             spec.DriverConfig.Options.Remove(option);
+        }
+    }
+
+    private static void RemoveIpv6(NetworkSpec spec, MapReader map)
+    {
+        var ranges = spec.Ipam?.Configs.Where(range => range.Subnet.Contains(':', StringComparison.Ordinal)).ToList() ?? [];
+        if (!spec.Ipv6Enabled && ranges.Count == 0)
+        {
+            return;
+        }
+
+        var key = spec.Ipv6Enabled ? "enable_ipv6" : "ipam";
+        var what = spec.Ipv6Enabled ? "ignored" : "IPv6 is ignored";
+        var subnets = string.Concat(ranges.Select(range => $"; the subnet {range.Subnet} is left out"));
+        map.Warnings.Note(map.Value(key)!.Location, $"{key}: {what}, since overlay networks are IPv4 only{subnets}");
+        spec.Ipv6Enabled = false;
+        foreach (var range in ranges)
+        {
+            spec.Ipam!.Configs.Remove(range);
         }
     }
 

@@ -17,6 +17,9 @@ public static class StackNames
     /// <summary>The name of an object that the file calls <paramref name="key"/>.</summary>
     public static string Scoped(string stack, string key) => $"{stack}_{key}";
 
+    internal static string Service(string stack, string key, bool isProject) =>
+        isProject ? Projects.ProjectNames.Service(stack, key) : Scoped(stack, key);
+
     internal static Annotations Annotations(string stack, string name, IEnumerable<(string Name, string? Text)> labels)
     {
         var annotations = new Annotations { Name = name };

@@ -63,7 +63,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
             file.Warnings.Notes)
         {
             ExternalVolumes = [.. declared.ExternalVolumes],
-            Locations = file.Named("services").Select(s => (Kind: "service", Name: StackNames.Scoped(stack, s.Name), s.Value.Location))
+            Locations = file.Named("services").Select(s => (Kind: "service", Name: StackNames.Service(stack, s.Name, file.IsProject), s.Value.Location))
                 .Concat(declared.UsedNetworks.Select(n => (Kind: "network", n.Name, n.Location)))
                 .Concat(declared.Secrets.Select(s => (Kind: "secret", s.Name, s.Location)))
                 .Concat(declared.Configs.Select(c => (Kind: "config", c.Name, c.Location)))

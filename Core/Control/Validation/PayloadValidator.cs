@@ -10,7 +10,7 @@ internal static class PayloadValidator
     private const int MaxSecret = 500 * 1024;
     private const int MaxConfig = 1000 * 1024;
 
-    public static void Validate(SecretSpec? spec)
+    public static void Validate(SecretSpec? spec, bool mayBeEmpty = false)
     {
         if (spec is null)
         {
@@ -25,10 +25,10 @@ internal static class PayloadValidator
                 : UseCaseException.Unimplemented($"spec.driver: secret driver {spec.Driver.Name}: secret drivers are not supported by this version");
         }
 
-        Validate("secret", spec.Data, MaxSecret, spec.Templating);
+        Validate("secret", spec.Data, MaxSecret, spec.Templating, mayBeEmpty);
     }
 
-    public static void Validate(ConfigSpec? spec)
+    public static void Validate(ConfigSpec? spec, bool mayBeEmpty = false)
     {
         if (spec is null)
         {
@@ -36,12 +36,12 @@ internal static class PayloadValidator
         }
 
         Names.ValidateFile(spec.Annotations);
-        Validate("config", spec.Data, MaxConfig, spec.Templating);
+        Validate("config", spec.Data, MaxConfig, spec.Templating, mayBeEmpty);
     }
 
-    private static void Validate(string kind, ByteString data, int limit, Driver? templating)
+    private static void Validate(string kind, ByteString data, int limit, Driver? templating, bool mayBeEmpty)
     {
-        if (data.Length == 0 || data.Length >= limit)
+        if ((data.Length == 0 && !mayBeEmpty) || data.Length >= limit)
         {
             throw UseCaseException.Invalid($"spec.data: {kind} data must be larger than 0 and less than {limit} bytes")
                 .Because(kind == "secret" ? ErrorReason.InvalidSecretSize : ErrorReason.InvalidConfigSize, $"{limit}");
