@@ -1,0 +1,148 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Constraints;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Warns of what a deployment does to the data of a Compose project's services. Pure.</summary>
+internal static class ProjectWarnings
+{
+    private const int MaxNames = 5;
+
+    /// <summary>The warnings for a deployment or its dry run.</summary>
+    public static IEnumerable<string> Of(StoreView view, IEnumerable<StackChange> changes)
+    {
+        var changed = changes
+            .Where(change => change.Action is Action.Create or Action.Update)
+            .Where(change => change.NewSpec?.Task is { Project: not null, Container: not null })
+            .ToList();
+        var updated = changed.FindAll(change => change.OldSpec?.Task.Container is not null);
+        return updated.Select(MovedTag)
+            .Concat(updated.Select(NewAnonymousVolumes))
+            .Append(NodesWithoutLifecycle(view, changed))
+            .OfType<string>();
+    }
+
+    private static string? MovedTag(StackChange change)
+    {
+        var old = ImageReference.TryParse(change.OldSpec.Task.Container.Image);
+        var image = change.NewSpec.Task.Container.Image;
+        var next = ImageReference.TryParse(image);
+        if (old?.Digest is null || next?.Digest is null || old.WithoutDigest != next.WithoutDigest)
+        {
+            return null;
+        }
+
+        // A new build or a digest in the file is the user's own change.
+        var written = change.NewSpec.Annotations.Labels.GetValueOrDefault(Compose.Stacks.StackNames.ImageLabel, "");
+        var isFromRegistry = !SwarmImage.IsNamedBy(image) && !written.Contains('@', StringComparison.Ordinal);
+        if (old.Digest == next.Digest || !isFromRegistry || !DiffersOnlyInImage(change.OldSpec, change.NewSpec))
+        {
+            return null;
+        }
+
+        if (!change.NewSpec.Task.Container.Mounts.Any(HoldsData))
+        {
+            return null;
+        }
+
+        return $"service {change.Name} has data and gets a new image, because the tag {next.WithoutDigest} has moved; "
+            + "--resolve-image changed keeps the deployed image";
+    }
+
+    private static bool HoldsData(Mount mount)
+    {
+        var isVolume = mount.Type is Mount.Types.Type.Volume or Mount.Types.Type.Cluster;
+        return !mount.Readonly && (isVolume || LocalMounts.IsLocal(mount));
+    }
+
+    private static bool DiffersOnlyInImage(ServiceSpec old, ServiceSpec next)
+    {
+        var task = next.Task.Clone();
+        task.Container.Image = old.Task.Container.Image;
+        task.Placement = old.Task.Placement;
+        if (old.Task.Project is null)
+        {
+            RemoveProject(task);
+        }
+        else
+        {
+            task.Project.PrefersAnonymousVolumes = old.Task.Project.PrefersAnonymousVolumes;
+        }
+
+        return NormalSpec.Equal(old.Task, task) && NormalSpec.Equal(old.Endpoint, next.Endpoint);
+    }
+
+    // A service of an earlier release gets these settings only because it is replaced anyway.
+    private static void RemoveProject(TaskSpec task)
+    {
+        if (task.Project.HasDefaultHostname)
+        {
+            task.Container.Hostname = "";
+        }
+
+        task.Project = null;
+        OneOffPlanner.RenewAnonymousVolumes(task);
+        foreach (var mount in task.Container.Mounts.Where(mount => mount.Source.Length == 0))
+        {
+            mount.VolumeOptions = null;
+        }
+    }
+
+    // Managers do not know which volumes the image declares.
+    private static string? NewAnonymousVolumes(StackChange change)
+    {
+        if (change.OldSpec.Task.Project is not null)
+        {
+            return null;
+        }
+
+        return $"service {change.Name} keeps its anonymous volumes from now on; "
+            + "if it has any, in its file or as a VOLUME of its image, they start empty this one time";
+    }
+
+    private static string? NodesWithoutLifecycle(StoreView view, List<StackChange> changes)
+    {
+        var lacking = view.All<Node>().Where(LacksLifecycle).ToList();
+        var services = new List<string>();
+        var nodes = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var change in changes)
+        {
+            var constraints = ConstraintSet.Of(change.NewSpec.Task);
+            var eligible = lacking.Where(node => constraints.Matches(node) && HasCapabilities(node, change.NewSpec.Task));
+            var names = eligible.Select(node => node.DisplayName()).ToList();
+            if (names.Count > 0)
+            {
+                services.Add(change.Name);
+                nodes.UnionWith(names);
+            }
+        }
+
+        if (services.Count == 0)
+        {
+            return null;
+        }
+
+        return $"tasks of {Listed(services)} may run on {Listed(nodes)}, where a stock Docker engine or an older "
+            + "swarmd replaces a container instead of restarting it, and does not keep its image's volumes";
+    }
+
+    private static bool LacksLifecycle(Node node)
+    {
+        return node.Description is { } description
+            && !description.RunsProcesses()
+            && node.Spec?.Availability is null or NodeSpec.Types.Availability.Active
+            && !NodeCapabilities.Lifecycle.IsSupportedBy(node);
+    }
+
+    private static bool HasCapabilities(Node node, TaskSpec task) =>
+        NodeCapabilities.All.All(capability => !capability.IsUsedByTask(task) || capability.IsSupportedBy(node));
+
+    private static string Listed(IReadOnlyCollection<string> names)
+    {
+        var shown = string.Join(", ", names.Take(MaxNames));
+        return names.Count > MaxNames ? $"{shown} and {names.Count - MaxNames} more" : shown;
+    }
+}

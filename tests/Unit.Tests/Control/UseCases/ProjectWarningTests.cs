@@ -1,0 +1,113 @@
+using Microsoft.Extensions.Time.Testing;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Store.Trying;
+using SwarmOrleans.Tests.Unit.Compose;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
+using When = SwarmOrleans.Contracts.DeployStackRequest.Types.ResolveImage;
+
+namespace SwarmOrleans.Tests.Unit.Control;
+
+/// <summary>What <c>compose up</c> says when it puts data at risk.</summary>
+public sealed class ProjectWarningTests : IDisposable
+{
+    private const string MovedTag = "^service shop_db has data .* the tag db:latest has moved; --resolve-image changed ";
+
+    private readonly ProjectDirectory _directory = new();
+    private readonly ClaimWorld _world = new();
+    private readonly FakeTimeProvider _time = new();
+    private readonly StackDeployments _deployments;
+    private char _version = '1';
+
+    public ProjectWarningTests() =>
+        _deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(2)), _time, null, ResolveAsync);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("volumes: ['data:/data']", true)]
+    [InlineData("volumes: [/data]", true)]
+    [InlineData("volumes: ['/srv/db:/data']", true)]
+    [InlineData("volumes: ['data:/data:ro', '/srv/db:/db:ro', '/run/db.sock:/db.sock']", false)]
+    [InlineData("tmpfs: [/data]", false)]
+    public async Task MovedTag_WarnsOfAServiceWithData_AlsoInADryRun(string keys, bool warns)
+    {
+        Assert.Empty(await DeployAsync(Request(keys)));
+        Assert.Empty(await DeployAsync(Request(keys)));
+        _version = '2';
+
+        var request = Request(keys);
+        await _deployments.PinImagesAsync(request, Stop);
+        var plan = await _deployments.TryAsync(new TrialStore(_world.View, _time), request, Stop);
+        var planned = _deployments.WarningsOf(plan).ToList();
+
+        Assert.Equal(planned, await DeployAsync(Request(keys)));
+        Assert.Equal(warns ? 1 : 0, planned.Count);
+        Assert.All(planned, warning => Assert.Matches(MovedTag, warning));
+    }
+
+    [Fact]
+    public async Task MovedTag_IsNoWarning_IfTheServiceIsReplacedAnyway_OrKeepsItsImage()
+    {
+        await DeployAsync(Request("volumes: [/data]"));
+        _version = '2';
+        var keeping = Request("volumes: [/data]");
+        keeping.ResolveImage = When.Changed;
+
+        Assert.Empty(await DeployAsync(keeping));
+        Assert.EndsWith("1", _world.Service("shop_db").Spec.Task.Container.Image, StringComparison.Ordinal);
+        Assert.Empty(await DeployAsync(Request("volumes: [/data], environment: [A=b]")));
+    }
+
+    [Fact]
+    public async Task ServiceOfAnEarlierRelease_IsWarnedOnce_WhenItIsReplaced()
+    {
+        var earlier = Request("volumes: [/data]");
+        earlier.Services[0].Task.Project = null;
+        await DeployAsync(earlier);
+        Assert.Empty(await DeployAsync(Request("volumes: [/data]")));
+        _version = '2';
+
+        Assert.Collection(
+            await DeployAsync(Request("volumes: [/data]")),
+            warning => Assert.Matches(MovedTag, warning),
+            warning => Assert.Matches("^service shop_db .* start empty this one time$", warning));
+        Assert.Empty(await DeployAsync(Request("volumes: [/data], environment: [A=b]")));
+    }
+
+    [Fact]
+    public async Task NodesThatCannotRestartInPlace_AreNamed_IfAChangedServiceMayRunThere()
+    {
+        await _world.ChangeNodeAsync("b", node => node.Description.Capabilities.Remove(NodeCapabilities.Lifecycle.Name));
+
+        Assert.Matches("^tasks of shop_db may run on b, ", Assert.Single(await DeployAsync(Request("init: true"))));
+        Assert.Empty(await DeployAsync(Request("init: true")));
+        Assert.Empty(await DeployAsync(Request("deploy: {placement: {constraints: [node.id==a]}}")));
+    }
+
+    private DeployStackRequest Request(string keys)
+    {
+        var stack = _directory.Read($"{{services: {{db: {{image: db, {keys}}}}}, volumes: {{data: }}}}").Stack;
+        return new DeployStackRequest
+        {
+            Name = "shop",
+            Networks = { stack.Networks.Select(network => network.Spec) },
+            Services = { stack.Services },
+            ResolveImage = When.Always,
+        };
+    }
+
+    private async Task<List<string>> DeployAsync(DeployStackRequest request)
+    {
+        Assert.Empty(await _deployments.PinImagesAsync(request, Stop));
+        return [.. _deployments.WarningsOf(await _deployments.DeployAsync(request, Stop))];
+    }
+
+    private Task<(string Digest, IReadOnlyList<Platform> Platforms)> ResolveAsync(
+        string image, string registryAuth, CancellationToken cancellationToken)
+    {
+        return Task.FromResult<(string, IReadOnlyList<Platform>)>(($"sha256:{new string(_version, 64)}", []));
+    }
+}
