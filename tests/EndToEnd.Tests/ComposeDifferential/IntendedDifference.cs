@@ -1,0 +1,41 @@
+namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
+
+/// <summary>A way in which swarmctl differs from Docker Compose on purpose.</summary>
+/// <param name="Text">As docs/compose-differences.md states it.</param>
+/// <param name="Explains">Whether a mismatch is this difference.</param>
+internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Explains)
+{
+    /// <summary>It leaves no mismatch, because the test stops Compose's container again.</summary>
+    public static IntendedDifference StaysStopped { get; } = new(
+        "A stopped service stays stopped when the engine restarts.",
+        _ => false);
+
+    public static IReadOnlyList<IntendedDifference> All { get; } =
+    [
+        new("A container that has exited for good is replaced, not started again.", IsReplacedAfterExit),
+        new("The default host name survives a new container.", IsHostnameKept),
+        new("A migration that has succeeded runs again only when it changes.", IsMigrationSkipped),
+        StaysStopped,
+        new("A service's name resolves to a virtual IP address.", IsVirtualAddress),
+    ];
+
+    private static bool IsReplacedAfterExit(Mismatch mismatch) => mismatch switch
+    {
+        { Fact.Aspect: Aspect.Container, Compose: Fact.Restarted, Swarm: Fact.New } => mismatch.HasExited,
+        { Fact.Aspect: Aspect.Layer, Compose: Fact.Kept, Swarm: Fact.Lost } => mismatch.HasExited,
+        { Fact.Aspect: Aspect.Migration } =>
+            mismatch.Compose.Replace("the same", "the new", StringComparison.Ordinal) == mismatch.Swarm,
+        _ => false,
+    };
+
+    private static bool IsHostnameKept(Mismatch mismatch) =>
+        mismatch is { Fact.Aspect: Aspect.Hostname, Compose: Fact.New, Swarm: Fact.Kept };
+
+    // Compose starts the same container again only if the migration is unchanged.
+    private static bool IsMigrationSkipped(Mismatch mismatch) =>
+        mismatch is { Fact.Aspect: Aspect.Migration, Swarm: Fact.Absent }
+        && !mismatch.Compose.Contains("the new", StringComparison.Ordinal);
+
+    private static bool IsVirtualAddress(Mismatch mismatch) =>
+        mismatch is { Fact.Aspect: Aspect.Name, Compose: Fact.Unknown, Swarm: Fact.Unreachable };
+}

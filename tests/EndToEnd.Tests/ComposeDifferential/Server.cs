@@ -1,0 +1,33 @@
+namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
+
+/// <summary>A service that runs until it is stopped, and answers HTTP requests with its key.</summary>
+internal sealed record Server(string Key, string Restart)
+{
+    public int Version { get; init; } = 1;
+
+    public int Replicas { get; init; } = 1;
+
+    /// <summary>Its exit status after SIGTERM.</summary>
+    public int StopStatus { get; init; }
+
+    public bool HasNamedVolume { get; init; }
+
+    public bool HasAnonymousVolume { get; init; }
+
+    public bool HasImageVolume { get; init; }
+
+    public bool HasHealthCheck { get; init; }
+
+    public bool HasHostname { get; init; }
+
+    public bool HasContainerName { get; init; }
+
+    /// <summary>The key of a server that it depends on.</summary>
+    public string? Dependency { get; init; }
+
+    public bool AwaitsMigration { get; init; }
+
+    public string Hostname => $"{Key.Replace('.', '-')}-host";
+
+    public string ContainerName => $"{Key.Replace('.', '-')}-box";
+}
