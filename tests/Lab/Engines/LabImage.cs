@@ -65,10 +65,34 @@ public sealed record LabImage(string Name)
         },
     };
 
+    /// <summary>
+    /// RabbitMQ with its management API on port 15672, for the user guest. Like the official image, it declares the
+    /// volume /var/lib/rabbitmq.
+    /// </summary>
+    public static LabImage RabbitMq { get; } = new("rabbitmq")
+    {
+        Programs = ["busybox", "/usr/lib/erlang/bin/erl", "/usr/lib/rabbitmq/bin/rabbitmq-server"],
+        Files = ["/usr/lib/erlang", "/usr/lib/rabbitmq"],
+        Instructions =
+        [
+            "ENV HOME=/var/lib/rabbitmq RABBITMQ_LOGS=- LANG=C.UTF-8", "VOLUME /var/lib/rabbitmq",
+            """CMD ["/bin/start-rabbitmq"]""",
+        ],
+        Scripts = new Dictionary<string, string>
+        {
+            ["/bin/start-rabbitmq"] = """
+                mkdir -p /etc/rabbitmq /var/log/rabbitmq
+                echo '[rabbitmq_management].' > /etc/rabbitmq/enabled_plugins
+                echo 'loopback_users = none' > /etc/rabbitmq/rabbitmq.conf
+                exec /usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin/rabbitmq-server
+                """,
+        },
+    };
+
     /// <summary>Programs, by name or path. They are copied with their libraries, and linked into /bin.</summary>
     public IReadOnlyList<string> Programs { get; init; } = ["busybox"];
 
-    /// <summary>Files and directories that are copied to the same path.</summary>
+    /// <summary>Files and directories that are copied to the same path, with the libraries that they need.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 
     /// <summary>Shell scripts by path.</summary>

@@ -15,7 +15,8 @@ internal static class RootFileSystem
           nobody:x:65534:65534::/:/bin/sh > etc/passwd
         printf '%s\n' root:x:0: postgres:x:999: nogroup:x:65534: > etc/group
         cp -rL --parents "$@" .
-        ldd "$@" 2> /dev/null | awk '/\(0x/ && $(NF - 1) ~ /^\// { print $(NF - 1) }' | sort -u |
+        find -L "$@" -type f \( -perm -u+x -o -name '*.so' \) -exec ldd {} + 2> /dev/null |
+          awk '/\(0x/ && $(NF - 1) ~ /^\// { print $(NF - 1) }' | sort -u |
           xargs -r cp -L --parents -t .
         """;
 
