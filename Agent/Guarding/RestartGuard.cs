@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Guarding;
 
 /// <summary>
-/// Guards every start of one container that restarts in place (RST-13). Once this agent has seen it run, the node's own
+/// Guards every start of one container that restarts in place (LIF-2). Once this agent has seen it run, the node's own
 /// checks are enough, unless they find a change that only a manager can judge.
 /// </summary>
 /// <param name="guard">The node's guard.</param>

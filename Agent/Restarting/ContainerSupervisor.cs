@@ -18,7 +18,7 @@ internal interface ISupervisedTask
 }
 
 /// <summary>
-/// Keeps one container as its restart policy and its service's commands say, without a manager (RST-12). It is
+/// Keeps one container as its restart policy and its service's commands say, without a manager (LIF-1). It is
 /// level-triggered, and what it must remember is in the task's status, so a restarted agent continues.
 /// </summary>
 internal sealed class ContainerSupervisor(

@@ -6,7 +6,7 @@ using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
 namespace SwarmOrleans.Agent.Restarting;
 
-/// <summary>What follows from a container's state and its restart policy (RST-12 to RST-15). Pure.</summary>
+/// <summary>What follows from a container's state and its restart policy (LIF-1, LIF-3). Pure.</summary>
 internal static class RestartRules
 {
     private const int MaxAttemptTimes = 1000;

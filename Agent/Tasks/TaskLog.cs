@@ -13,6 +13,10 @@ internal static partial class TaskLog
         {
             LogFailed(logger, taskId, serviceId, status.State, status.Err);
         }
+        else if (status is { State: <= TaskState.Running, Container.Lifecycle: not null, Err.Length: > 0 })
+        {
+            LogContainer(logger, taskId, serviceId, status.Err);
+        }
         else
         {
             LogReached(logger, taskId, serviceId, status.State);
@@ -21,6 +25,9 @@ internal static partial class TaskLog
 
     [LoggerMessage(6101, LogLevel.Information, "task {TaskId} of service {ServiceId} is {State}: {Reason}")]
     private static partial void LogFailed(ILogger logger, string taskId, string serviceId, TaskState state, string reason);
+
+    [LoggerMessage(6120, LogLevel.Information, "container of task {TaskId} of service {ServiceId}: {Condition}")]
+    private static partial void LogContainer(ILogger logger, string taskId, string serviceId, string condition);
 
     [LoggerMessage(6102, LogLevel.Debug, "task {TaskId} of service {ServiceId} is {State}")]
     private static partial void LogReached(ILogger logger, string taskId, string serviceId, TaskState state);

@@ -2,7 +2,7 @@ using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>What a task's state does not say if its container restarts in place (RST-12).</summary>
+/// <summary>What a task's state does not say if its container restarts in place (LIF-1).</summary>
 public static class TaskLifecycles
 {
     /// <summary>Whether the spec asks for restart in place. The tasks of jobs are always replaced.</summary>

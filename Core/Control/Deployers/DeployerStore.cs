@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 

@@ -4,7 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Lifecycle;
 
-/// <summary>Stores the stop, start or restart of a service. Its reconciler applies it (RST-16).</summary>
+/// <summary>Stores the stop, start or restart of a service. Its reconciler applies it (LIF-5).</summary>
 public sealed class ServiceCommandWrites(ISwarmStore store)
 {
     private const long MaxTimeoutSeconds = 24 * 60 * 60;

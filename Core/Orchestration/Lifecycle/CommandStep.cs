@@ -4,7 +4,7 @@ using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Applies a service's last stop, start or restart once to each slot (RST-16). The agent carries it out for a container
+/// Applies a service's last stop, start or restart once to each slot (LIF-5). The agent carries it out for a container
 /// that restarts in place; any other task is shut down or replaced.
 /// </summary>
 internal static class CommandStep

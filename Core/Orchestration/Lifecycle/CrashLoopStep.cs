@@ -4,7 +4,7 @@ namespace SwarmOrleans.Orchestration;
 
 /// <summary>
 /// Reschedules a task that keeps failing in place, if it has no data on its node and another node could run it
-/// (RST-15). The node may be the cause, and the scheduler avoids it for a while.
+/// (LIF-4). The node may be the cause, and the scheduler avoids it for a while.
 /// </summary>
 internal static class CrashLoopStep
 {
