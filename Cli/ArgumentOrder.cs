@@ -30,6 +30,10 @@ internal static class ArgumentOrder
                 // On its own, @daily would be read as a response file.
                 arranged.Add($"{word}={words[++at]}");
             }
+            else if (Unbundle(command, inherited, word) is [var first, var rest])
+            {
+                return Arrange(root, [.. words.Take(at), first, rest, .. words.Skip(at + 1)]);
+            }
             else if (word.Length > 1 && word[0] == '-')
             {
                 arranged.Add(Separate(command, inherited, word));
@@ -61,6 +65,14 @@ internal static class ArgumentOrder
 
     private static bool TakesNext(Command command, List<Option> inherited, string word, string next) => Find(command, inherited, word) is { } option
         && (option is Option<bool> ? bool.TryParse(next, out _) : NeedsValue(option));
+
+    // The parser would take the x of -dx, if that is no option, for an argument.
+    private static string[] Unbundle(Command command, List<Option> inherited, string word)
+    {
+        var isBundle = word is ['-', not '-', var second, ..] && char.IsAsciiLetter(second);
+        var isFlag = isBundle && Find(command, inherited, word) is null && Find(command, inherited, word[..2]) is Option<bool>;
+        return isFlag ? [word[..2], $"-{word[2..]}"] : [];
+    }
 
     // A short option may have its value attached: -p80:80.
     private static string Separate(Command command, List<Option> inherited, string word) =>

@@ -30,7 +30,11 @@ internal static class UsageErrors
     private static string? FlagTakenAsArgument(ParseResult parsed)
     {
         var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(a => a.Tokens).ToHashSet(ReferenceEqualityComparer.Instance);
-        return parsed.Tokens.TakeWhile(t => t.Type != TokenType.DoubleDash).FirstOrDefault(t => t.Value is ['-', '-', ..] && arguments.Contains(t))?.Value;
+
+        // Elsewhere, a key or a number may start with one dash.
+        var isCompose = Lineage(parsed.CommandResult.Command).Any(c => c.Name == "compose");
+        return parsed.Tokens.TakeWhile(t => t.Type != TokenType.DoubleDash)
+            .FirstOrDefault(t => arguments.Contains(t) && (t.Value is ['-', '-', ..] || (isCompose && t.Value is ['-', _, ..])))?.Value;
     }
 
     private static string MessageOf(ParseError error) => error.SymbolResult switch

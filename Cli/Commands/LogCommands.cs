@@ -15,6 +15,7 @@ internal sealed class LogCommands
     private readonly Option<string?> _since = new("--since") { Description = "show logs since a timestamp (2030-01-01T12:00:00+02:00) or relative time (10m)" };
     private readonly Option<bool> _timestamps = new("--timestamps", "-t") { Description = "show timestamps" };
     private readonly Option<bool> _details = new("--details") { Description = "show extra attributes from the log driver" };
+    private readonly Option<bool> _noPrefix = new("--no-log-prefix") { Description = "do not print the task and node before each line" };
     private readonly Argument<string[]> _names;
     private readonly GlobalOptions _globals;
 
@@ -46,9 +47,15 @@ internal sealed class LogCommands
         return selector;
     });
 
-    public static Command OfProject(GlobalOptions globals, Func<ParseResult, string[], CancellationToken, Task<IReadOnlyList<Service>>> find) =>
-        new LogCommands(globals, "SERVICE", isOptional: true).Create(
+    public static Command OfProject(GlobalOptions globals, Func<ParseResult, string[], CancellationToken, Task<IReadOnlyList<Service>>> find)
+    {
+        var logs = new LogCommands(globals, "SERVICE", isOptional: true);
+        var command = logs.Create(
             "Show the logs of the project's services", async (result, names, stop) => new LogSelector { ServiceIds = { (await find(result, names, stop)).Select(s => s.Id) } });
+        command.Add(logs._noPrefix);
+        command.Add(new Option<bool>("--no-color") { Description = "no effect, accepted for Compose compatibility: swarmctl adds no colour" });
+        return command;
+    }
 
     private Command Create(string description, Func<ParseResult, string[], CancellationToken, Task<LogSelector>> select)
     {
@@ -72,7 +79,12 @@ internal sealed class LogCommands
 
                     // Redirected logs stay exactly as the task wrote them.
                     var (output, isTerminal) = message.Stream == LogStream.Stderr ? (_globals.Error, _globals.Terminal.HasError) : (_globals.Output, _globals.Terminal.HasOutput);
-                    var line = $"{ControlCharacters.EscapeCell(await writers.NameAsync(message.Context, cancellationToken))}❯ {Line(result, message)}";
+                    var line = Line(result, message);
+                    if (!result.GetValue(_noPrefix))
+                    {
+                        line = $"{ControlCharacters.EscapeCell(await writers.NameAsync(message.Context, cancellationToken))}❯ {line}";
+                    }
+
                     await output.Raw.WriteAsync(isTerminal ? ControlCharacters.EscapeLog(line) : line);
                 }
 

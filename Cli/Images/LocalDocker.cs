@@ -22,6 +22,22 @@ internal sealed partial class LocalDocker(TextWriter progress)
         return error.Contains("no such image", StringComparison.OrdinalIgnoreCase) ? null : throw new CommandException($"docker image inspect {image}: {error}");
     }
 
+    /// <summary>Null if the engine does not have the image, or if there is no docker or no engine to ask.</summary>
+    public static async Task<LocalImage?> TryInspectAsync(string image, CancellationToken cancellationToken)
+    {
+        string[] arguments = ["image", "inspect", "--format={{.Id}}{{range .RepoDigests}} {{.}}{{end}}", "--", image];
+        try
+        {
+            var (isOk, output, _) = await RunAsync(arguments, ReadTextAsync, cancellationToken);
+            var fields = output.Trim().Split(' ');
+            return isOk ? new LocalImage(fields[0], fields[1..]) : null;
+        }
+        catch (CommandException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The engine's error; null after a success.</summary>
     public static async Task<string?> TryPullAsync(string image, string? platform, CancellationToken cancellationToken) =>
         await RunAsync(["pull", "--quiet", .. platform is null ? [] : (string[])[$"--platform={platform}"], "--", image], ReadTextAsync, cancellationToken) is (false, _, var error) ? error : null;

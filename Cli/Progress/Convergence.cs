@@ -11,6 +11,15 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
 {
     public bool HasConverged => Done == Wanted;
 
+    /// <summary>The task that stands for each of the slots.</summary>
+    public IReadOnlyList<SwarmTask> Tasks { get; init; } = [];
+
+    /// <summary>A task that has exited with status 0; null for none.</summary>
+    public SwarmTask? Exited => Tasks.FirstOrDefault(t => t.Status.State == TaskState.Complete);
+
+    /// <summary>Every slot has a container of the current spec that restarts in place, in whatever phase.</summary>
+    public bool HasAllContainers => (ulong)Tasks.Count(t => t.LivePhase() is not null) == Wanted;
+
     /// <summary>The warnings of its tasks, each once.</summary>
     public IEnumerable<string> Warnings => Slots.SelectMany(s => s.Warnings).Distinct();
 
@@ -28,12 +37,14 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
         var iteration = service.JobStatus?.JobIteration?.Index ?? 0;
 
         // Of the tasks in one place, the one that is to run longest, and of those the one that has the longest way to go; then the newest.
-        var slots = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration).Where(t => t.IsCanary() == (service.Canary is not null))
+        var current = tasks.Where(t => !isJob || (t.JobIteration?.Index ?? 0) == iteration).Where(t => t.IsCanary() == (service.Canary is not null))
             .GroupBy(t => (t.Slot, Node: isGlobal ? t.NodeId : ""))
             .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node, StringComparer.Ordinal)
             .Select(g => g.OrderByDescending(t => t.Meta?.CreatedAt)
                 .MinBy(t => ((int)DesiredOf(t), isJob ? t.Status.State : Progress(t)))!)
             .Where(t => isJob || !isGlobal || !HasLeft(t))
+            .ToList();
+        var slots = current
             .Select(t => new SlotProgress(
                 isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, ErrorOf(t), IsDone(t, isJob, runsOnce))
             {
@@ -45,7 +56,7 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
             ServiceSpec.ModeOneofCase.ReplicatedJob => spec.ReplicatedJob.TotalCompletions,
             _ => slots.Count == 0 ? null : (ulong)slots.Count,
         };
-        return new Convergence((ulong)slots.Count(p => p.IsDone), wanted, slots, isJob);
+        return new Convergence((ulong)slots.Count(p => p.IsDone), wanted, slots, isJob) { Tasks = current };
     }
 
     // All ends rank the same, so that an earlier success does not hide a later failure.
@@ -58,7 +69,7 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
 
     private static bool IsDone(SwarmTask task, bool isJob, bool runsOnce) => task.Status.State == TaskState.Complete
         ? isJob || (runsOnce && task.DesiredState != TaskState.Remove)
-        : !isJob && task.Status.State == TaskState.Running && DesiredOf(task) <= TaskState.Running;
+        : !isJob && task.IsServing() && DesiredOf(task) <= TaskState.Running;
 
     // A lost task counts as stopped.
     private static TaskState DesiredOf(SwarmTask task) =>

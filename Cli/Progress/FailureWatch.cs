@@ -33,7 +33,13 @@ internal sealed class FailureWatch(TimeProvider time)
 
         // A change that replaces no task keeps those of an earlier version. Other old tasks are history, even if their spec has come back.
         var kept = service.JobStatus is null && (service.SpecVersion?.Index ?? 0) == _version ? state.Latest.IntersectBy(state.UpToDate.Select(t => t.Id), t => t.Id) : [];
-        var own = state.Tasks.Where(t => (t.SpecVersion?.Index ?? 0) == _version).UnionBy(kept, t => t.Id).ToList();
+
+        // So are the tasks that ended before the service was last started.
+        var sequence = service.Command?.Sequence ?? 0;
+        var own = state.Tasks
+            .Where(t => (t.SpecVersion?.Index ?? 0) == _version && (t.Command?.Sequence ?? 0) >= sequence)
+            .UnionBy(kept, t => t.Id)
+            .ToList();
         foreach (var task in own.Where(t => t.Status?.State is TaskState.Failed or TaskState.Rejected).OrderBy(t => t.Status.Timestamp?.ToDateTime()))
         {
             First ??= task;

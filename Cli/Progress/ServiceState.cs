@@ -9,6 +9,17 @@ namespace SwarmOrleans.Cli.Progress;
 /// <param name="UpToDate">Those that are as its spec says.</param>
 internal sealed record ServiceState(Service Service, IReadOnlyList<SwarmTask> Tasks, IReadOnlyList<SwarmTask> UpToDate)
 {
+    /// <summary>The ids of the nodes that are down.</summary>
+    public IReadOnlySet<string> DownNodes { get; init; } = new HashSet<string>();
+
+    public string Name => Service.Spec.Annotations.Name;
+
+    /// <summary>The tasks that have a container on a node that is not down.</summary>
+    public IEnumerable<SwarmTask> OnNodes => Tasks.Where(
+        t => t.Status?.State is TaskState.Starting or TaskState.Running && !t.Lost && !DownNodes.Contains(t.NodeId));
+
+    public bool IsStoppingTasks => OnNodes.Any(t => t.DesiredState >= TaskState.Shutdown);
+
     /// <summary>The newest task of each slot.</summary>
     public IEnumerable<SwarmTask> Latest => Tasks.Where(t => t.DesiredState != TaskState.Remove).GroupBy(t => (t.Slot, t.Slot == 0 ? t.NodeId : ""))
         .Select(slot => slot.MaxBy(t => (t.DesiredState < TaskState.Shutdown && !t.Lost, t.Meta?.CreatedAt))!);

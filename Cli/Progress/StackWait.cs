@@ -9,6 +9,18 @@ namespace SwarmOrleans.Cli.Progress;
 internal sealed class StackWait(
     Func<IReadOnlyCollection<string>, CancellationToken, Task<IReadOnlyList<ServiceState>>> read, IStackDisplay display, TimeProvider time)
 {
+    private readonly Dictionary<string, ServiceWatch> _watches = new(StringComparer.Ordinal);
+    private readonly List<ServiceFailure> _failures = [];
+
+    /// <summary>By service name. The default is <see cref="WaitGoal.Converged"/>.</summary>
+    public IReadOnlyDictionary<string, WaitGoal> Goals { get; init; } = new Dictionary<string, WaitGoal>();
+
+    /// <summary>The wait for a service also ends if its tasks cannot be placed.</summary>
+    public bool EndsIfUnplaced { get; init; }
+
+    /// <summary>The time that managers get to notice that a failed dependency was started again.</summary>
+    public TimeSpan DependencyGrace { get; init; }
+
     /// <summary>The IDs of the services that the deployment left as they were.</summary>
     public HashSet<string> Unchanged { get; init; } = [];
 
@@ -25,29 +37,25 @@ internal sealed class StackWait(
     /// <returns>The services that have failed.</returns>
     public async Task<IReadOnlyList<ServiceFailure>> RunAsync(IEnumerable<string> serviceIds, CancellationToken cancellationToken)
     {
-        var waiting = serviceIds.ToDictionary(id => id, id => new Waiting(new ConvergenceWatch(time) { IsUnchanged = Unchanged.Contains(id) }, new FailureWatch(time)), StringComparer.Ordinal);
+        var waiting = serviceIds.ToHashSet(StringComparer.Ordinal);
         var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        var failures = new List<ServiceFailure>();
         while (waiting.Count > 0)
         {
             var pause = new PollInterval(time);
-            var found = (await read(waiting.Keys, cancellationToken)).ToDictionary(f => f.Service.Id, StringComparer.Ordinal);
-            foreach (var (id, watches) in waiting.ToList())
-            {
-                if (!found.TryGetValue(id, out var now))
-                {
-                    // The service was removed, so there is nothing to wait for.
-                    waiting.Remove(id);
-                    continue;
-                }
+            var found = await read(waiting, cancellationToken);
 
-                var (status, failure) = watches.Observe(now, Jobs.Contains(now.Service.Spec.Annotations.Name), failures);
-                lines[now.Service.Spec.Annotations.Name] = Line(status, watches.Failures);
-                Warnings.UnionWith(status.Progress.Warnings.Select(w => $"{now.Service.Spec.Annotations.Name}: {w}"));
-                _ = status.Outcome != Outcome.None && waiting.Remove(id);
-                if (failure is not null)
+            // There is nothing to wait for in a service that was removed.
+            waiting.IntersectWith(found.Select(state => state.Service.Id));
+            foreach (var state in found)
+            {
+                var watch = WatchOf(state);
+                var status = watch.Observe(state, _failures);
+                lines[state.Name] = Line(status, watch.FirstFailure);
+                Warnings.UnionWith(status.Progress.Warnings.Select(warning => $"{state.Name}: {warning}"));
+                if (status.Outcome != Outcome.None)
                 {
-                    failures.Add(failure);
+                    waiting.Remove(state.Service.Id);
+                    End(state.Name, status, watch.FirstFailure);
                 }
             }
 
@@ -58,34 +66,44 @@ internal sealed class StackWait(
             }
         }
 
-        return failures;
+        return _failures;
     }
 
-    private static string Line(ConvergenceStatus status, FailureWatch failures)
+    private static string Line(ConvergenceStatus status, SwarmTask? failed)
     {
-        var error = failures.First?.Status.Err ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
-        return string.Join("; ", new[] { LineDisplay.Summary(status.Progress), status.Note, status.Outcome == Outcome.Done ? null : error }.Where(t => !string.IsNullOrEmpty(t)));
+        var error = failed?.Status.Err ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
+        var isSaid = status.Outcome == Outcome.Done || status.Note.Contains(error ?? "", StringComparison.Ordinal);
+        string?[] parts = [LineDisplay.Summary(status.Progress), status.Note, isSaid ? null : error];
+        return string.Join("; ", parts.Where(t => !string.IsNullOrEmpty(t)));
     }
 
-    private sealed record Waiting(ConvergenceWatch Convergence, FailureWatch Failures)
+    private ServiceWatch WatchOf(ServiceState state)
     {
-        public (ConvergenceStatus Observe, ServiceFailure? Failure) Observe(ServiceState now, bool isJob, List<ServiceFailure> failures)
+        var id = state.Service.Id;
+        if (!_watches.TryGetValue(id, out var watch))
         {
-            var givesUp = now.Service.DependencyWait is not { } wait ? Failures.Observe(now)
-                : failures.Exists(f => f.Service == wait.Service) ? $"its dependency {wait.Service} has failed"
-                : null;
-            var status = Convergence.Observe(now.Service, now.UpToDate);
-            if (isJob && status is { Outcome: Outcome.Done, Progress.HasCompleted: false } && now.Service.Spec is { Schedule: null, Task.Restart.Condition: not RestartPolicy.Types.RestartCondition.Any })
+            watch = new ServiceWatch(time, Goals.GetValueOrDefault(state.Name), Unchanged.Contains(id), DependencyGrace)
             {
-                status = status with { Note = "waiting for it to exit", Outcome = Outcome.None };
-            }
+                IsMigration = Jobs.Contains(state.Name),
+                EndsIfUnplaced = EndsIfUnplaced,
+            };
+            _watches.Add(id, watch);
+        }
 
-            if (status.Outcome == Outcome.None && givesUp is not null)
-            {
-                status = status with { Note = givesUp, Outcome = Outcome.Failed };
-            }
+        return watch;
+    }
 
-            return (status, status.Outcome is Outcome.Failed or Outcome.RolledBack ? new ServiceFailure(now.Service.Spec.Annotations.Name, status.Note, Failures.First) : null);
+    private void End(string name, ConvergenceStatus status, SwarmTask? failed)
+    {
+        if (status.Outcome != Outcome.Done)
+        {
+            var isUnplaced = status.Outcome == Outcome.Unplaced;
+            _failures.Add(new ServiceFailure(name, status.Note, failed ?? status.Task) { IsUnplaced = isUnplaced });
+        }
+        else if (Goals.GetValueOrDefault(name) == WaitGoal.Started)
+        {
+            var troubled = status.Progress.Slots.Where(slot => !slot.IsDone && slot.Error.Length > 0);
+            Warnings.UnionWith(troubled.Select(slot => $"{name}: {slot.Error}"));
         }
     }
 }
@@ -94,4 +112,8 @@ internal sealed class StackWait(
 /// <param name="Service">Its name.</param>
 /// <param name="Reason">In words.</param>
 /// <param name="Task">Its first task that has failed; null when none has.</param>
-internal sealed record ServiceFailure(string Service, string Reason, SwarmTask? Task);
+internal sealed record ServiceFailure(string Service, string Reason, SwarmTask? Task)
+{
+    /// <summary>It only waits for a node.</summary>
+    public bool IsUnplaced { get; init; }
+}

@@ -1,7 +1,10 @@
 using System.CommandLine;
 using System.IO.Pipelines;
 using System.Text;
+using SwarmOrleans.Cli.Commands.Projects;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Exec;
@@ -11,25 +14,47 @@ internal static class CopyCommand
 {
     private const int MaxErrorLength = 2000;
 
-    public static Command Create(GlobalOptions globals)
+    /// <param name="globals">The global options.</param>
+    /// <param name="project">Null outside <c>swarmctl compose</c>.</param>
+    public static Command Create(GlobalOptions globals, ProjectInput? project = null)
     {
-        var from = new Argument<string>("SOURCE") { Description = "local path, TARGET:PATH, or - for a tar archive on standard input" };
-        var to = new Argument<string>("DESTINATION") { Description = "local path, TARGET:PATH, or - for a tar archive on standard output" };
+        var target = project is null ? "TARGET" : "SERVICE";
+        var from = new Argument<string>("SOURCE") { Description = $"local path, {target}:PATH, or - for a tar archive on standard input" };
+        var to = new Argument<string>("DESTINATION") { Description = $"local path, {target}:PATH, or - for a tar archive on standard output" };
+        var index = new Option<uint?>("--index") { Description = "slot of the replica; an upload goes to all by default" };
         var command = new Command("cp", "Copy files between this machine and a running task") { from, to };
+        if (project is not null)
+        {
+            command.Add(index);
+        }
+
         command.SetAction(async (result, cancellationToken) =>
         {
             var (source, destination) = (CopyPath.Parse(result.GetValue(from)!), CopyPath.Parse(result.GetValue(to)!));
             var isUpload = source.Target is null;
-            var problem = isUpload == (destination.Target is null) ? "exactly one of SOURCE and DESTINATION must be TARGET:PATH"
+            var problem = isUpload == (destination.Target is null) ? $"exactly one of SOURCE and DESTINATION must be {target}:PATH"
                 : isUpload && !source.IsStream && !Path.Exists(source.Path) ? $"{source.Path}: no such file or directory"
                 : destination.IsStream && globals.Terminal.HasOutput ? "DESTINATION: refusing to write an archive to a terminal"
                 : null;
             var remote = problem is not null ? throw new CommandException(problem) : isUpload ? destination : source;
+            List<string> targets = [remote.Target!];
+            if (project is not null)
+            {
+                var name = await project.ReadNameAsync(result, cancellationToken);
+                var client = globals.Client(result);
+                var services = await ComposeCommands.ServicesAsync(client, name, [remote.Target!], cancellationToken);
+                var states = await StackState.ReadAsync(client, services, cancellationToken);
+                targets = ReplicasOf(states[0], result.GetValue(index), source);
+            }
+
             try
             {
-                var request = new ExecRequest { Target = remote.Target, Copy = new CopySpec { Path = remote.Path, Upload = isUpload } };
-                using var session = await ExecCommand.OpenAsync(globals, result, request, cancellationToken);
-                await (isUpload ? UploadAsync(session, source, destination, cancellationToken) : DownloadAsync(session, source, destination, cancellationToken));
+                foreach (var task in targets)
+                {
+                    var request = new ExecRequest { Target = task, Copy = new CopySpec { Path = remote.Path, Upload = isUpload } };
+                    using var session = await ExecCommand.OpenAsync(globals, result, request, cancellationToken);
+                    await (isUpload ? UploadAsync(session, source, destination, cancellationToken) : DownloadAsync(session, source, destination, cancellationToken));
+                }
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException or NotSupportedException or OperationCanceledException)
             {
@@ -37,6 +62,28 @@ internal static class CopyCommand
             }
         });
         return command;
+    }
+
+    /// <summary>As in Compose, an upload goes to every replica, and a download comes from the first.</summary>
+    public static List<string> ReplicasOf(ServiceState service, uint? slot, CopyPath source)
+    {
+        if (slot is not null)
+        {
+            return [$"{service.Name}.{slot}"];
+        }
+
+        var tasks = service.Latest.Where(task => task.Slot > 0 || task.DesiredState <= TaskState.Running).ToList();
+        if (source.Target is not null || tasks.Count <= 1)
+        {
+            return [service.Name];
+        }
+
+        if (source.IsStream)
+        {
+            throw new CommandException($"standard input can go to only one replica of {service.Name}; pass --index");
+        }
+
+        return [.. tasks.OrderBy(task => task.Slot).Select(task => task.Id)];
     }
 
     private static async Task UploadAsync(ExecSession session, CopyPath source, CopyPath destination, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Projects;
-using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Exec;
@@ -34,11 +34,16 @@ internal sealed class ExecCommand : Command
             Add(new Option<bool>("--rm") { Description = "no effect, accepted for Docker compatibility: the task is always removed" });
         }
 
+        var run = isRun && project is not null ? new ComposeRun(globals, project) : null;
+        run?.AddTo(this);
         if (project is not null)
         {
             _interactive.DefaultValueFactory = _ => true;
             Add(_noTty);
-            Add(isRun ? new Option<bool>("--no-deps") { Description = "no effect, accepted for Compose compatibility: dependencies are never started" } : _index);
+            if (!isRun)
+            {
+                Add(_index);
+            }
         }
 
         ArgumentOrder.EndOptionsAtFirstArgument(this);
@@ -46,8 +51,18 @@ internal sealed class ExecCommand : Command
         {
             var spec = SpecOf(result, isRun, project is not null && !result.GetValue(_noTty) && globals.Terminal.HasOutput && !Console.IsInputRedirected);
             var request = isRun ? new ExecRequest { Run = spec } : new ExecRequest { Exec = spec };
-            request.Target = project is null ? result.GetValue(_target)!
-                : StackNames.Scoped(await project.ReadNameAsync(result, cancellationToken), result.GetValue(_target)!) + (result.GetValue(_index) is { } slot ? $".{slot}" : "");
+            request.Target = result.GetValue(_target)!;
+            if (run is not null && await run.PrepareAsync(result, request.Target, cancellationToken) is { } service)
+            {
+                request.ServiceSpec = service;
+                request.Target = service.Annotations.Name;
+            }
+            else if (project is not null)
+            {
+                var name = ProjectNames.Service(await project.ReadNameAsync(result, cancellationToken), request.Target);
+                request.Target = result.GetValue(_index) is { } slot ? $"{name}.{slot}" : name;
+            }
+
             using var session = await OpenAsync(globals, result, request, cancellationToken);
             return await AttachedConsole.RunAsync(session, spec);
         });

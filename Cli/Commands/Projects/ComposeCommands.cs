@@ -1,6 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
-using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -12,21 +12,55 @@ internal static class ComposeCommands
     public static Command Create(GlobalOptions globals)
     {
         var input = new ProjectInput(globals);
+        var lifecycle = new ComposeLifecycleCommands(globals, input);
         var command = new Command("compose", "Run Compose projects on the cluster")
         {
             new ComposeUpCommand(globals, input).Create(),
-            ComposeDownCommand.Create(globals, input),
-            List(globals, input),
+            new ComposeDownCommand(globals, input).Create(),
+            lifecycle.Stop(),
+            lifecycle.Start(),
+            lifecycle.Restart(),
+            new ComposeRemoveCommand(globals, input).Create(),
+            new ComposeTasksCommand(globals, input).Create(),
+            ComposeListCommand.Create(globals),
             LogCommands.OfProject(globals, async (result, names, stop) => await ServicesAsync(globals.Client(result), await input.ReadNameAsync(result, stop), names, stop)),
             Config(globals, input),
             new Exec.ExecCommand(globals, isRun: false, input),
             new Exec.ExecCommand(globals, isRun: true, input),
+            Exec.CopyCommand.Create(globals, input),
+            ComposeBuildCommand.Create(globals, input),
+            new ComposePullCommand(globals, input).Create(),
+            Version(globals),
         };
         input.AddTo(command);
         return command;
     }
 
     public static Argument<string[]> ServicesArgument() => new("SERVICE") { Arity = ArgumentArity.ZeroOrMore };
+
+    private static Command Version(GlobalOptions globals)
+    {
+        var isShort = new Option<bool>("--short") { Description = "only print the number" };
+        var format = new Option<string>("--format", "-f") { Description = "output format" };
+        format.AcceptOnlyFromAmong("pretty", "json");
+        var command = new Command("version", "Print the version of swarmctl") { isShort, format };
+        command.SetAction(result =>
+        {
+            if (result.GetValue(isShort))
+            {
+                globals.Output.WriteLine(BuildVersion.Text);
+            }
+            else if (result.GetValue(format) == "json" || globals.IsJson(result))
+            {
+                globals.Output.WriteLine($$"""{"version":"{{BuildVersion.Text}}"}""");
+            }
+            else
+            {
+                globals.Output.WriteLine($"swarmctl compose version {BuildVersion.Text}");
+            }
+        });
+        return command;
+    }
 
     private static Command Config(GlobalOptions globals, ProjectInput input)
     {
@@ -47,39 +81,11 @@ internal static class ComposeCommands
         return command;
     }
 
-    private static Command List(GlobalOptions globals, ProjectInput input)
-    {
-        var services = ServicesArgument();
-        var all = new Option<bool>("--all", "-a") { Description = "also show tasks that were replaced" };
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "only show task IDs" };
-        var command = new Command("ps", "List the tasks of the project") { services, all, quiet };
-        command.SetAction(async (result, cancellationToken) =>
-        {
-            var client = globals.Client(result);
-            var found = await ServicesAsync(client, await input.ReadNameAsync(result, cancellationToken), result.GetValue(services)!, cancellationToken);
-            var tasks = TaskTable.Sort((await StackState.ReadAsync(client, found, cancellationToken)).SelectMany(s => result.GetValue(all) ? s.Tasks : s.Latest)).ToList();
-            if (globals.IsJson(result))
-            {
-                globals.WriteJson(tasks);
-            }
-            else if (result.GetValue(quiet))
-            {
-                tasks.ForEach(t => globals.Output.WriteLine(t.Id));
-            }
-            else
-            {
-                await TaskTable.WriteAsync(globals, client, tasks, all: true, globals.ShowsIds(result), cancellationToken);
-                StackReport.Warn(globals, found.Where(s => s.DependencyWait is not null).Select(s => $"{s.Spec.Annotations.Name}: {s.DependencyWait.Message}"));
-            }
-        });
-        return command;
-    }
-
-    private static async Task<IReadOnlyList<Service>> ServicesAsync(ControlRpc.ControlClient client, string project, string[] names, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<Service>> ServicesAsync(ControlRpc.ControlClient client, string project, string[] names, CancellationToken cancellationToken)
     {
         var services = await StackCommands.ServicesOfAsync(client, project, leaving: false, cancellationToken);
         return services.Count == 0 ? throw new CommandException($"project {project} is not deployed")
             : names.Length == 0 ? services
-            : [.. names.Distinct().Select(n => services.FirstOrDefault(s => s.Spec.Annotations.Name == StackNames.Scoped(project, n)) ?? throw new CommandException($"project {project} has no service {n}"))];
+            : [.. names.Distinct().Select(n => services.FirstOrDefault(s => s.Spec.Annotations.Name == ProjectNames.Service(project, n)) ?? throw new CommandException($"project {project} has no service {n}"))];
     }
 }

@@ -1,54 +1,133 @@
 using System.CommandLine;
-using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Removing;
 using SwarmOrleans.Contracts;
-using StacksRpc = SwarmOrleans.Contracts.Stacks;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
 /// <summary><c>swarmctl compose down</c>.</summary>
-internal static class ComposeDownCommand
+internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput input)
 {
-    public static Command Create(GlobalOptions globals, ProjectInput input)
-    {
-        var volumes = new Option<bool>("--volumes", "-v") { Description = "also delete the project's volumes on all nodes; external volumes and the data of bind mounts are kept" };
-        var orphans = new Option<bool>("--remove-orphans") { Description = "no effect, accepted for Compose compatibility: all services of the stack are removed" };
-        var command = new Command("down", "Remove the project's stack and wait until its tasks have stopped; volumes are kept") { volumes, orphans };
-        command.SetAction(async (result, cancellationToken) =>
-        {
-            // The files say which volumes are the project's: one that it once created may be external by now.
-            var project = result.GetValue(volumes) && input.HasFiles(result) ? (await input.OpenAsync(result, [], cancellationToken)).Read(readsContent: false) : null;
-            var name = project?.Name ?? await input.ReadNameAsync(result, cancellationToken);
-            var removal = result.GetValue(volumes)
-                ? await ProjectVolumeRemoval.PrepareAsync(globals.Connect(result), name, project, input.IsNamedOnly(result), cancellationToken)
-                : null;
-            var response = await RemoveStackAsync(globals, result, name, cancellationToken);
-            await StackCommands.WaitForRemovalAsync(globals.Client(result), name, cancellationToken);
-            var failures = response.Changes.Where(c => c.Reason.Length > 0).ToList();
-            if (removal is not null)
-            {
-                await removal.RunAsync(isStackGone: failures.Count == 0, cancellationToken);
-                response.Changes.AddRange(removal.Changes);
-                failures.AddRange(removal.Failures);
-                StackReport.Warn(globals, removal.Warnings);
-            }
+    private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
+    private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
+    private readonly Option<bool> _volumes = new("--volumes", "-v") { Description = "also delete the project's volumes on all nodes; external volumes and the data of bind mounts are kept" };
+    private readonly Option<bool> _orphans = new("--remove-orphans") { Description = "no effect, accepted for Compose compatibility: all services of the stack are removed" };
 
-            var kept = failures.ConvertAll(c => $"{c.Kind} {c.Name}");
-            globals.WriteResult(result, response, string.Join('\n', response.Changes.Select(StackReport.RemovalLine).DefaultIfEmpty($"Project {name} is not deployed.")));
-            return kept.Count == 0 ? 0 : throw new CommandException($"cannot remove {string.Join(", ", kept)}");
-        });
+    public Command Create()
+    {
+        const string Description =
+            "Remove the project, or services and their dependants, in reverse dependency order; volumes are kept";
+        var command = new Command("down", Description) { _services, _volumes, _orphans, _timeout };
+        command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<RemoveStackResponse> RemoveStackAsync(GlobalOptions globals, ParseResult result, string name, CancellationToken cancellationToken)
+    /// <summary>Prints what a removal has done.</summary>
+    /// <exception cref="CommandException">There are failures among the changes.</exception>
+    public static void Report(
+        GlobalOptions globals, ParseResult result, List<StackChange> changes, List<StackChange> failures, string ifNone)
     {
-        try
+        var lines = changes.Select(StackReport.RemovalLine).DefaultIfEmpty(ifNone);
+        globals.WriteResult(result, new RemoveStackResponse { Changes = { changes } }, string.Join('\n', lines));
+        if (failures.Count > 0)
         {
-            return await new StacksRpc.StacksClient(globals.Connect(result)).RemoveStackAsync(new RemoveStackRequest { Name = name }, cancellationToken: cancellationToken);
+            throw new CommandException($"cannot remove {string.Join(", ", failures.Select(c => $"{c.Kind} {c.Name}"))}");
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+    }
+
+    private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var named = result.GetValue(_services)!;
+        var timeout = _timeout.Read(result);
+        if (named.Length > 0 && result.GetValue(_orphans))
         {
-            return new RemoveStackResponse();
+            throw new CommandException("--remove-orphans applies to the whole project; name no services");
         }
+
+        var project = await ReadAsync(result, named, cancellationToken);
+        var selected = named.Length == 0
+            ? [.. project.Services]
+            : project.Named(project.Graph.WithDependants(project.Select(named).Select(state => state.Name)));
+        var volumes = await PrepareVolumesAsync(result, project, named, selected, cancellationToken);
+        if (timeout is not null)
+        {
+            var stoppable = selected.Where(state => !Revivals.IsJob(state.Service.Spec));
+            var busyJobs = selected.Except(stoppable).Where(state => state.OnNodes.Any());
+            StackReport.Warn(globals, busyJobs.Select(job => $"{job.Name} is a job, and keeps its stop grace period"));
+            await new ServiceActions(globals, result, timeout).StopAsync(stoppable, project.Services, cancellationToken);
+        }
+
+        var removal = new OrderedRemoval(globals, result, project);
+        var changes = await removal.RemoveServicesAsync(selected, cancellationToken);
+        if (selected.Count == project.Services.Count)
+        {
+            changes.AddRange(await removal.RemoveStackAsync(cancellationToken));
+        }
+
+        var failures = changes.FindAll(change => change.Reason.Length > 0);
+        if (volumes is null)
+        {
+            var removed = selected.Select(state => state.Service);
+            changes.AddRange(await AnonymousLeftovers.ListAsync(globals.Connect(result), removed, cancellationToken));
+        }
+        else
+        {
+            await volumes.RunAsync(isStackGone: failures.Count == 0, cancellationToken);
+            changes.AddRange(volumes.Changes);
+            failures.AddRange(volumes.Failures);
+            StackReport.Warn(globals, volumes.Warnings);
+        }
+
+        var subject = named.Length == 0 ? $"Project {project.Name}" : $"Service {string.Join(", ", named)}";
+        Report(globals, result, changes, failures, $"{subject} is not deployed.");
+    }
+
+    private async Task<DeployedProject> ReadAsync(ParseResult result, string[] named, CancellationToken cancellationToken)
+    {
+        // The files say which volumes are the project's: one that it once created may be external by now.
+        var needsFiles = result.GetValue(_volumes) && input.HasFiles(result);
+        if (named.Length > 0 && !needsFiles)
+        {
+            return await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
+        }
+
+        var files = needsFiles ? (await input.OpenAsync(result, [], cancellationToken)).Read(readsContent: false) : null;
+        var name = files?.Name ?? await input.ReadNameAsync(result, cancellationToken);
+        var services = await StackState.ReadAsync(globals.Client(result), name, cancellationToken);
+        return new DeployedProject(name, services, files);
+    }
+
+    private async Task<ProjectVolumeRemoval?> PrepareVolumesAsync(
+        ParseResult result,
+        DeployedProject project,
+        string[] named,
+        List<ServiceState> selected,
+        CancellationToken cancellationToken)
+    {
+        if (!result.GetValue(_volumes))
+        {
+            return null;
+        }
+
+        var removal = await ProjectVolumeRemoval.PrepareAsync(
+            globals.Connect(result), project.Name, project.Files, input.IsNamedOnly(result), cancellationToken);
+        if (named.Length == 0)
+        {
+            return removal;
+        }
+
+        // Only the volumes that no other service mounts, deployed or not.
+        var names = selected.Select(state => state.Name)
+            .Concat(named.Select(key => ProjectNames.Service(project.Name, key)))
+            .ToHashSet(StringComparer.Ordinal);
+        var specs = project.Services.Select(state => state.Service.Spec).Concat(project.Files?.Stack.Services ?? []);
+        var isLeaving = specs.ToLookup(spec => names.Contains(spec.Annotations.Name));
+        var own = MountedVolume.Of(isLeaving[true]);
+        var others = MountedVolume.Of(isLeaving[false]);
+        removal.Scope = volume => selected.Exists(state => AnonymousLeftovers.IsOf(state.Service, volume))
+            || (own.Exists(mount => mount.Matches(volume)) && !others.Exists(mount => mount.Matches(volume)));
+        return removal;
     }
 }

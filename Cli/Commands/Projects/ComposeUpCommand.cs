@@ -1,32 +1,54 @@
 using System.CommandLine;
-using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
-using SwarmOrleans.Compose.Projects;
-using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
 /// <summary><c>swarmctl compose up</c>.</summary>
 internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input)
 {
-    private const string ExternalKey = "volumes.external";
-
-    private static readonly TimeSpan RegistryTimeout = TimeSpan.FromSeconds(5);
-
     private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
     private readonly Option<bool> _orphans = new("--remove-orphans") { Description = "remove services that are no longer in the Compose files" };
     private readonly Option<bool> _recreate = new("--force-recreate") { Description = "replace the tasks of the named services, or of all, even if nothing has changed" };
     private readonly Option<bool> _ship = new("--ship") { Description = "copy the sources of relative bind mounts to the cluster even if a node has the project directory" };
     private readonly Option<bool> _relocate = new("--relocate-mounts") { Description = "let bind mounts change their kind or node; their data is not moved" };
-    private readonly Option<bool> _build = new("--build") { Description = "build images even if the local engine has them" };
+    private readonly Option<bool> _noDeps = new("--no-deps")
+    {
+        Description = "neither deploy nor wait for the dependencies of the named services",
+    };
+
+    private readonly Option<string[]> _scale = new("--scale")
+    {
+        Description = "number of replicas, in the place of that in the files",
+        HelpName = "SERVICE=NUMBER",
+    };
+
+    private readonly Option<bool> _renew = new("--renew-anon-volumes", "-V")
+    {
+        Description = "replace the tasks of the named services, or of all, and give them empty anonymous volumes",
+    };
+
+    private readonly Option<bool> _disposable = new("--disposable-tasks")
+    {
+        Description = "replace a task when it exits, with a new host name and new anonymous volumes, as in a stack",
+    };
+
+    private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
+    private readonly ImageFlags _images = new();
+    private readonly UpWaitFlags _wait = new();
     private readonly StackDeployment _deployment = new(globals, resolveImage: "always");
 
     public Command Create()
     {
-        var command = new Command("up", "Deploy or update the project, and wait until it has converged") { _services, _build, _orphans, _recreate, _ship, _relocate };
+        var command = new Command("up", "Deploy or update the project, and wait until it has converged")
+        {
+            _services, _orphans, _recreate, _renew, _noDeps, _scale, _timeout, _ship, _relocate, _disposable,
+        };
+        _images.AddTo(command);
         _deployment.AddTo(command);
+        _wait.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
@@ -34,47 +56,151 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var named = result.GetValue(_services)!;
-        var project = await ReadAsync(result, named, cancellationToken);
-        var client = globals.Client(result);
-        await CapabilityCheck.RequireAsync(client, [NodeCapabilities.Projects], cancellationToken);
-        if (!input.IgnoredKeys(result).Contains(ExternalKey) && await ExternalVolumes.FindMissingAsync(globals.Connect(result), project.Stack, cancellationToken) is [var missing, ..])
+        var goal = _wait.Goal(result);
+        var images = _images.Read(globals, result);
+        Validate(result, named, images);
+        var project = await ProjectDeployment.ReadAsync(globals, input, result, named, cancellationToken);
+        foreach (var value in result.GetValue(_scale) ?? [])
         {
-            throw new CommandException($"{missing}, or pass --ignore {ExternalKey} if a volume plugin or stock engine has it");
+            UpAdjustments.Scale(project, value);
         }
 
-        var deployed = await StackState.ReadAsync(client, await StackCommands.ServicesOfAsync(client, project.Name, leaving: false, cancellationToken), cancellationToken);
+        var lifecycleError = await ProjectDeployment.FindLifecycleErrorAsync(globals, result, cancellationToken);
+        var deployed = await StackState.ReadAsync(globals.Client(result), project.Name, cancellationToken);
+        var steps = new ProjectDeployment(globals, result, project, deployed);
         var mounts = new ProjectMounts(globals, result, project, deployed) { Ships = result.GetValue(_ship), Relocates = result.GetValue(_relocate) };
         var (stack, notes) = await mounts.PlanAsync(cancellationToken);
-        var selected = project.Services.Selected.Select(s => StackNames.Scoped(project.Name, s)).ToHashSet(StringComparer.Ordinal);
-        stack = stack with { Services = [.. stack.Services.Where(s => selected.Contains(s.Annotations.Name))] };
+        IEnumerable<string> keys = result.GetValue(_noDeps) && named.Length > 0 ? named : project.Services.Selected;
+        var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
+        UpAdjustments.DropUnmetDependencies(request.Services, deployed);
+        ApplyFlags(result, request, steps.NamesOf(named.Length > 0 ? named : keys), lifecycleError);
 
-        var request = await _deployment.RequestAsync(result, project.Name, stack, cancellationToken);
-        await new ProjectImages(globals, result) { Rebuilds = result.GetValue(_build) }.PinAsync(project.Builds, request, cancellationToken);
-        request.Prune = result.GetValue(_orphans);
-        request.ResolveTimeout = Duration.FromTimeSpan(RegistryTimeout);
-        request.RetainedServices.AddRange(project.Services.All.Select(s => StackNames.Scoped(project.Name, s)));
-        request.RecreatedServices.AddRange(!result.GetValue(_recreate) ? [] : named.Length > 0 ? named.Select(s => StackNames.Scoped(project.Name, s)) : selected);
-        request.RecreatedServices.AddRange(deployed.Where(s => s.HasStopped).Select(s => s.Service.Spec.Annotations.Name));
-        request.RestartLinks.AddRange(ProjectLinks.RestartLinksOf(project.Name, project.Model));
+        var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null && lifecycleError is null);
+        request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(state => state.Name));
+        await images.PinAsync(project.Builds, request, deployed, cancellationToken);
         StackReport.Warn(globals, WarningsOf(request, deployed));
-        return await _deployment.RunAsync(result, request, stack, notes.Where(n => selected.Contains(n.Service)), cancellationToken);
+        var response = await _deployment.SendAsync(result, request, stack, cancellationToken);
+        var selected = steps.NamesOf(keys);
+        response.Placement.AddRange(notes.Where(note => selected.Contains(note.Service)));
+        var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
+        _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
+        var commander = new ServiceCommander(globals, result);
+        if (request.DryRun)
+        {
+            // A plan that replaces the tasks says so itself.
+            var unchanged = ProjectDeployment.UnchangedIn(response);
+            var stopped = services.Where(service => service.IsStopped() || unchanged.Contains(service.Id));
+            foreach (var name in toStart.Intersect(stopped.Select(service => service.Spec.Annotations.Name)))
+            {
+                await commander.Output.WriteLineAsync($"Would start service {name}");
+            }
+
+            return StackDeployment.StatusOfPlan(response, startsServices: toStart.Count > 0);
+        }
+
+        if (goal is null)
+        {
+            await StartAtOnceAsync(commander, services.IntersectBy(toStart, s => s.Spec.Annotations.Name), cancellationToken);
+            return 0;
+        }
+
+        var start = new OrderedStart(globals, result, commander, services)
+        {
+            Display = StackWaitFlags.DisplayOf(globals, _wait.IsQuiet(result)),
+            Unchanged = ProjectDeployment.UnchangedIn(response),
+            Migrations = steps.Migrations,
+            Goal = goal.Value,
+        };
+        var whole = $"{services.Count} services of stack {project.Name}";
+        await WaitAsync(result, start, toStart, whole, cancellationToken);
+        return 0;
     }
 
-    private async Task<Project> ReadAsync(ParseResult result, string[] named, CancellationToken cancellationToken)
+    private void Validate(ParseResult result, string[] named, ProjectImages images)
     {
+        _timeout.Read(result);
         if (named.Length > 0 && result.GetValue(_relocate))
         {
             throw new CommandException("--relocate-mounts applies to the whole project; name no services");
         }
 
-        var project = (await input.OpenAsync(result, named, cancellationToken)).Read();
-        if (project.Unsupported.Count > 0 || project.Stack.Services.Count == 0)
+        if (images.Pull is not null && _deployment.HasResolveFlag(result))
         {
-            throw new CommandException(string.Join("\n", project.Unsupported.DefaultIfEmpty($"project {project.Name} has no enabled service")));
+            throw new CommandException("--pull cannot be combined with --resolve-image");
+        }
+    }
+
+    private void ApplyFlags(ParseResult result, DeployStackRequest request, List<string> named, string? lifecycleError)
+    {
+        request.Prune = result.GetValue(_orphans);
+        request.StopTimeout = _timeout.Read(result);
+        if (lifecycleError is not null && request.StopTimeout is not null)
+        {
+            throw new CommandException($"--timeout: {lifecycleError}");
         }
 
-        StackReport.Warn(globals, project.Stack.Notes);
-        return project;
+        var isDisposable = result.GetValue(_disposable) || lifecycleError is not null;
+        if (result.GetValue(_recreate) || (result.GetValue(_renew) && isDisposable))
+        {
+            request.RecreatedServices.AddRange(named);
+        }
+
+        if (!isDisposable)
+        {
+            request.RenewedServices.AddRange(result.GetValue(_renew) ? named : []);
+            return;
+        }
+
+        foreach (var spec in request.Services)
+        {
+            spec.Task.Project = null;
+        }
+
+        if (!result.GetValue(_disposable))
+        {
+            const string Consequence = "a task that exits is replaced, and loses its host name and anonymous volumes";
+            StackReport.Warn(globals, [$"{lifecycleError}; until then {Consequence}"]);
+        }
+    }
+
+    private async Task StartAtOnceAsync(
+        ServiceCommander commander, IEnumerable<Service> services, CancellationToken cancellationToken)
+    {
+        foreach (var service in services)
+        {
+            var name = service.Spec.Annotations.Name;
+            if (service.DependencyWait is { } wait)
+            {
+                StackReport.Warn(globals, [$"{name} stays stopped until \"swarmctl compose start\": {wait.Message}"]);
+                continue;
+            }
+
+            await commander.SendAsync(Action.Start, service, cancellationToken);
+            await commander.Output.WriteLineAsync($"Starting service {name}");
+        }
+    }
+
+    private async Task WaitAsync(
+        ParseResult result, OrderedStart start, List<string> toStart, string whole, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ServiceFailure> ends = [];
+        try
+        {
+            await WaitLimit.RunAsync(
+                _wait.Limit(result),
+                async stop => ends = await start.RunAsync(Action.Start, toStart, stop),
+                cancellationToken);
+        }
+        catch (Exception e) when (cancellationToken.IsCancellationRequested && toStart.Count == 0
+            && e is OperationCanceledException or Grpc.Core.RpcException)
+        {
+            await globals.Error.WriteLineAsync(
+                "The deployment continues in the background. Run \"swarmctl compose ps\" to check progress.");
+        }
+
+        var unplaced = ends.Where(end => end.IsUnplaced).ToList();
+        StackReport.Warn(globals, unplaced.Select(end => $"{end.Service} has not started yet: {end.Reason}"));
+        await new FailureReport(globals, result).ThrowIfAnyAsync([.. ends.Except(unplaced)], whole, cancellationToken);
     }
 
     private static IEnumerable<string> WarningsOf(DeployStackRequest request, IReadOnlyList<ServiceState> deployed)

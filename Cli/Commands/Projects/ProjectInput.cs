@@ -32,6 +32,19 @@ internal sealed class ProjectInput(GlobalOptions globals)
 
     public bool HasFiles(ParseResult result) => !IsNamedOnly(result) || Discover(DirectoryOf(result.GetValue(_directory), [])) is not null;
 
+    /// <summary>There are files, whether or not they are those of the named project.</summary>
+    public bool CanOpen(ParseResult result)
+    {
+        var hasName = result.GetValue(_name) is not null
+            || Environment.GetEnvironmentVariable(ProjectReader.NameVariable) is { Length: > 0 };
+        return !hasName
+            || result.GetValue(_files) is { Length: > 0 }
+            || Environment.GetEnvironmentVariable("COMPOSE_FILE") is { Length: > 0 }
+            || Discover(DirectoryOf(result.GetValue(_directory), [])) is not null;
+    }
+
+    public bool HasOwnFiles(ParseResult result) => !IsNamedOnly(result) && CanOpen(result);
+
     public async Task<ProjectReader> OpenAsync(ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
     {
         var (files, directory) = (result.GetValue(_files) ?? [], result.GetValue(_directory));

@@ -26,6 +26,9 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
     /// <summary>Why nodes could not be asked.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>Limits the removal to the volumes with certain names, while the project stays. Null for all.</summary>
+    public Predicate<string>? Scope { get; set; }
+
     /// <summary>Reads the stack, so it has to precede its removal.</summary>
     public static async Task<ProjectVolumeRemoval> PrepareAsync(
         CallInvoker invoker, string name, Project? files, bool isNamedOnly, CancellationToken cancellationToken)
@@ -48,7 +51,7 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
     {
         var request = new ListLocalVolumesRequest { Details = true };
         var listed = await _client.ListLocalVolumesAsync(request, cancellationToken: cancellationToken);
-        var verdicts = volumes.Decide(listed);
+        var verdicts = volumes.Decide(listed).FindAll(verdict => IsInScope(verdict.Volume.Name));
         foreach (var verdict in verdicts)
         {
             await ApplyAsync(verdict, cancellationToken);
@@ -59,12 +62,12 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
             Warnings.AddRange(listed.Warnings);
         }
 
-        foreach (var name in volumes.Untracked)
+        foreach (var name in volumes.Untracked.Where(IsInScope))
         {
             Add("volume", name, "it is not on a node's disk; run \"docker volume rm\" on the nodes that have used it");
         }
 
-        if (record is null)
+        if (record is null || Scope is not null)
         {
             return;
         }
@@ -105,6 +108,8 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
                select (task.NodeId, volume),
         ];
     }
+
+    private bool IsInScope(string volume) => Scope?.Invoke(volume) != false;
 
     private async Task ApplyAsync(VolumeVerdict verdict, CancellationToken cancellationToken)
     {

@@ -12,10 +12,12 @@ internal static class StackDeployCommand
         var input = new StackInput();
         var prune = new Option<bool>("--prune") { Description = "remove services that are no longer in the stack files" };
         var deployment = new StackDeployment(globals, resolveImage: "never");
+        var wait = new StackWaitFlags();
         var command = new Command("deploy", "Deploy a new stack or update an existing one") { name, prune };
         command.Aliases.Add("up");
         input.AddTo(command);
         deployment.AddTo(command);
+        wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var source = await input.ReadAsync(globals, result, cancellationToken);
@@ -26,7 +28,16 @@ internal static class StackDeployCommand
             StackReport.Warn(globals, await ExternalVolumes.FindMissingAsync(globals.Connect(result), stack, cancellationToken));
             var request = await deployment.RequestAsync(result, result.GetValue(name)!, stack, cancellationToken);
             request.Prune = result.GetValue(prune);
-            return await deployment.RunAsync(result, request, stack, [], cancellationToken);
+            var response = await deployment.SendAsync(result, request, stack, cancellationToken);
+            deployment.Report(result, request, response);
+            if (request.DryRun)
+            {
+                return StackDeployment.StatusOfPlan(response);
+            }
+
+            var services = StackDeployment.ServicesOf(response);
+            await wait.WaitAsync(globals, result, request.Name, services, cancellationToken);
+            return 0;
         });
         return command;
     }

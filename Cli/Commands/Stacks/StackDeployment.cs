@@ -9,13 +9,12 @@ using StacksRpc = SwarmOrleans.Contracts.Stacks;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary>The flags and steps that <c>stack deploy</c> and <c>compose up</c> share: send the request, report the changes, wait.</summary>
+/// <summary>The flags and steps that <c>stack deploy</c> and <c>compose up</c> share: send the request and report the changes.</summary>
 internal sealed class StackDeployment(GlobalOptions globals, string resolveImage)
 {
     // As scripts expect of a plan.
     private const int HasChanges = 2;
 
-    private readonly StackWaitFlags _wait = new();
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "show the changes without applying them; exits with status 2 if there are any" };
     private readonly Option<bool> _login = new("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };
     private readonly Option<string> _resolve = new("--resolve-image")
@@ -24,15 +23,20 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         DefaultValueFactory = _ => resolveImage,
     };
 
+    /// <summary>The only one of the flags that <c>compose run</c> and <c>compose pull</c> have.</summary>
+    public Option RegistryAuthFlag => _login;
+
+    public bool HasResolveFlag(ParseResult result) => SpecFlags.IsGiven(result, _resolve);
+
     public void AddTo(Command command)
     {
         _resolve.AcceptOnlyFromAmong("never", "changed", "always");
         Array.ForEach<Option>([_dryRun, _login, _resolve], command.Add);
-        _wait.AddTo(command);
     }
 
     public async Task<DeployStackRequest> RequestAsync(ParseResult result, string name, Stack stack, CancellationToken cancellationToken)
     {
+        var resolve = HasResolveFlag(result) ? result.GetValue(_resolve)! : resolveImage;
         var request = new DeployStackRequest
         {
             Name = name,
@@ -41,7 +45,7 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
             Configs = { stack.Configs.Select(c => c.Spec).OfType<ConfigSpec>() },
             Services = { stack.Services },
             DryRun = result.GetValue(_dryRun),
-            ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(result.GetValue(_resolve)!, ignoreCase: true),
+            ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(resolve, ignoreCase: true),
         };
         if (result.GetValue(_login))
         {
@@ -51,29 +55,38 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         return request;
     }
 
-    /// <returns>The exit status.</returns>
-    public async Task<int> RunAsync(ParseResult result, DeployStackRequest request, Stack stack, IEnumerable<PlacementNote> notes, CancellationToken cancellationToken)
+    /// <summary>The exit status of a dry run.</summary>
+    public static int StatusOfPlan(DeployStackResponse response, bool startsServices = false) =>
+        startsServices || response.Changes.Any(c => c.Action != Action.Keep || c.Reason.Length > 0) ? HasChanges : 0;
+
+    /// <summary>The services that the stack has after the deployment, of those in the request.</summary>
+    public static List<StackChange> ServicesOf(DeployStackResponse response) =>
+        [.. response.Changes.Where(c => c.Kind == "service" && c.Action != Action.Remove)];
+
+    /// <summary>Sends the request, and prints its warnings.</summary>
+    public async Task<DeployStackResponse> SendAsync(
+        ParseResult result, DeployStackRequest request, Stack stack, CancellationToken cancellationToken)
     {
-        await CapabilityCheck.RequireAsync(globals.Client(result), request.Services.SelectMany(s => CapabilityCheck.NeededFor(null, s)), cancellationToken);
+        var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
+        var needed = specs.SelectMany(s => CapabilityCheck.NeededFor(null, s));
+        await CapabilityCheck.RequireAsync(globals.Client(result), needed, cancellationToken);
         var response = await DeployAsync(new StacksRpc.StacksClient(globals.Connect(result)), request, stack.Locations, cancellationToken);
-        response.Placement.AddRange(notes);
-        StackReport.Warn(globals, response.Warnings.Concat(StackReport.UncheckedTags(request, response)));
+        StackReport.Warn(globals, response.Warnings);
+        return response;
+    }
+
+    public void Report(
+        ParseResult result, DeployStackRequest request, DeployStackResponse response, bool startsServices = false)
+    {
+        StackReport.Warn(globals, StackReport.UncheckedTags(request, response));
         if (globals.IsJson(result))
         {
             globals.WriteJson(response);
         }
         else
         {
-            StackReport.Write(globals.Output, response, request.DryRun);
+            StackReport.Write(globals.Output, response, request.DryRun, startsServices);
         }
-
-        if (request.DryRun)
-        {
-            return response.Changes.Any(c => c.Action != Action.Keep || c.Reason.Length > 0) ? HasChanges : 0;
-        }
-
-        await _wait.WaitAsync(globals, result, request.Name, [.. response.Changes.Where(c => c.Kind == "service" && c.Action != Action.Remove)], cancellationToken);
-        return 0;
     }
 
     // Prefixes a manager's error with the object's source location.

@@ -26,7 +26,7 @@ internal static class StackReport
             : [];
     }
 
-    public static void Write(TextWriter output, DeployStackResponse response, bool isDryRun)
+    public static void Write(TextWriter output, DeployStackResponse response, bool isDryRun, bool startsServices = false)
     {
         foreach (var note in response.Placement)
         {
@@ -36,7 +36,7 @@ internal static class StackReport
         var unapplied = response.Changes.Where(c => c.Reason.Length > 0).ToList();
         unapplied.ForEach(c => output.WriteLine($"Not applied to {c.Kind} {c.Name}: {c.Reason}"));
         var changes = response.Changes.Where(c => c.Action != Action.Keep).ToList();
-        if (changes.Count + unapplied.Count == 0)
+        if (changes.Count + unapplied.Count == 0 && !startsServices)
         {
             output.WriteLine("Nothing has changed.");
         }

@@ -8,10 +8,6 @@ namespace SwarmOrleans.Cli.Commands.Stacks;
 /// <summary>Makes a deployment wait until each service has converged or failed, unless detached.</summary>
 internal sealed class StackWaitFlags
 {
-    private const int LogLines = 30;
-
-    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(5);
-
     private readonly Option<bool> _detach = new("--detach", "-d") { Description = "return immediately instead of waiting for the services to converge" };
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "do not show progress" };
 
@@ -50,15 +46,8 @@ internal sealed class StackWaitFlags
             StackReport.Warn(globals, wait.Warnings);
         }
 
-        foreach (var failure in failures)
-        {
-            await ReportAsync(globals, result, failure, cancellationToken);
-        }
-
-        if (failures.Count > 0)
-        {
-            throw new CommandException($"{failures.Count} of {services.Count} services of stack {stack} have failed: {string.Join(", ", failures.Select(f => f.Service))}");
-        }
+        var whole = $"{services.Count} services of stack {stack}";
+        await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
     }
 
     private static async Task<IReadOnlyList<ServiceState>> ReadAsync(ControlRpc.ControlClient client, string stack, IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
@@ -68,51 +57,7 @@ internal sealed class StackWaitFlags
     }
 
     // Beside the standard output, which says what was changed.
-    private static IStackDisplay DisplayOf(GlobalOptions globals, bool isQuiet) => isQuiet ? new StackLines(TextWriter.Null)
+    public static IStackDisplay DisplayOf(GlobalOptions globals, bool isQuiet) => isQuiet ? new StackLines(TextWriter.Null)
         : globals.Terminal.HasError ? new StackScreen(globals.Error.Raw, globals.Terminal.Width, globals.Terminal.Height)
         : new StackLines(globals.Error);
-
-    private static async Task ReportAsync(GlobalOptions globals, ParseResult result, ServiceFailure failure, CancellationToken cancellationToken)
-    {
-        await globals.Error.WriteLineAsync($"{failure.Service} has failed: {failure.Reason}");
-        if (failure.Task is not { } task)
-        {
-            return;
-        }
-
-        await globals.Error.WriteLineAsync($"  task {task.Id}{(task.Slot > 0 ? $" (slot {task.Slot})" : "")}: {(task.Status.Err.Length > 0 ? task.Status.Err : Output.Text.Of(task.Status.State))}");
-        foreach (var line in await LastLinesAsync(globals, result, task, cancellationToken))
-        {
-            await globals.Error.WriteLineAsync($"  | {line}");
-        }
-    }
-
-    // A task that never ran has no log, and its node may not respond.
-    private static async Task<IReadOnlyList<string>> LastLinesAsync(GlobalOptions globals, ParseResult result, SwarmTask task, CancellationToken cancellationToken)
-    {
-        var lines = new List<string>();
-        if (task.Status.State == TaskState.Rejected)
-        {
-            return lines;
-        }
-
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        stop.CancelAfter(LogTimeout);
-        try
-        {
-            // The last n lines are -n-1.
-            var request = new SubscribeLogsRequest { Selector = new LogSelector { TaskIds = { task.Id } }, Options = new LogSubscriptionOptions { Tail = -LogLines - 1 } };
-            using var call = globals.LogsClient(result).SubscribeLogs(request, cancellationToken: stop.Token);
-            while (await call.ResponseStream.MoveNext(stop.Token))
-            {
-                lines.AddRange(call.ResponseStream.Current.Messages.Select(m => m.Data.ToStringUtf8().TrimEnd('\n', '\r')));
-            }
-        }
-        catch (Exception e) when (e is Grpc.Core.RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
-        {
-            lines.Add("(logs are unavailable from the node)");
-        }
-
-        return lines;
-    }
 }

@@ -1,0 +1,97 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>
+/// What <c>compose run</c> does before its task starts: it deploys all that the service needs, but not the service.
+/// Standard output is left to the task.
+/// </summary>
+internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
+{
+    private readonly Option<bool> _noDeps = new("--no-deps") { Description = "do not start the service's dependencies" };
+    private readonly Option<bool> _ship = new("--ship") { Description = "copy the sources of relative bind mounts, as in \"up\"" };
+    private readonly Option<bool> _deployed = new("--deployed")
+    {
+        Description = "use the deployed service instead of the Compose files, and start no dependencies",
+    };
+
+    private readonly ImageFlags _images = new();
+
+    // A moved tag must not replace the database of a one-off command.
+    private readonly StackDeployment _deployment = new(globals, resolveImage: "changed");
+
+    public void AddTo(Command command)
+    {
+        Array.ForEach([_noDeps, _deployed, _ship, _deployment.RegistryAuthFlag], command.Add);
+        _images.AddTo(command);
+    }
+
+    /// <returns>The spec of the one-off task; null for that of the deployed service.</returns>
+    public async Task<ServiceSpec?> PrepareAsync(ParseResult result, string key, CancellationToken cancellationToken)
+    {
+        var images = _images.Read(globals, result);
+        if (await UsesDeployedAsync(result, cancellationToken))
+        {
+            if (_images.HasAny(result) || result.GetValue(_ship) || SpecFlags.IsGiven(result, _deployment.RegistryAuthFlag))
+            {
+                throw new CommandException("the flags for images and mounts do not apply to a run of the deployed service");
+            }
+
+            return null;
+        }
+
+        var project = await ProjectDeployment.ReadAsync(globals, input, result, [key], cancellationToken);
+        var deployed = await StackState.ReadAsync(globals.Client(result), project.Name, cancellationToken);
+        var steps = new ProjectDeployment(globals, result, project, deployed);
+        var mounts = new ProjectMounts(globals, result, project, deployed) { Ships = result.GetValue(_ship) };
+        var (stack, _) = await mounts.PlanAsync(cancellationToken);
+        IEnumerable<string> keys = result.GetValue(_noDeps) ? [key] : project.Services.Selected;
+        var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
+        var name = ProjectNames.Service(project.Name, key);
+        request.OneOffService = request.Services.Single(spec => spec.Annotations.Name == name);
+        request.Services.Remove(request.OneOffService);
+
+        var revivals = new Revivals(steps.Migrations, startsEndedTasks: true);
+        request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(s => s.Name).Except([name]));
+        await images.PinAsync(project.Builds, request, deployed, cancellationToken);
+        var response = await _deployment.SendAsync(result, request, stack, cancellationToken);
+        if (response.Changes.Any(change => change.Action != StackChange.Types.Action.Keep))
+        {
+            StackReport.Write(globals.Error, response, isDryRun: false);
+        }
+
+        var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
+        var commander = new ServiceCommander(globals, result) { Output = globals.Error };
+        var start = new OrderedStart(globals, result, commander, services)
+        {
+            Display = StackWaitFlags.DisplayOf(globals, isQuiet: false),
+            Unchanged = ProjectDeployment.UnchangedIn(response),
+            Migrations = steps.Migrations,
+            OneOff = request.OneOffService,
+        };
+        var failures = await start.RunAsync(Action.Start, toStart, cancellationToken);
+        var whole = $"{services.Count} dependencies of {key}";
+        await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
+        return response.OneOffService ?? throw new CommandException("the manager has returned no spec; pass --deployed");
+    }
+
+    private async Task<bool> UsesDeployedAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        if (result.GetValue(_deployed) || !input.CanOpen(result))
+        {
+            return true;
+        }
+
+        if (await ProjectDeployment.FindLifecycleErrorAsync(globals, result, cancellationToken) is not { } error)
+        {
+            return false;
+        }
+
+        StackReport.Warn(globals, [$"{error}; until then \"run\" uses the deployed service, not the files"]);
+        return true;
+    }
+}

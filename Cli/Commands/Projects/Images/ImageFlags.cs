@@ -1,0 +1,49 @@
+using System.CommandLine;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>The flags that say where <c>compose up</c> and <c>compose run</c> get their images.</summary>
+internal sealed class ImageFlags
+{
+    private readonly Option<bool> _build = new("--build") { Description = "build images even if the local engine has them" };
+    private readonly Option<bool> _noBuild = new("--no-build")
+    {
+        Description = "build no image; nodes pull one that the local engine lacks",
+    };
+
+    private readonly Option<bool> _noPush = new("--no-push-local")
+    {
+        Description = "do not push an image without a build section, even if only the local engine has it",
+    };
+
+    private readonly Option<string?> _pull = new("--pull")
+    {
+        Description = "when to ask registries for images, in the place of each service's pull_policy",
+    };
+
+    public void AddTo(Command command)
+    {
+        _pull.AcceptOnlyFromAmong("always", "missing", "never", "policy");
+        Array.ForEach<Option>([_build, _noBuild, _pull, _noPush], command.Add);
+    }
+
+    public bool HasAny(ParseResult result) =>
+        Array.Exists<Option>([_build, _noBuild, _pull, _noPush], flag => SpecFlags.IsGiven(result, flag));
+
+    /// <exception cref="CommandException">The flags contradict each other.</exception>
+    public ProjectImages Read(GlobalOptions globals, ParseResult result)
+    {
+        if (result.GetValue(_build) && result.GetValue(_noBuild))
+        {
+            throw new CommandException("--build cannot be combined with --no-build");
+        }
+
+        return new ProjectImages(globals, result)
+        {
+            Rebuilds = result.GetValue(_build),
+            NeverBuilds = result.GetValue(_noBuild),
+            PushesLocalImages = !result.GetValue(_noPush),
+            Pull = result.GetValue(_pull) is { } pull and not "policy" ? PullPolicies.Parse(_pull.Name, pull) : null,
+        };
+    }
+}

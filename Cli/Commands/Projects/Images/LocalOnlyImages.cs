@@ -1,0 +1,209 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Images;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Contracts;
+using ImagesClient = SwarmOrleans.Contracts.Images.ImagesClient;
+using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
+using StacksRpc = SwarmOrleans.Contracts.Stacks;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>An image that its services get from the image store, although they have no build.</summary>
+/// <param name="Name">As the files name it.</param>
+/// <param name="Id">In the local engine; null if an earlier deployment has pushed it.</param>
+/// <param name="Target">Its name in the store, with its digest if it is there already.</param>
+/// <param name="Users">The services.</param>
+internal sealed record LocalOnlyImage(string Name, string? Id, SwarmImage Target, List<ServiceSpec> Users);
+
+/// <summary>Finds the images of a deployment that the local engine has, and did not get from a registry.</summary>
+internal sealed class LocalOnlyImages(
+    GlobalOptions globals, ParseResult result, DeployStackRequest request, IReadOnlyList<ServiceState> deployed)
+{
+    private static readonly TimeSpan EngineTimeout = TimeSpan.FromSeconds(15);
+
+    private bool _isEngineSilent;
+    private HashSet<string>? _unchanged;
+
+    /// <summary>Under the project's name, where a deployer may push and no build of a service does.</summary>
+    public static SwarmImage TargetOf(string project, string image)
+    {
+        var own = SwarmImage.For(image)!;
+        var target = new SwarmImage($"{project}/local/{own.Name}", own.Tag ?? ImageReference.DefaultTag, null);
+        if (SwarmImage.Of(target.ToString()) is not null)
+        {
+            return target;
+        }
+
+        return target with { Name = $"{string.Concat(project.Where(char.IsAsciiLetterOrDigit))}/local/{own.Name}" };
+    }
+
+    public async Task<List<LocalOnlyImage>> FindAsync(List<ServiceSpec> specs, CancellationToken cancellationToken)
+    {
+        var found = new List<LocalOnlyImage>();
+        var candidates = specs.Where(spec => spec.Task.Container.PullPolicy != PullPolicy.Always);
+        foreach (var users in candidates.GroupBy(spec => spec.Task.Container.Image))
+        {
+            if (ImageReference.TryParse(users.Key) is not { IsPinned: false } reference)
+            {
+                continue;
+            }
+
+            var target = TargetOf(request.Name, users.Key);
+            if (await InspectAsync(users.Key, cancellationToken) is not { } local)
+            {
+                found.AddRange(users.Select(spec => PushedEarlier(spec, target)).OfType<LocalOnlyImage>());
+            }
+            else if (await IsLocalOnlyAsync(reference, local, [.. users], cancellationToken)
+                && await WithoutSettledAsync([.. users], cancellationToken) is { Count: > 0 } changing)
+            {
+                found.Add(new LocalOnlyImage(users.Key, local.Id, target, changing));
+            }
+        }
+
+        return found;
+    }
+
+    private ServiceSpec? DeployedSpecOf(ServiceSpec spec) =>
+        deployed.FirstOrDefault(state => state.Name == spec.Annotations.Name)?.Service.Spec;
+
+    // A deployment from a machine without the image must not take it away.
+    private LocalOnlyImage? PushedEarlier(ServiceSpec spec, SwarmImage target)
+    {
+        var image = spec.Task.Container.Image;
+        var former = DeployedSpecOf(spec);
+        var isSameName = former?.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel) == image;
+        if (!isSameName || SwarmImage.Of(former!.Task.Container?.Image) is not { } stored || stored.Name != target.Name)
+        {
+            return null;
+        }
+
+        globals.Error.WriteLine($"Using the pushed image {image} for {spec.Annotations.Name}; --pull always replaces it");
+        return new LocalOnlyImage(image, Id: null, stored, [spec]);
+    }
+
+    private async Task<LocalImage?> InspectAsync(string image, CancellationToken cancellationToken)
+    {
+        if (_isEngineSilent)
+        {
+            return null;
+        }
+
+        using var deadline = new CancellationTokenSource(EngineTimeout, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        try
+        {
+            return await LocalDocker.TryInspectAsync(image, either.Token);
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            _isEngineSilent = true;
+            StackReport.Warn(globals, ["the local engine does not answer, so none of its images is pushed"]);
+            return null;
+        }
+    }
+
+    private async Task<bool> IsLocalOnlyAsync(
+        ImageReference reference, LocalImage local, List<ServiceSpec> users, CancellationToken cancellationToken)
+    {
+        if (local.HasDigestIn(reference) && !await MayBeBuiltAsync(users, cancellationToken))
+        {
+            return false;
+        }
+
+        var managers = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        var listed = await globals.Client(result).ListNodesAsync(managers, cancellationToken: cancellationToken);
+        if (NodeCapabilities.ImageStore.UnsupportedError(listed.Nodes) is { } error)
+        {
+            StackReport.Warn(globals, [$"the local image {reference} is not pushed: {error}"]);
+            return false;
+        }
+
+        return !await IsInStoreAsync(reference, cancellationToken);
+    }
+
+    // The containerd image store gives every image a digest, so only the registry can tell.
+    private async Task<bool> MayBeBuiltAsync(List<ServiceSpec> users, CancellationToken cancellationToken)
+    {
+        var image = users[0].Task.Container.Image;
+        var wasResolved = users.Select(spec => DeployedSpecOf(spec)?.Task.Container?.Image)
+            .Any(former => former?.StartsWith($"{image}@", StringComparison.Ordinal) == true);
+        if (wasResolved || !await LocalDocker.HasContainerdStoreAsync(cancellationToken))
+        {
+            return false;
+        }
+
+        var resolved = await new RegistryImages(globals, result, request.Name).ResolveAsync(users, cancellationToken);
+        return resolved[image].Pinned is null;
+    }
+
+    // A short name that "swarmctl image push" has given means that image.
+    private async Task<bool> IsInStoreAsync(ImageReference reference, CancellationToken cancellationToken)
+    {
+        if (reference.Name.Contains('/', StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var listed = await new ImagesClient(globals.Connect(result))
+            .ListImagesAsync(new ListImagesRequest { Name = reference.Name }, cancellationToken: cancellationToken);
+        return listed.Images.Any(status => status.Image.Tags.Contains(reference.Tag ?? ImageReference.DefaultTag));
+    }
+
+    // A service that runs the nodes' own image is not restarted only to get the pushed one.
+    private async Task<List<ServiceSpec>> WithoutSettledAsync(List<ServiceSpec> users, CancellationToken cancellationToken)
+    {
+        var changing = new List<ServiceSpec>();
+        foreach (var spec in users)
+        {
+            var name = spec.Annotations.Name;
+            if (RunsImageOfNodes(spec) && (await UnchangedAsync(cancellationToken)).Contains(name))
+            {
+                var text = $"{name} keeps the image {spec.Task.Container.Image} of its nodes";
+                StackReport.Warn(globals, [$"{text}; --force-recreate gives it that of the local engine"]);
+            }
+            else
+            {
+                changing.Add(spec);
+            }
+        }
+
+        return changing;
+    }
+
+    // One whose nodes lack the image has nothing to keep.
+    private bool RunsImageOfNodes(ServiceSpec spec)
+    {
+        var state = deployed.FirstOrDefault(candidate => candidate.Name == spec.Annotations.Name);
+        return state is not null
+            && !SwarmImage.IsNamedBy(state.Service.Spec.Task.Container?.Image)
+            && (state.Latest.Any(StartWatch.HasStarted) || state.Tasks.All(t => t.Status.State != TaskState.Rejected));
+    }
+
+    // The names of the services whose tasks the deployment would keep if no local image were pushed.
+    private async Task<HashSet<string>> UnchangedAsync(CancellationToken cancellationToken)
+    {
+        if (_unchanged is not null)
+        {
+            return _unchanged;
+        }
+
+        var trial = new DeployStackRequest(request) { DryRun = true, ResolveImage = default, OneOffService = null };
+        try
+        {
+            var response = await new StacksRpc.StacksClient(globals.Connect(result))
+                .DeployStackAsync(trial, cancellationToken: cancellationToken);
+            var kept = StackDeployment.ServicesOf(response).Where(c => c.NewSpec.Task.Equals(c.OldSpec?.Task));
+            _unchanged = [.. kept.Select(change => change.Name)];
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.InvalidArgument or StatusCode.FailedPrecondition)
+        {
+            // The deployment itself reports that, with its place in the files.
+            _unchanged = [];
+        }
+
+        return _unchanged;
+    }
+}

@@ -1,0 +1,166 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Images;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
+using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>Builds and pushes the images of a Compose project, and pins its services to their digests.</summary>
+internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
+{
+    // A dry run builds and pushes nothing, so it cannot know the digest.
+    private static readonly string UnknownDigest = ImageManifest.Sha256 + new string('0', 64);
+
+    public bool Rebuilds { get; init; }
+
+    public bool NeverBuilds { get; init; }
+
+    public bool PushesLocalImages { get; init; } = true;
+
+    /// <summary>Takes the place of each service's <c>pull_policy</c>; null for none.</summary>
+    public PullPolicy? Pull { get; init; }
+
+    /// <summary>A service without a build of its own gets the image that another one builds under its name.</summary>
+    public async Task PinAsync(
+        IReadOnlyList<ImageBuild> builds,
+        DeployStackRequest request,
+        IReadOnlyList<ServiceState> deployed,
+        CancellationToken cancellationToken)
+    {
+        var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>().ToList();
+        var users = specs.ToLookup(spec => spec.Task.Container.Image, StringComparer.Ordinal);
+        var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
+        await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
+        foreach (var given in needed)
+        {
+            if (await AdjustAsync(given, cancellationToken) is { } build)
+            {
+                await PinAsync(users[build.Image], request.DryRun, build, cancellationToken);
+            }
+        }
+
+        if (PushesLocalImages && Pull != PullPolicy.Always)
+        {
+            await PinLocalImagesAsync(specs.FindAll(IsFromRegistry), request, deployed, cancellationToken);
+        }
+
+        if (Pull is { } pull)
+        {
+            var registries = new RegistryImages(globals, result, request.Name);
+            await registries.ApplyAsync(pull, specs.FindAll(IsFromRegistry), request, deployed, cancellationToken);
+        }
+    }
+
+    // Nodes need neither a policy nor credentials for an image in the store.
+    private static void Pin(IEnumerable<ServiceSpec> specs, string reference)
+    {
+        foreach (var container in specs.Select(spec => spec.Task.Container))
+        {
+            container.Image = reference;
+            container.PullPolicy = default;
+            container.PullOptions = null;
+        }
+    }
+
+    private static bool IsFromRegistry(ServiceSpec spec) => !SwarmImage.IsNamedBy(spec.Task.Container.Image);
+
+    private async Task PinAsync(
+        IEnumerable<ServiceSpec> specs, bool isDryRun, ImageBuild build, CancellationToken cancellationToken) =>
+        Pin(specs, isDryRun ? await PlanAsync(build, cancellationToken) : await PushAsync(build, cancellationToken));
+
+    // Null if the nodes are to pull the image instead.
+    private async Task<ImageBuild?> AdjustAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        if (Pull is not null && (build.PullPolicy != "build" || NeverBuilds))
+        {
+            build = build with { PullPolicy = Pull.Value.ToString().ToLowerInvariant() };
+        }
+
+        if (!NeverBuilds)
+        {
+            return build;
+        }
+
+        if (await LocalDocker.TryInspectAsync(build.Image, cancellationToken) is not null
+            && await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken) is not null)
+        {
+            return build.PullPolicy == "build" ? build with { PullPolicy = null } : build;
+        }
+
+        if (!build.IsNamed)
+        {
+            throw new CommandException($"--no-build: the local engine lacks the image of service {build.Service}");
+        }
+
+        return null;
+    }
+
+    private async Task PinLocalImagesAsync(
+        List<ServiceSpec> specs,
+        DeployStackRequest request,
+        IReadOnlyList<ServiceState> deployed,
+        CancellationToken cancellationToken)
+    {
+        var finder = new LocalOnlyImages(globals, result, request, deployed);
+        foreach (var image in await finder.FindAsync(specs, cancellationToken))
+        {
+            if (image.Id is null)
+            {
+                Pin(image.Users, image.Target.ToString());
+            }
+            else if (!request.DryRun)
+            {
+                var pusher = new ImagePusher(globals, result);
+                var pushed = await pusher.PushLocalAsync(image.Name, image.Id, image.Target, cancellationToken);
+                Pin(image.Users, pushed.Reference);
+            }
+            else
+            {
+                Pin(image.Users, await PlanAsync(new ImageBuild("", image.Name, image.Target, []), cancellationToken));
+            }
+        }
+    }
+
+    private async Task<string> PlanAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
+        var builds = build.MustBuild(id is not null, Rebuilds);
+        if (!builds && await new ImagePusher(globals, result).FindAsync(build.Image, id!, build.Target, cancellationToken) is { } pushed)
+        {
+            return pushed.ToString();
+        }
+
+        await globals.Error.WriteLineAsync($"Would {(builds ? "build and " : "")}push image {build.Image}; the plan assumes that it changes");
+        return $"{build.Image}@{UnknownDigest}";
+    }
+
+    private async Task<string> PushAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
+        if (build.TriesPull(id is not null, Rebuilds))
+        {
+            await globals.Error.WriteLineAsync($"Pulling {build.Image}");
+            if (await LocalDocker.TryPullAsync(build.Image, build.Platform, cancellationToken) is { } error)
+            {
+                await globals.Error.WriteLineAsync($"Cannot pull {build.Image}: {error}");
+            }
+
+            id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
+        }
+
+        if (build.MustBuild(id is not null, Rebuilds))
+        {
+            await globals.Error.WriteLineAsync($"Building {build.Service}");
+            await new LocalDocker(globals.Error).BuildAsync(build, cancellationToken);
+            id = await LocalDocker.FindAsync(build.Image, null, cancellationToken) ?? throw new CommandException($"the build of service {build.Service} has not loaded {build.Image} into the local engine");
+        }
+        else
+        {
+            await globals.Error.WriteLineAsync($"Using the local image {build.Image}; --build rebuilds it");
+        }
+
+        return (await new ImagePusher(globals, result).PushLocalAsync(build.Image, id!, build.Target, cancellationToken)).Reference;
+    }
+}

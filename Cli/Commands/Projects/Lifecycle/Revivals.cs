@@ -1,0 +1,60 @@
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Contracts;
+using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
+using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>Decides how <c>up</c> brings back a deployed service that is down. Pure.</summary>
+/// <param name="migrations">The names of the services whose completion another one waits for.</param>
+/// <param name="startsEndedTasks">
+/// A start command replaces tasks that have ended. Otherwise the deployment does, with the others of their service.
+/// </param>
+internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEndedTasks)
+{
+    public static bool IsJob(ServiceSpec spec) => spec.ReplicatedJob is not null || spec.GlobalJob is not null;
+
+    /// <summary>The deployment must replace its tasks even if its spec is unchanged.</summary>
+    public bool MustRecreate(ServiceState state)
+    {
+        if (IsJob(state.Service.Spec))
+        {
+            return state.HasStopped;
+        }
+
+        // A container that is slow to turn healthy pauses its update, and must not be killed for that.
+        var progress = Convergence.Of(state.Service, state.UpToDate);
+        if (progress.HasAllContainers)
+        {
+            return false;
+        }
+
+        var isPaused = state.Service.UpdateStatus?.State is State.Paused or State.RollbackPaused;
+        if (isPaused || migrations.Contains(state.Name))
+        {
+            return state.HasStopped;
+        }
+
+        return !startsEndedTasks && (state.HasStopped || progress.Exited is not null);
+    }
+
+    /// <summary>The service needs a start command.</summary>
+    /// <param name="before">Before the deployment.</param>
+    /// <param name="now">After it. A task that it has started is not started again, even if it has ended.</param>
+    public bool MustStart(ServiceState before, ServiceState now)
+    {
+        var progress = Convergence.Of(now.Service, now.UpToDate);
+        var hasSucceeded = migrations.Contains(now.Name) && progress is { HasCompleted: true, Done: > 0 };
+        if (IsJob(now.Service.Spec) || (hasSucceeded && now.Service.DependencyWait is null))
+        {
+            return false;
+        }
+
+        var wereDown = before.Latest.Where(IsDown).Select(task => task.Id).ToHashSet(StringComparer.Ordinal);
+        var current = progress.Tasks.IntersectBy(now.Latest.Select(task => task.Id), task => task.Id);
+        return now.Service.IsStopped() || current.Any(task => IsDown(task) && wereDown.Contains(task.Id));
+    }
+
+    private static bool IsDown(SwarmTask task) =>
+        task.Status.State > TaskState.Running || task.IsStopped() || task.LivePhase() == Phase.Restarting;
+}

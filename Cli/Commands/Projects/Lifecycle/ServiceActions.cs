@@ -1,0 +1,67 @@
+using System.CommandLine;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>What <c>stop</c>, <c>start</c> and <c>restart</c> do, in <c>compose</c> and in <c>service</c>.</summary>
+internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, Duration? stopTimeout)
+{
+    private readonly ServiceCommander _commander = new(globals, result) { StopTimeout = stopTimeout };
+
+    /// <summary>Stops each service before those that it depends on.</summary>
+    /// <param name="selected">The services to stop.</param>
+    /// <param name="all">These and the others that dependencies may lead through.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    public async Task StopAsync(
+        IEnumerable<ServiceState> selected, IEnumerable<ServiceState> all, CancellationToken cancellationToken)
+    {
+        await _commander.RequireSupportAsync(cancellationToken);
+        var services = selected.ToDictionary(state => state.Name, state => state.Service);
+        foreach (var group in new DependencyGraph(all.Select(state => state.Service.Spec)).StopOrder(services.Keys))
+        {
+            await _commander.RunAsync(Action.Stop, group.Select(name => services[name]), cancellationToken);
+        }
+    }
+
+    /// <summary>Starts the services that are down, or restarts all, each after those that it depends on.</summary>
+    /// <exception cref="CommandException">A service has not reached the goal.</exception>
+    public async Task StartAsync(
+        Action action, IReadOnlyList<ServiceState> selected, WaitGoal goal, CancellationToken cancellationToken)
+    {
+        await _commander.RequireSupportAsync(cancellationToken);
+        var held = selected.Where(state => action == Action.Restart && state.Service.DependencyWait is not null).ToList();
+        var services = selected.Except(held).Select(state => state.Service).ToList();
+        var start = new OrderedStart(globals, result, _commander, services)
+        {
+            Display = StackWaitFlags.DisplayOf(globals, isQuiet: false),
+            Unchanged = [.. services.Select(service => service.Id)],
+            Migrations = [.. StackWait.JobsAmong(services.Select(service => service.Spec))],
+            Goal = goal,
+        };
+        var commanded = selected.Except(held).Where(state => TakesCommand(action, state)).Select(state => state.Name);
+        var failures = await start.RunAsync(action, [.. commanded], cancellationToken);
+
+        // Their rollout may wait for ever, and meanwhile they run their previous spec.
+        await _commander.RunAsync(Action.Restart, held.Select(state => state.Service), cancellationToken);
+        StackReport.Warn(
+            globals,
+            held.Select(s => $"{s.Name} restarts with its previous spec, if any: {s.Service.DependencyWait.Message}"));
+        var whole = $"{selected.Count} services";
+        await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
+    }
+
+    private static bool TakesCommand(Action action, ServiceState state)
+    {
+        if (Revivals.IsJob(state.Service.Spec))
+        {
+            return false;
+        }
+
+        var isUp = !state.Service.IsStopped() && state.Latest.All(task => task.HasLiveContainer());
+        return action == Action.Restart || !isUp;
+    }
+}

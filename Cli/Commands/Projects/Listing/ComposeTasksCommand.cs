@@ -1,0 +1,105 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary><c>swarmctl compose ps</c>.</summary>
+internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput input)
+{
+    private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
+    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "only show task IDs" };
+    private readonly Option<bool> _keys = new("--services") { Description = "only show the names of the services" };
+    private readonly Option<string?> _format = new("--format") { Description = ListFlags.FormatHelp };
+    private readonly Option<string[]> _status = new("--status") { Description = "only show tasks in this state" };
+    private readonly Option<bool> _all = new("--all", "-a")
+    {
+        Description = "also show tasks that were replaced; with --format or --services, those that do not run",
+    };
+
+    public Command Create()
+    {
+        _status.AcceptOnlyFromAmong(ContainerRow.States);
+        var command = new Command("ps", "List the tasks of the project") { _services, _all, _quiet, _keys, _format, _status };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        if (result.GetValue(_keys) || result.GetValue(_format) is { Length: > 0 })
+        {
+            await WriteAsComposeAsync(result, cancellationToken);
+            return;
+        }
+
+        var client = globals.Client(result);
+        var name = await input.ReadNameAsync(result, cancellationToken);
+        var found = await ComposeCommands.ServicesAsync(client, name, result.GetValue(_services)!, cancellationToken);
+        var states = await StackState.ReadAsync(client, found, cancellationToken);
+        var listed = states.SelectMany(state => result.GetValue(_all) ? state.Tasks : state.Latest);
+        var tasks = TaskTable.Sort(listed.Where(task => HasStatus(result, task) ?? true)).ToList();
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(tasks);
+        }
+        else if (result.GetValue(_quiet))
+        {
+            tasks.ForEach(task => globals.Output.WriteLine(task.Id));
+        }
+        else
+        {
+            await TaskTable.WriteAsync(globals, client, tasks, all: true, globals.ShowsIds(result), cancellationToken);
+            var held = found.Where(service => service.DependencyWait is not null);
+            StackReport.Warn(globals, held.Select(s => $"{s.Spec.Annotations.Name}: {s.DependencyWait.Message}"));
+        }
+    }
+
+    // Null without the flag.
+    private bool? HasStatus(ParseResult result, SwarmTask task) =>
+        result.GetValue(_status) is { Length: > 0 } states ? states.Contains(ContainerRow.StateOf(task)) : null;
+
+    // Compose has one container for each slot, and lists nothing for a project that is down.
+    private async Task WriteAsComposeAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var named = result.GetValue(_services)!;
+        var (project, states) = await ReadAsync(result, named, cancellationToken);
+        var nodes = await globals.Client(result).ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
+        var nodeNames = globals.ShowsIds(result) ? [] : nodes.Nodes.ToDictionary(node => node.Id, Lookup.NameOf);
+        var rows = new List<Dictionary<string, object?>>();
+        foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
+        {
+            foreach (var task in TaskTable.Sort(state.Latest))
+            {
+                if (HasStatus(result, task) ?? (result.GetValue(_all) || ContainerRow.IsUp(task)))
+                {
+                    var node = nodeNames.GetValueOrDefault(task.NodeId, task.NodeId);
+                    rows.Add(ContainerRow.Of(project, state.Service, task, node));
+                }
+            }
+        }
+
+        if (result.GetValue(_keys))
+        {
+            ContainerRow.Format.Write(globals.Output, "{{.Service}}", isQuiet: false, rows.DistinctBy(row => row["Service"]));
+        }
+        else
+        {
+            ContainerRow.Format.Write(globals.Output, result.GetValue(_format)!, result.GetValue(_quiet), rows);
+        }
+    }
+
+    private async Task<(string Project, IReadOnlyList<ServiceState> States)> ReadAsync(
+        ParseResult result, string[] named, CancellationToken cancellationToken)
+    {
+        if (named.Length > 0)
+        {
+            var project = await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
+            return (project.Name, project.Select(named));
+        }
+
+        var name = await input.ReadNameAsync(result, cancellationToken);
+        return (name, await StackState.ReadAsync(globals.Client(result), name, cancellationToken));
+    }
+}

@@ -1,0 +1,94 @@
+using System.CommandLine;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>The steps that <c>compose up</c> and <c>compose run</c> share.</summary>
+/// <param name="globals">The global options.</param>
+/// <param name="result">The command line.</param>
+/// <param name="project">The files.</param>
+/// <param name="deployed">The project's services before the deployment.</param>
+internal sealed class ProjectDeployment(
+    GlobalOptions globals, ParseResult result, Project project, IReadOnlyList<ServiceState> deployed)
+{
+    public static readonly TimeSpan RegistryTimeout = TimeSpan.FromSeconds(5);
+
+    private const string ExternalKey = "volumes.external";
+
+    /// <summary>The names of the services whose completion another one waits for.</summary>
+    public HashSet<string> Migrations { get; } =
+        [.. StackWait.JobsAmong(project.Stack.Services.UnionBy(deployed.Select(s => s.Service.Spec), NameOf))];
+
+    /// <summary>Reads the files, and checks that they can be deployed.</summary>
+    public static async Task<Project> ReadAsync(
+        GlobalOptions globals, ProjectInput input, ParseResult result, string[] named, CancellationToken cancellationToken)
+    {
+        var project = (await input.OpenAsync(result, named, cancellationToken)).Read();
+        if (project.Unsupported.Count > 0 || project.Stack.Services.Count == 0)
+        {
+            throw new CommandException(string.Join("\n", project.Unsupported.DefaultIfEmpty($"project {project.Name} has no enabled service")));
+        }
+
+        StackReport.Warn(globals, project.Stack.Notes);
+        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Projects], cancellationToken);
+        if (!input.IgnoredKeys(result).Contains(ExternalKey) && await ExternalVolumes.FindMissingAsync(globals.Connect(result), project.Stack, cancellationToken) is [var missing, ..])
+        {
+            throw new CommandException($"{missing}, or pass --ignore {ExternalKey} if a volume plugin or stock engine has it");
+        }
+
+        return project;
+    }
+
+    /// <summary>Why the managers cannot restart containers in place; null if they can.</summary>
+    public static async Task<string?> FindLifecycleErrorAsync(
+        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
+    {
+        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        var managers = await globals.Client(result).ListNodesAsync(request, cancellationToken: cancellationToken);
+        return NodeCapabilities.Lifecycle.UnsupportedError(managers.Nodes);
+    }
+
+    public List<string> NamesOf(IEnumerable<string> keys) =>
+        [.. keys.Select(key => ProjectNames.Service(project.Name, key))];
+
+    /// <summary>A request for the selected services of a stack whose mounts are planned.</summary>
+    public async Task<DeployStackRequest> RequestAsync(
+        StackDeployment deployment, Stack stack, IEnumerable<string> keys, CancellationToken cancellationToken)
+    {
+        var selected = stack with { Services = [.. stack.Services.IntersectBy(NamesOf(keys), NameOf)] };
+        var request = await deployment.RequestAsync(result, project.Name, selected, cancellationToken);
+        request.ResolveTimeout = Duration.FromTimeSpan(RegistryTimeout);
+        request.RetainedServices.AddRange(NamesOf(project.Services.All));
+        request.RestartLinks.AddRange(ProjectLinks.RestartLinksOf(project.Name, project.Model));
+        return request;
+    }
+
+    /// <summary>The deployed services of a response that need a start command, and all of them.</summary>
+    public async Task<(List<string> ToStart, List<Service> All)> FindStoppedAsync(
+        DeployStackResponse response, Revivals revivals, CancellationToken cancellationToken)
+    {
+        var ids = StackDeployment.ServicesOf(response).ConvertAll(change => change.Id);
+        var states = await StackState.ReadByIdAsync(globals.Client(result), ids, cancellationToken);
+        var toStart = new List<string>();
+        foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
+        {
+            var before = deployed.FirstOrDefault(earlier => earlier.Service.Id == state.Service.Id);
+            if (before is not null && revivals.MustStart(before, state))
+            {
+                toStart.Add(state.Name);
+            }
+        }
+
+        return (toStart, [.. states.Select(state => state.Service)]);
+    }
+
+    public static HashSet<string> UnchangedIn(DeployStackResponse response) =>
+        [.. StackDeployment.ServicesOf(response).Where(c => c.Action == StackChange.Types.Action.Keep).Select(c => c.Id)];
+
+    private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
+}

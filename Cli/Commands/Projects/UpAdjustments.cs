@@ -1,0 +1,69 @@
+using System.Globalization;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Contracts;
+using Condition = SwarmOrleans.Contracts.ServiceDependency.Types.Condition;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>The flags of <c>compose up</c> that change the specs from the files. Pure.</summary>
+internal static class UpAdjustments
+{
+    /// <summary>Applies a value of <c>--scale</c>.</summary>
+    public static void Scale(Project project, string value)
+    {
+        var parts = value.Split('=');
+        if (parts.Length != 2 || !uint.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        {
+            throw new InvalidValueException("--scale", value, "must be SERVICE=NUMBER");
+        }
+
+        var name = ProjectNames.Service(project.Name, parts[0]);
+        var spec = project.Stack.Services.FirstOrDefault(service => service.Annotations.Name == name);
+        if (spec is null || !project.Services.Selected.Contains(parts[0]))
+        {
+            throw new InvalidValueException("--scale", value, "must name a service that this command deploys");
+        }
+
+        if (spec.Replicated is null)
+        {
+            throw new InvalidValueException("--scale", value, "must name a replicated service");
+        }
+
+        spec.Replicated.Replicas = count;
+    }
+
+    /// <summary>
+    /// Applies <c>--no-deps</c>. Managers would hold the rollout for a dependency that this deployment does not start,
+    /// so those that are not met are dropped. The others stay, for the order of <c>down</c>.
+    /// </summary>
+    public static void DropUnmetDependencies(IReadOnlyList<ServiceSpec> specs, IReadOnlyList<ServiceState> deployed)
+    {
+        var included = specs.Select(spec => spec.Annotations.Name).ToHashSet(StringComparer.Ordinal);
+        foreach (var spec in specs)
+        {
+            var unmet = spec.DependsOn.Where(d => !included.Contains(d.Service) && !IsMet(d, deployed)).ToList();
+            foreach (var dependency in unmet)
+            {
+                spec.DependsOn.Remove(dependency);
+            }
+        }
+    }
+
+    private static bool IsMet(ServiceDependency dependency, IReadOnlyList<ServiceState> deployed)
+    {
+        var state = deployed.FirstOrDefault(candidate => candidate.Name == dependency.Service);
+        if (state is null || state.Service.DependencyWait is not null || state.Service.IsStopped())
+        {
+            return false;
+        }
+
+        var progress = Convergence.Of(state.Service, state.UpToDate);
+        return dependency.Condition switch
+        {
+            Condition.Completed => progress.HasCompleted,
+            Condition.Healthy => progress.HasConverged && (progress.IsJob || progress.Exited is null),
+            _ => progress.HasConverged,
+        };
+    }
+}

@@ -1,0 +1,76 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Stacks;
+
+/// <summary>Prints why services have failed, with the end of their logs.</summary>
+internal sealed class FailureReport(GlobalOptions globals, ParseResult result)
+{
+    private const int LogLines = 30;
+
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(5);
+
+    /// <param name="failures">May be empty.</param>
+    /// <param name="whole">What they are a part of, such as "3 services of stack shop".</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="CommandException">There is a failure.</exception>
+    public async Task ThrowIfAnyAsync(
+        IReadOnlyList<ServiceFailure> failures, string whole, CancellationToken cancellationToken)
+    {
+        foreach (var failure in failures)
+        {
+            await ReportAsync(failure, cancellationToken);
+        }
+
+        if (failures.Count > 0)
+        {
+            var names = string.Join(", ", failures.Select(failure => failure.Service));
+            throw new CommandException($"{failures.Count} of {whole} have failed: {names}");
+        }
+    }
+
+    private async Task ReportAsync(ServiceFailure failure, CancellationToken cancellationToken)
+    {
+        await globals.Error.WriteLineAsync($"{failure.Service} has failed: {failure.Reason}");
+        if (failure.Task is not { } task)
+        {
+            return;
+        }
+
+        await globals.Error.WriteLineAsync($"  task {task.Id}{(task.Slot > 0 ? $" (slot {task.Slot})" : "")}: {(task.Status.Err.Length > 0 ? task.Status.Err : Output.Text.Of(task.Status.State))}");
+        foreach (var line in await LastLinesAsync(task, cancellationToken))
+        {
+            await globals.Error.WriteLineAsync($"  | {line}");
+        }
+    }
+
+    // A task that never ran has no log, and its node may not respond.
+    private async Task<IReadOnlyList<string>> LastLinesAsync(SwarmTask task, CancellationToken cancellationToken)
+    {
+        var lines = new List<string>();
+        if (task.Status.State == TaskState.Rejected)
+        {
+            return lines;
+        }
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        stop.CancelAfter(LogTimeout);
+        try
+        {
+            // The last n lines are -n-1.
+            var request = new SubscribeLogsRequest { Selector = new LogSelector { TaskIds = { task.Id } }, Options = new LogSubscriptionOptions { Tail = -LogLines - 1 } };
+            using var call = globals.LogsClient(result).SubscribeLogs(request, cancellationToken: stop.Token);
+            while (await call.ResponseStream.MoveNext(stop.Token))
+            {
+                lines.AddRange(call.ResponseStream.Current.Messages.Select(m => m.Data.ToStringUtf8().TrimEnd('\n', '\r')));
+            }
+        }
+        catch (Exception e) when (e is Grpc.Core.RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            lines.Add("(logs are unavailable from the node)");
+        }
+
+        return lines;
+    }
+}

@@ -1,0 +1,47 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Progress;
+
+/// <summary>Notices when all that a service still waits for is a node.</summary>
+internal sealed class PlacementWatch(TimeProvider time)
+{
+    private readonly GracePeriod _grace = new(time, TimeSpan.FromSeconds(3));
+
+    /// <returns>Why its tasks cannot be placed; null if they can, or if others are still starting.</returns>
+    public string? Observe(ServiceState state, Convergence progress)
+    {
+        var obstacle = ObstacleOf(state, progress);
+        return _grace.IsOver(obstacle is not null) ? obstacle : null;
+    }
+
+    private static string? ObstacleOf(ServiceState state, Convergence progress)
+    {
+        // A task that is stopping may hold the port or the memory that its successor needs.
+        if (state.Service.DependencyWait is not null || state.IsStoppingTasks)
+        {
+            return null;
+        }
+
+        if (progress.Wanted is null)
+        {
+            return state.OnNodes.Any() ? null : "no node is suitable for it";
+        }
+
+        var waiting = progress.Tasks.Where(task => IsOnDownNode(state, task) || !StartWatch.HasStarted(task));
+        var obstacles = waiting.Select(task => ObstacleOf(state, task)).ToList();
+        return obstacles.Contains(null) ? null : obstacles.FirstOrDefault();
+    }
+
+    private static string? ObstacleOf(ServiceState state, SwarmTask task)
+    {
+        if (IsOnDownNode(state, task))
+        {
+            return "the node of its task is down";
+        }
+
+        return task.Status is { State: <= TaskState.Starting, Err.Length: > 0 } ? task.Status.Err : null;
+    }
+
+    private static bool IsOnDownNode(ServiceState state, SwarmTask task) =>
+        task.Status.State <= TaskState.Running && (task.Lost || state.DownNodes.Contains(task.NodeId));
+}
