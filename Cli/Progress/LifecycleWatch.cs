@@ -10,12 +10,16 @@ namespace SwarmOrleans.Cli.Progress;
 internal sealed class LifecycleWatch(TimeProvider time)
 {
     // With a backoff of 1, 2, 4, 8 and 16 seconds, a server has half a minute for what it needs to come up.
-    private const uint MaxFailures = 6;
+    private const uint MaxFailuresInARow = 6;
+
+    // A task that keeps failing may move to another node, where its count starts again.
+    private const long MaxFailuresOfSlot = 9;
 
     // Managers roll an update back in this time, and a backup tool may start the container again.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, ulong> _earlierFailures = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ulong> _failuresOfTask = new(StringComparer.Ordinal);
+    private readonly Dictionary<(ulong Slot, string Node), long> _failuresOfSlot = [];
     private readonly GracePeriod _unhealthy = new(time, Grace);
     private readonly GracePeriod _stopped = new(time, Grace);
 
@@ -36,19 +40,22 @@ internal sealed class LifecycleWatch(TimeProvider time)
         var tasks = progress.Tasks.Where(task => task.DesiredState <= TaskState.Running && !task.Lost).ToList();
         foreach (var task in tasks)
         {
-            _earlierFailures.TryAdd(task.Id, task.FailureCount());
+            var count = task.FailureCount();
+            var added = (long)count - (long)_failuresOfTask.GetValueOrDefault(task.Id, count);
+            _failuresOfSlot[SlotOf(task)] = _failuresOfSlot.GetValueOrDefault(SlotOf(task)) + added;
+            _failuresOfTask[task.Id] = count;
         }
 
         if (tasks.Find(IsInCrashLoop) is { } crashing)
         {
             var exit = crashing.Lifecycle()!.LastExit?.Describe();
-            return Failure(progress, crashing, $"its container has failed {crashing.FailureCount()} times: {exit}");
+            return Failure(progress, crashing, $"its container keeps failing: {exit}");
         }
 
         var unhealthy = tasks.Find(task => task.IsUnhealthy());
         if (_unhealthy.IsOver(unhealthy is not null))
         {
-            return Failure(progress, unhealthy!, $"its container is unhealthy: {unhealthy!.Status.Err}");
+            return Failure(progress, unhealthy!, "its container is unhealthy: it fails its health check");
         }
 
         var stopped = tasks.Find(task => task.IsStopped());
@@ -60,6 +67,8 @@ internal sealed class LifecycleWatch(TimeProvider time)
 
         return null;
     }
+
+    private static (ulong Slot, string Node) SlotOf(SwarmTask task) => (task.Slot, task.Slot == 0 ? task.NodeId : "");
 
     private static string StartHint(Service service) =>
         $"start it with \"swarmctl service start {service.Spec.Annotations?.Name}\"";
@@ -74,7 +83,7 @@ internal sealed class LifecycleWatch(TimeProvider time)
             return false;
         }
 
-        var seen = task.FailureCount() - _earlierFailures[task.Id];
-        return seen >= MaxFailures || task.Lifecycle()!.ConsecutiveFailures >= MaxFailures;
+        return task.Lifecycle()!.ConsecutiveFailures >= MaxFailuresInARow
+            || _failuresOfSlot[SlotOf(task)] >= MaxFailuresOfSlot;
     }
 }

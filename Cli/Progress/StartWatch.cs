@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Cli.Progress;
@@ -8,6 +9,7 @@ internal sealed class StartWatch(TimeProvider time)
 {
     // Without a lifecycle, a task is STARTING from just before its container starts until it is healthy.
     private readonly GracePeriod _assumedStart = new(time, TimeSpan.FromSeconds(5));
+    private readonly LifecycleWatch _lifecycles = new(time);
 
     /// <summary>The deployment left the service as it was, so an earlier rollback does not count.</summary>
     public bool IsUnchanged { get; init; }
@@ -44,10 +46,10 @@ internal sealed class StartWatch(TimeProvider time)
             return new ConvergenceStatus(progress, $"the update is paused: {update.Message}", Outcome.Failed);
         }
 
-        return new ConvergenceStatus(progress, "", Outcome.None);
+        return _lifecycles.Observe(service, progress) ?? new ConvergenceStatus(progress, "", Outcome.None);
     }
 
-    /// <summary>Its container has run, even if it has exited since.</summary>
+    /// <summary>Its container has run, even if it has exited by itself since.</summary>
     public static bool HasStarted(SwarmTask task)
     {
         if (task.Lost)
@@ -60,14 +62,17 @@ internal sealed class StartWatch(TimeProvider time)
             TaskState.Complete => true,
             TaskState.Failed => task.Lifecycle() is not null || HasExited(task),
             _ when task.DesiredState > TaskState.Running => false,
-            TaskState.Running => true,
-            _ => task.Lifecycle() is not null,
+            _ when task.LivePhase() == Phase.Restarting => task.Lifecycle()!.RestartAt is not null,
+            _ => task.HasLiveContainer(),
         };
     }
 
     // An engine also reports an exit code for a container that it could not start.
     private static bool HasExited(SwarmTask task) =>
         task.Status.Err.Contains("non-zero exit", StringComparison.Ordinal);
+
+    private static bool IsStarting(SwarmTask task) =>
+        task is { Status: { State: TaskState.Starting, Err: "" }, DesiredState: <= TaskState.Running };
 
     // A canary runs beside the old tasks.
     private static bool HasOldContainer(ServiceState state)
@@ -86,7 +91,7 @@ internal sealed class StartWatch(TimeProvider time)
         }
 
         var started = (ulong)tasks.Count(HasStarted);
-        var starting = (ulong)tasks.Count(task => !HasStarted(task) && task.Status.State == TaskState.Starting);
+        var starting = (ulong)tasks.Count(task => task.Lifecycle() is null && IsStarting(task));
         return started >= progress.Wanted || _assumedStart.IsOver(started + starting >= progress.Wanted);
     }
 }

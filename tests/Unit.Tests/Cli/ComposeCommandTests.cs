@@ -16,7 +16,7 @@ public sealed class ComposeCommandTests : ComposeTest
 
         Assert.Equal(("x:2", "shop", VolumeAffinity.Require), (TaskOf("web").Container.Image, TaskOf("web").Container.User, TaskOf("web").Placement.VolumeAffinity));
         Assert.Equal("Nothing has changed.", await DoAsync([.. Up, "--dry-run"]));
-        Assert.Equal("Nothing has changed.", await StoreAsync(await DoAsync([.. Compose, "config"]), "compose", "up", "-f", "-", "-d"));
+        Assert.Equal("Nothing has changed.", await StoreAsync(await DoAsync([.. Compose, "config"]), "compose", "up", "-f", "-", "--no-wait"));
         Says("image x:2 is not pinned", LastError);
     }
 
@@ -86,9 +86,9 @@ public sealed class ComposeCommandTests : ComposeTest
     [Theory]
     [InlineData(TaskState.Failed, 1ul)]
     [InlineData(TaskState.Complete, 0ul)]
-    public async Task Up_RunsAnExitedServiceAgain_OnlyIfItFailed(TaskState state, ulong runs)
+    public async Task Up_RunsAnExitedMigrationAgain_OnlyIfItFailed(TaskState state, ulong runs)
     {
-        Services("job: {image: x}");
+        Services("job: {image: x}, app: {image: x, depends_on: {job: {condition: service_completed_successfully}}}");
         await DoAsync(Up);
         await EndAsync("job", state);
 

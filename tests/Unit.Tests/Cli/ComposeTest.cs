@@ -11,7 +11,7 @@ public abstract class ComposeTest : CommandLineTest, IAsyncLifetime
 
     private protected string[] Compose => ["compose", "--project-directory", Files.Root];
 
-    private protected string[] Up => [.. Compose, "up", "-d", "--resolve-image", "never"];
+    private protected string[] Up => [.. Compose, "up", "--no-wait", "--no-push-local", "--resolve-image", "never"];
 
     public async ValueTask InitializeAsync() => await World.Store.CommitAsync(
         new StoreTransaction().Create(new Node

@@ -33,6 +33,11 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
         Action action, IReadOnlyList<ServiceState> selected, WaitGoal goal, CancellationToken cancellationToken)
     {
         await _commander.RequireSupportAsync(cancellationToken);
+        if (action == Action.Start)
+        {
+            RequireAwaitedDependencies(selected);
+        }
+
         var held = selected.Where(state => action == Action.Restart && state.Service.DependencyWait is not null).ToList();
         var services = selected.Except(held).Select(state => state.Service).ToList();
         var start = new OrderedStart(globals, result, _commander, services)
@@ -52,6 +57,18 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
             held.Select(s => $"{s.Name} restarts with its previous spec, if any: {s.Service.DependencyWait.Message}"));
         var whole = $"{selected.Count} services";
         await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
+    }
+
+    // The wait could not tell whether a service outside the selection will ever release the rollout.
+    private static void RequireAwaitedDependencies(IReadOnlyList<ServiceState> selected)
+    {
+        foreach (var state in selected)
+        {
+            if (state.Service.DependencyWait is { } wait && selected.All(other => other.Name != wait.Service))
+            {
+                throw new CommandException($"cannot start {state.Name} by itself: {wait.Message}");
+            }
+        }
     }
 
     private static bool TakesCommand(Action action, ServiceState state)

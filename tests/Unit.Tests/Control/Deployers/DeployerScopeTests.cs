@@ -31,7 +31,7 @@ public sealed class DeployerScopeTests : IAsyncLifetime
             volumes: { data: {} }
             secrets: { key: { file: ./cert.pem } }
             """, Stop);
-        var up = $"compose -f {file} -p shop up --detach";
+        var up = $"compose -f {file} -p shop up --no-wait";
         Assert.Matches("Would create service shop_web", await RunAsync(_world.Grpc, $"{up} --dry-run", succeeds: false));
         Assert.Empty(_world.View.Cluster!.StackGrants);
 
@@ -43,7 +43,7 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         Assert.Equal(("shop", "shop", "shop"), (deployed.FindByName<Service>("shop_web")!.Owner, deployed.FindByName<Secret>("shop_key")!.Owner, deployed.FindByName<Network>("shop_default")!.Owner));
         Assert.Matches("shop +shop_data", await RunAsync(_world.Grpc, "grant ls"));
         Assert.Matches("shop_web", (await SendAsync(_world.Browser, "GET", "/")).Text);
-        Assert.Matches("stack bank is outside", await RunAsync(_world.Grpc, $"compose -f {file} -p bank up --detach", succeeds: false));
+        Assert.Matches("stack bank is outside", await RunAsync(_world.Grpc, $"compose -f {file} -p bank up --no-wait", succeeds: false));
         await RunAsync(_world.Grpc, "stack rm shop --detach");
         Assert.Null(_world.View.FindByName<Secret>("shop_key"));
     }

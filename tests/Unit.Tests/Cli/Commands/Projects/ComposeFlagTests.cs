@@ -1,0 +1,127 @@
+using SwarmOrleans.Cli.Commands.Projects;
+using SwarmOrleans.Cli.Images;
+using SwarmOrleans.Contracts;
+using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
+
+namespace SwarmOrleans.Tests.Unit.CommandLine;
+
+public sealed class ComposeFlagTests : ComposeTest
+{
+    private static readonly string OldDigest = $"sha256:{new string('a', 64)}";
+    private static readonly string NewDigest = $"sha256:{new string('b', 64)}";
+
+    public ComposeFlagTests() => Services("db: {image: x, volumes: [/data]}, web: {image: x, depends_on: [db]}");
+
+    [Fact]
+    public async Task UnknownFlag_IsNeverTakenForAService()
+    {
+        string[] commands = ["up", "down", "stop", "start", "restart", "rm", "ps", "logs", "pull", "build", "config"];
+        foreach (var command in commands.Concat(["exec", "run", "cp"]))
+        {
+            await FailsAsync("unknown flag \"-X\"", [.. Compose, command, "-X", "web"]);
+            await FailsAsync("unknown flag \"--nope\"", [.. Compose, command, "--nope", "web"]);
+        }
+
+        await FailsAsync("unknown flag \"-X\"", [.. Compose, "up", "-dX"]);
+        await FailsAsync("unknown flag \"-X\"", [.. Compose, "stop", "web", "-X"]);
+    }
+
+    [Theory]
+    [InlineData("up --scale web", "must be SERVICE=NUMBER")]
+    [InlineData("up --scale nope=2", "must name a service that this command deploys")]
+    [InlineData("up --no-wait --wait", "--no-wait cannot be combined")]
+    [InlineData("up --build --no-build", "--build cannot be combined")]
+    [InlineData("up --pull always --resolve-image never", "--pull cannot be combined")]
+    [InlineData("stop -t 5s", "must be a number of seconds")]
+    [InlineData("stop nope", "project shop has no service nope")]
+    [InlineData("start", "project shop is not deployed")]
+    [InlineData("run --deployed --build web", "do not apply to a run of the deployed service")]
+    public async Task BadInput_IsRefused_BeforeAnyChange(string line, string message)
+    {
+        Says(message, await RunAsync("", Cli.SwarmctlCommand.Failure, [.. Compose, .. line.Split(' ')]));
+
+        Assert.Null(Stored("web"));
+    }
+
+    [Fact]
+    public async Task NoDeps_DeploysOnlyTheNamedService_AtItsScale()
+    {
+        await DoAsync([.. Up, "--no-deps", "--scale", "web=3", "web"]);
+
+        Assert.Null(Stored("db"));
+        Assert.Null(Stored("web").DependencyWait);
+        Assert.Equal(3ul, Stored("web").Spec.Replicated.Replicas);
+    }
+
+    [Fact]
+    public async Task AnonymousVolumes_AreRenewedForTheNamedServices_AndDisposableTasksHaveNone()
+    {
+        await DoAsync(Up);
+        var first = TaskOf("db").Container.Mounts[0].Source;
+
+        await DoAsync([.. Up, "-V", "web"]);
+        Assert.Equal(first, TaskOf("db").Container.Mounts[0].Source);
+        await DoAsync([.. Up, "-V", "-t", "3"]);
+        Assert.NotEqual(first, TaskOf("db").Container.Mounts[0].Source);
+        Assert.Equal(3, Stored("db").StopTimeout.Seconds);
+
+        await DoAsync([.. Up, "--disposable-tasks"]);
+        Assert.Null(TaskOf("db").Project);
+        Assert.Equal("", TaskOf("db").Container.Mounts[0].Source);
+    }
+
+    [Fact]
+    public async Task RegistryThatDoesNotAnswer_FailsAPull()
+    {
+        await FailsAsync("shop_db: cannot pull x:latest: image resolution is unavailable", [.. Compose, "pull"]);
+        await DoAsync([.. Compose, "pull", "--ignore-pull-failures"]);
+
+        Says("cannot pull x", await RunAsync("", 255, [.. Compose, "up", "--no-wait", "--pull", "always"]));
+        Assert.Null(Stored("db"));
+    }
+
+    [Fact]
+    public async Task PullNever_AppliesToNewImages_AndReplacesNoTask()
+    {
+        await DoAsync([.. Up, "db"]);
+
+        await DoAsync([.. Compose, "up", "--no-wait", "--no-push-local", "--pull", "never"]);
+
+        Assert.Equal(PullPolicy.Default, TaskOf("db").Container.PullPolicy);
+        Assert.Equal(PullPolicy.Never, TaskOf("web").Container.PullPolicy);
+    }
+
+    [Theory]
+    [InlineData(PullPolicy.Default, false, "x:1 is up to date")]
+    [InlineData(PullPolicy.Default, true, "at the next \"up\"")]
+    [InlineData(PullPolicy.Missing, true, "at the next \"up --pull always\"")]
+    public void Pull_NamesTheCommandThatUpdatesAnImage(PullPolicy policy, bool hasMoved, string text)
+    {
+        var wanted = new ContainerSpec { Image = "x:1", PullPolicy = policy };
+
+        Says(text, ComposePullCommand.Describe(wanted, $"x:1@{(hasMoved ? NewDigest : OldDigest)}", $"x:1@{OldDigest}"));
+    }
+
+    [Theory]
+    [InlineData("redis:7", "redis", true)]
+    [InlineData("docker.io/library/redis:7", "redis", true)]
+    [InlineData("mine:7", "redis", false)]
+    [InlineData("registry.example/redis", "redis", false)]
+    public void LocalImage_WasPulled_OnlyIfItHasADigestInItsOwnRepository(string image, string repository, bool wasPulled)
+    {
+        var local = new LocalImage("id", [$"{repository}@{OldDigest}"]);
+
+        Assert.Equal(wasPulled, local.HasDigestIn(ImageReference.TryParse(image)!));
+    }
+
+    [Theory]
+    [InlineData("shop", "handmade", "shop/local/handmade:latest")]
+    [InlineData("my_shop", "registry.example/team/app:2", "my_shop/local/team/app:2")]
+    [InlineData("shop_", "app", "shop/local/app:latest")]
+    public void LocalImage_IsStoredUnderTheProjectsName(string project, string image, string name) =>
+        Assert.Equal(SwarmImage.Prefix + name, LocalOnlyImages.TargetOf(project, image).ToString());
+
+    [Fact]
+    public async Task Version_NeedsNoProject() =>
+        Assert.Equal(BuildVersion.Text, await DoAsync("compose", "version", "--short"));
+}
