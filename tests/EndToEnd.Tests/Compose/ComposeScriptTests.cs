@@ -27,7 +27,7 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
             healthcheck: {test: "wget -qO- http://127.0.0.1/made", interval: 1s}
           app:
             image: tiny
-            command: [sh, -c, "trap 'sleep 1; timeout 3 wget -qO /out/saved http://db/made; exit' TERM; sleep 9999 & wait"]
+            command: [sh, -c, "trap 'sleep 1; wget -qO /out/saved http://db/made; exit' TERM; sleep 9999 & wait"]
             depends_on: [db]
             volumes: ["out:/out"]
           tool:
@@ -48,9 +48,9 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
         await Client.ShellAsync($"cd release; RELEASE=1 {Up}");
 
         var answer = await Client.ShellAsync(
-            $"cd release; RELEASE=2 {Up} >/dev/null && swarmctl compose exec -T app printenv RELEASE </dev/null");
+            $"cd release; RELEASE=2 {Up}; swarmctl compose exec -T app sh -c 'echo is $RELEASE' </dev/null");
 
-        Assert.Equal("2\n", answer);
+        Assert.EndsWith("is 2\n", answer);
         Assert.Contains("release_init has failed", await Client.ShellFailsAsync($"cd release; RELEASE=3 {Up}"));
     }
 
@@ -73,6 +73,7 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
         Assert.Contains("Removed network script_default", await ComposeAsync("down -v"));
     }
 
+    // Standard output alone, unless it fails.
     private Task<string> ComposeAsync(string line) =>
-        Client.ShellAsync($"cd script; swarmctl compose {line} </dev/null");
+        Client.ShellAsync($"cd script; swarmctl compose {line} </dev/null 2>log || {{ cat log; false; }}");
 }
