@@ -16,12 +16,14 @@ internal sealed class MountingContainer(IRestartableContainer inner, Func<Cancel
     public Task<ContainerObservation> ObserveAsync(CancellationToken cancellationToken) =>
         inner.ObserveAsync(cancellationToken);
 
-    public IDisposable Watch(string containerId, AsyncSignal changed, TimeProvider time) =>
-        inner.Watch(containerId, changed, time);
+    public IDisposable Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time) =>
+        inner.Watch(containerId, changed, exited, time);
 
     public Task AttachAsync(CancellationToken cancellationToken) => inner.AttachAsync(cancellationToken);
 
     public void Withdraw() => inner.Withdraw();
+
+    public void Readmit() => inner.Readmit();
 
     public Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
         inner.StopAsync(timeout, cancellationToken);

@@ -30,8 +30,9 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     private Task _request = Task.CompletedTask;
     private bool _isPulled;
     private TimeSpan? _stopTimeout;
+    private List<string> _warnings = [];
 
-    public IReadOnlyList<string> Warnings => _names.Warning is { } warning ? [warning] : [];
+    public IReadOnlyList<string> Warnings => _names.Warning is { } warning ? [.. _warnings, warning] : _warnings;
 
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken)
     {
@@ -62,6 +63,8 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         _isPulled = true;
         await ImageVolumeCheck.RequireAsync(engine.Client, task, cancellationToken);
         await engine.Seeder.SeedAsync(_spec, files, cancellationToken);
+        _warnings = await Errors.TranslateAsync(
+            () => InheritedVolumes.TakeAsync(engine.Client, task, cancellationToken));
         await CreateVolumesAsync(cancellationToken);
         var traits = await engine.TraitsAsync(cancellationToken);
         await files.WriteAsync(traits.Users, cancellationToken);

@@ -12,16 +12,22 @@ internal sealed class EngineEventSignal : IProgress<Message>, IDisposable
     private readonly AsyncSignal _signal;
     private readonly CancellationTokenSource _life = new();
     private readonly TimeProvider _time;
+    private readonly Action<Message>? _observer;
 
     public EngineEventSignal(DockerClient client, TimeProvider time, params (string Name, string Value)[] filters)
-        : this(client, time, new AsyncSignal(), filters)
+        : this(client, time, new AsyncSignal(), filters, observer: null)
     {
     }
 
     /// <summary>Sets the given signal. Filters with the same name are alternatives.</summary>
     public EngineEventSignal(
-        DockerClient client, TimeProvider time, AsyncSignal signal, (string Name, string Value)[] filters)
+        DockerClient client,
+        TimeProvider time,
+        AsyncSignal signal,
+        (string Name, string Value)[] filters,
+        Action<Message>? observer)
     {
+        _observer = observer;
         _time = time;
         _signal = signal;
         var grouped = filters.GroupBy(filter => filter.Name, filter => filter.Value)
@@ -32,7 +38,11 @@ internal sealed class EngineEventSignal : IProgress<Message>, IDisposable
     /// <summary>Returns after an event, or after the polling interval.</summary>
     public Task WaitAsync(TimeSpan interval, CancellationToken cancellationToken) => _signal.WaitAsync(interval, _time, cancellationToken);
 
-    public void Report(Message value) => _signal.Set();
+    public void Report(Message value)
+    {
+        _observer?.Invoke(value);
+        _signal.Set();
+    }
 
     public void Dispose() => _life.Cancel();
 

@@ -20,6 +20,11 @@ internal static class ImageVolumeCheck
         var name = SwarmImage.EngineNameOf(spec.Image);
         var image = await Errors.TranslateAsync(() => client.Images.InspectImageAsync(name, cancellationToken));
         var targets = AnonymousVolumes.Unmounted(spec, image.Config?.Volumes?.Keys ?? []);
+        if (targets.Count > AnonymousVolumes.MaxPerImage)
+        {
+            throw new TaskException($"its image declares more than {AnonymousVolumes.MaxPerImage} volumes");
+        }
+
         if (!targets.SequenceEqual(AnonymousVolumes.ImageTargetsOf(spec)))
         {
             throw new ImageVolumesException(new ImageVolumes { Targets = { targets } });

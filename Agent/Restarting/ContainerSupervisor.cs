@@ -38,6 +38,7 @@ internal sealed class ContainerSupervisor(
     private PortStatus? _ports;
     private DateTimeOffset? _attachedStart;
     private bool _hasRun;
+    private volatile bool _hasExited;
 
     /// <summary>A tool has stopped the container, and may start it again.</summary>
     public bool IsHeldByClient => _lifecycle is { Phase: Phase.Stopped, LastExit.Cause: Cause.EngineClient };
@@ -62,12 +63,20 @@ internal sealed class ContainerSupervisor(
             await controller.ShutdownAsync(cancellationToken);
             throw;
         }
+        catch (TaskException) when (_hasExited && _lifecycle.Phase is not (Phase.Restarting or Phase.Stopped))
+        {
+            // The exit is noted when the engine answers again. Until then the container must not count as running.
+            _lifecycle = new ContainerLifecycle(_lifecycle) { Phase = Phase.Stopped };
+            var status = new ContainerStatus(task.Status.Container ?? new()) { Pid = 0, Lifecycle = _lifecycle };
+            task.Report(status, _ports, _decision);
+            throw;
+        }
     }
 
     private async Task SuperviseAsync(bool untilHealthy, CancellationToken cancellationToken)
     {
         var observed = await container.ObserveAsync(cancellationToken);
-        using var watch = container.Watch(observed.Id, _changed, time);
+        using var watch = container.Watch(observed.Id, _changed, OnExit, time);
         while (true)
         {
             var pause = await StepAsync(observed, cancellationToken);
@@ -84,6 +93,12 @@ internal sealed class ContainerSupervisor(
             cancellationToken.ThrowIfCancellationRequested();
             observed = await container.ObserveAsync(cancellationToken);
         }
+    }
+
+    private void OnExit()
+    {
+        _hasExited = true;
+        container.Withdraw();
     }
 
     // Returns how long to wait for a change.
@@ -173,6 +188,9 @@ internal sealed class ContainerSupervisor(
             return TimeSpan.Zero;
         }
 
+        // The news of an exit can arrive after the next start.
+        container.Readmit();
+        _hasExited = false;
         var isYoung = (now - observed.StartedAt).Duration() < SteadyPoll;
         return isYoung || _lifecycle.Phase == Phase.Starting ? StartingPoll : SteadyPoll;
     }

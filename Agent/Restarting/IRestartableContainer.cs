@@ -8,8 +8,12 @@ public interface IRestartableContainer
     /// <summary>Its present state. It fails for good if the container is gone.</summary>
     Task<ContainerObservation> ObserveAsync(CancellationToken cancellationToken);
 
-    /// <summary>Sets the signal when the state may have changed, until disposed. Changes can be missed.</summary>
-    IDisposable Watch(string containerId, AsyncSignal changed, TimeProvider time);
+    /// <summary>Until disposed, sets the signal when the state may have changed. Changes can be missed.</summary>
+    /// <param name="containerId">The container.</param>
+    /// <param name="changed">The signal.</param>
+    /// <param name="exited">Called first at an exit, also while the engine shuts down and answers nothing.</param>
+    /// <param name="time">Clock.</param>
+    IDisposable Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time);
 
     /// <summary>Starts a container that is created or has exited.</summary>
     Task StartAsync(CancellationToken cancellationToken);
@@ -19,6 +23,9 @@ public interface IRestartableContainer
 
     /// <summary>Takes a container that is down out of the load balancers, without waiting for a manager.</summary>
     void Withdraw();
+
+    /// <summary>Undoes that, if it was done.</summary>
+    void Readmit();
 
     /// <summary>Stops the container and keeps it. Without a timeout, the task's grace period applies.</summary>
     Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken);

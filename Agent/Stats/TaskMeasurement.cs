@@ -9,9 +9,28 @@ namespace SwarmOrleans.Agent.Stats;
 /// <param name="OomKills">Since it started.</param>
 internal sealed record TaskMeasurement(SwarmTask Task, TaskCounters? Counters, long OomKills)
 {
+    /// <summary>How often its container was started, if it restarts in place. Each start has new counters.</summary>
+    private ulong Starts { get; init; }
+
+    /// <summary>The kills before its last start.</summary>
+    private long EarlierKills { get; init; }
+
     // A container's cgroup is gone when it exits, so the kill that ends it shows only in its status.
-    public static TaskMeasurement Of(SwarmTask task, SwarmTaskStatus status, TaskCounters? counters, TaskMeasurement? previous) => new(
-        task, counters, Math.Max(previous?.OomKills ?? 0, counters?.OomKills ?? (status.Err.EndsWith(DockerController.OutOfMemory, StringComparison.Ordinal) ? 1 : 0)));
+    public static TaskMeasurement Of(
+        SwarmTask task, SwarmTaskStatus status, TaskCounters? counters, TaskMeasurement? previous)
+    {
+        var lifecycle = status.Container?.Lifecycle;
+        var earlier = previous?.EarlierKills ?? 0;
+        if (previous is { Starts: > 0 } && previous.Starts != lifecycle?.Starts)
+        {
+            var wasKilled = lifecycle?.LastExit?.Cause == ContainerExit.Types.Cause.OutOfMemory;
+            earlier = Math.Max(previous.OomKills, earlier + (wasKilled ? 1 : 0));
+        }
+
+        var isKilled = status.Err.EndsWith(DockerController.OutOfMemory, StringComparison.Ordinal);
+        var kills = Math.Max(previous?.OomKills ?? 0, earlier + (counters?.OomKills ?? (isKilled ? 1 : 0)));
+        return new TaskMeasurement(task, counters, kills) { Starts = lifecycle?.Starts ?? 0, EarlierKills = earlier };
+    }
 
     /// <summary>Rates need two readings, so a task has no usage in its first round.</summary>
     public TaskUsage Since(TaskMeasurement? previous, TimeProvider time)

@@ -17,10 +17,16 @@ internal sealed partial class DockerController : IRestartableContainer
         return ContainerObservations.Of(await RequireAsync(cancellationToken));
     }
 
-    IDisposable IRestartableContainer.Watch(string containerId, AsyncSignal changed, TimeProvider time)
+    IDisposable IRestartableContainer.Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time)
     {
         (string, string)[] filters = [("container", containerId), .. StateEvents.Select(name => ("event", name))];
-        return new EngineEventSignal(engine.Client, time, changed, filters);
+        return new EngineEventSignal(engine.Client, time, changed, filters, message =>
+        {
+            if (message.Action == "die")
+            {
+                exited();
+            }
+        });
     }
 
     async Task IRestartableContainer.StartAsync(CancellationToken cancellationToken)
@@ -43,10 +49,11 @@ internal sealed partial class DockerController : IRestartableContainer
 
         await overlay.AttachAsync(() => RequireAsync(cancellationToken), cancellationToken);
         overlay.SetRunning((await RequireAsync(cancellationToken)).State?.Pid ?? 0);
-        overlay.Readmit();
     }
 
     void IRestartableContainer.Withdraw() => overlay?.Withdraw();
+
+    void IRestartableContainer.Readmit() => overlay?.Readmit();
 
     async Task IRestartableContainer.StopAsync(TimeSpan? timeout, CancellationToken cancellationToken)
     {

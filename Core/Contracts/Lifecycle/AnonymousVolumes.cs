@@ -18,6 +18,9 @@ public static class AnonymousVolumes
     /// <summary>The image declares the volume.</summary>
     public const string FromImage = "image";
 
+    /// <summary>The most volumes that an image of a project may declare.</summary>
+    public const int MaxPerImage = 100;
+
     private const string StackLabel = "com.docker.stack.namespace";
     private const int MaxPathLength = 32;
     private const int HashLength = 6;
@@ -35,8 +38,13 @@ public static class AnonymousVolumes
     /// <summary>Those of an image's VOLUME paths that no mount of the spec replaces, normalized and sorted.</summary>
     public static List<string> Unmounted(ContainerSpec container, IEnumerable<string> declared)
     {
-        var mounted = container.Mounts.Where(mount => !IsFromImage(mount)).Select(mount => Normalize(mount.Target));
-        return [.. declared.Select(Normalize).Except(mounted).Order(StringComparer.Ordinal)];
+        var mounted = container.Mounts.Where(mount => !IsFromImage(mount)).Select(mount => mount.Target);
+        var shipped = container.Secrets.Select(ShippedArchive.Of).Where(archive => archive is { IsSeed: false });
+        var taken = mounted.Concat(shipped.Select(archive => archive!.Destination))
+            .Concat(container.Secrets.Select(secret => secret.File?.Name).Where(name => name is ['/', ..]))
+            .Concat(container.Configs.Select(config => config.File?.Name))
+            .OfType<string>();
+        return [.. declared.Select(Normalize).Except(taken.Select(Normalize)).Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Makes a spec of a project, which is not frozen, mount exactly these volumes of its image.</summary>

@@ -97,7 +97,7 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
 
         if (task.LivePhase() is not null)
         {
-            return dependency.Condition == Condition.Started ? task.HasLiveContainer() : task.IsServing();
+            return dependency.Condition == Condition.Started ? !task.IsStopped() : task.IsServing();
         }
 
         if (dependency.Condition != Condition.Started || task.Observed() != TaskState.Starting)

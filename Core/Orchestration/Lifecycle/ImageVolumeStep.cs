@@ -8,8 +8,6 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class ImageVolumeStep
 {
-    private const int MaxVolumes = 100;
-
     /// <summary>Changes the specs with that image. They keep their versions, since no task becomes outdated.</summary>
     public static void Learn(Workspace work)
     {
@@ -62,7 +60,8 @@ internal static class ImageVolumeStep
     }
 
     private static bool IsWaiting(SwarmTask task) =>
-        task is { Status.Container.ImageVolumes.Targets.Count: <= MaxVolumes, Spec.Project: not null }
+        task is { Status.Container.ImageVolumes.Targets.Count: <= AnonymousVolumes.MaxPerImage }
+        && task.Spec.Project is not null
         && task.IsWanted()
         && task.Observed() == TaskState.Preparing;
 

@@ -143,6 +143,7 @@ internal sealed class Workspace
     public SwarmTask Create(SlotKey key, TaskState desired)
     {
         var task = TaskFactory.Create(ServiceFor(key.Slot), Cluster, key, desired, _input.Ids.NewId(), Timestamp);
+        task.PreferredNodeId = VolumeInheritance.NodeFor(task, InSlot(key));
         _created.Add(task.Id, task);
         _tasks = null;
         Enlist(task);

@@ -76,6 +76,10 @@ internal static class ExportChecks
         AddFor(report.Blockers, agents.Where(n => view.LocalVolumes.ClaimsOn(n.Id).Any(c => view.FindByName<Service>(c.Service) is not null)), names => $"services have local volumes on the swarmd nodes {names}, which Docker would not find");
         AddFor(report.Blockers, services.Where(s => SwarmImage.IsNamedBy(s.Spec.Task.Container?.Image)), names => $"Docker cannot pull the images of {names} from the image store; use a registry");
         AddFor(report.Blockers, services.Where(s => s.Spec.Task.Container?.SecretEnv.Count > 0), names => $"Docker would start {names} without the secrets in their environment; use secret files");
+        AddFor(
+            report.Blockers,
+            services.Where(s => s.IsStopped()),
+            names => $"Docker would start the stopped services {names}; start or remove them");
         AddFor(report.Blockers, view.All<Volume>(), names => $"cluster volumes cannot be handed back: {names}");
         AddFor(report.Blockers, services.Where(s => s.Spec.Schedule is not null), names => $"Docker would run the scheduled jobs {names} once, at the wrong time; remove them");
         AddFor(

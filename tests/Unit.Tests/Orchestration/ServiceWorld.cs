@@ -155,6 +155,13 @@ internal sealed class ServiceWorld
         _tasks[task.Id] = changed;
     }
 
+    /// <summary>Its agent reports on its container.</summary>
+    public void SetContainer(SwarmTask task, TaskState state, ContainerStatus container)
+    {
+        SetState(task, state);
+        _tasks[task.Id].Status.Container = container;
+    }
+
     /// <summary>An enforcer finds that the task's node may not run it any more.</summary>
     public void Evict(SwarmTask task) => _tasks[task.Id] = _tasks[task.Id].EndedAs(TaskState.Rejected, Now);
 

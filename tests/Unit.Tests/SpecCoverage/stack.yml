@@ -40,6 +40,8 @@ services:
       endpoint_mode: dnsrr
       labels:
         - swarmorleans.secret-env=KEY=key
+        - swarmorleans.restart-in-place=true
+        - swarmorleans.keep-unhealthy=true
         - swarmorleans.rebalance-max-moving=2
         - swarmorleans.rebalance-cool-down=1s
         - swarmorleans.update-progress-deadline=1m

@@ -100,7 +100,7 @@ internal static class ProjectWarnings
         }
 
         return $"service {change.Name} keeps its anonymous volumes from now on; "
-            + "if it has any, in its file or as a VOLUME of its image, they start empty this one time";
+            + "if it has any, their data reaches the new task this time only if that runs on the same node";
     }
 
     private static string? NodesWithoutLifecycle(StoreView view, List<StackChange> changes)

@@ -18,6 +18,9 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
 
     public string MemberNodeId { get; set; } = "";
 
+    /// <summary>What every volume looks like.</summary>
+    public ObservedCopy Copy { get; set; } = new();
+
     public List<string> Stops { get; } = [];
 
     public Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
@@ -33,7 +36,7 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
     }
 
     public Task<ObservedCopy> ObserveAsync(string volume, CancellationToken cancellationToken) =>
-        Task.FromResult(new ObservedCopy { Volume = volume });
+        Task.FromResult(new ObservedCopy(Copy) { Volume = volume });
 
     public Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken) =>
         throw new TaskException("the disk is full");

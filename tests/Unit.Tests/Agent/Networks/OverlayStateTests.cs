@@ -47,6 +47,41 @@ public sealed class OverlayStateTests
     }
 
     [Fact]
+    public void RestartedContainer_IsABackendAgain_OnItsNodesWordOrTheManagers()
+    {
+        using var thread = new VirtualThread();
+        var links = new PeerLinks(thread.Time);
+        using var here = new BackendRemoval(links.Join(1), thread.Time, _state.Withdraw) { Readmit = _state.Readmit };
+        using var there = new BackendRemoval(links.Join(2), thread.Time, (_, _) => { });
+        _state.Apply(Listing(task => task.Starts = 1));
+        _state.Withdraw("t2", Mesh.Hop(2));
+        _state.Apply(Listing(task => task.Starts = 1));
+        _state.Readmit("t2", Mesh.Hop(3));
+        AssertBackends(_state, "10.1.0.5");
+
+        var announced = there.AnnounceRestartAsync("t2", [1], TestContext.Current.CancellationToken);
+        thread.Advance(2 * links.Latency);
+        thread.Finish(announced);
+        AssertBackends(_state, "10.1.0.5", "10.1.0.6");
+
+        _state.Withdraw("t2", Mesh.Hop(2));
+        _state.Apply(Listing(task => task.Starts = 2));
+        AssertBackends(_state, "10.1.0.5", "10.1.0.6");
+    }
+
+    [Theory]
+    [InlineData(true, "10.1.0.5")]
+    [InlineData(false, "10.1.0.6")]
+    public void UnhealthyTaskOfAProject_IsABackend_OnlyWhileNoneIsHealthy(bool isOtherHealthy, string expected)
+    {
+        var unhealthy = TaskItem("t2", "n2", "10.1.0.6", isOpen: false);
+        unhealthy.Task.IsFallback = true;
+        var other = TaskItem("t1", "n1", "10.1.0.5", isOpen: isOtherHealthy);
+        _state.Apply(State(WebService(isPublished: false), other, unhealthy).ToMessage());
+        AssertBackends(_state, expected);
+    }
+
+    [Fact]
     public void Snapshot_RestoresBackendsAndRecords()
     {
         _state.Withdraw("t2", Mesh.Hop(2));
@@ -58,6 +93,13 @@ public sealed class OverlayStateTests
     {
         var probe = Assert.Single(_state.Read((state, tasks) => TaskProbe.Choose(state, tasks, new Dictionary<string, long> { ["t1"] = 42 }, seed: 7)));
         Assert.Equal((42, "shop", "tasks.web", "10.1.0.6"), (probe.ProcessId, probe.Network, probe.Name, Assert.Single(probe.Peers)));
+    }
+
+    private static AssignmentsMessage Listing(Action<NetworkTask> change)
+    {
+        var message = Managers.Clone();
+        change(message.Changes.Select(c => c.Assignment.NetworkItem.Task).Single(task => task?.Id == "t2"));
+        return message;
     }
 
     private static OverlayState Start(AssignmentsMessage message)

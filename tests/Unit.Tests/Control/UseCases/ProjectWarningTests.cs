@@ -73,7 +73,7 @@ public sealed class ProjectWarningTests : IDisposable
         Assert.Collection(
             await DeployAsync(Request("volumes: [/data]")),
             warning => Assert.Matches(MovedTag, warning),
-            warning => Assert.Matches("^service shop_db .* start empty this one time$", warning));
+            warning => Assert.Matches("^service shop_db .* only if that runs on the same node$", warning));
         Assert.Empty(await DeployAsync(Request("volumes: [/data], environment: [A=b]")));
     }
 

@@ -1,0 +1,123 @@
+using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Restarting;
+using SwarmOrleans.Contracts;
+using Cause = SwarmOrleans.Contracts.ContainerExit.Types.Cause;
+
+namespace SwarmOrleans.Tests.Unit.Agent.Restarting;
+
+/// <summary>An executor with one container, which does what an engine would.</summary>
+internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskController, IRestartableContainer
+{
+    private AsyncSignal? _changed;
+    private Cause _cause;
+    private Action? _exited;
+
+    public ContainerObservation Now { get; private set; } = new("c", RunState.Created);
+
+    public bool HasHealthCheck { get; set; }
+
+    public int Starts { get; private set; }
+
+    public bool IsEngineDown { get; set; }
+
+    public bool IsWithdrawn { get; private set; }
+
+    public bool IsRemoved { get; private set; }
+
+    public TimeSpan? LastStopTimeout { get; private set; }
+
+    public IRestartableContainer Restartable => this;
+
+    public void Exit(int code, Cause cause = Cause.Exited)
+    {
+        _cause = cause;
+        _exited?.Invoke();
+        Set(Now with { State = RunState.Exited, Pid = 0, ExitCode = code, FinishedAt = clock.GetUtcNow() });
+    }
+
+    public void Start()
+    {
+        Starts++;
+        var health = HasHealthCheck ? HealthState.Unknown : HealthState.Healthy;
+        var time = clock.GetUtcNow().AddTicks(Starts);
+        Set(Now with { State = RunState.Running, Pid = Starts, ExitCode = 0, StartedAt = time, Health = health });
+    }
+
+    public void Set(ContainerObservation now)
+    {
+        Now = now;
+        _changed?.Set();
+    }
+
+    public Task<ContainerObservation> ObserveAsync(CancellationToken cancellationToken) => IsEngineDown
+        ? Task.FromException<ContainerObservation>(new TaskException("the engine is down", isTemporary: true))
+        : Task.FromResult(Now);
+
+    public IDisposable Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time)
+    {
+        _exited = exited;
+        _changed = changed;
+        return Stream.Null;
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        Start();
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        LastStopTimeout = timeout;
+        return ShutdownAsync(cancellationToken);
+    }
+
+    public Task UnpauseAsync(CancellationToken cancellationToken)
+    {
+        Set(Now with { State = RunState.Running });
+        return Task.CompletedTask;
+    }
+
+    public Task ShutdownAsync(CancellationToken cancellationToken)
+    {
+        if (Now.State is RunState.Running or RunState.Paused)
+        {
+            Exit(0, Cause.EngineClient);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task RemoveAsync(CancellationToken cancellationToken)
+    {
+        IsRemoved = true;
+        return Task.CompletedTask;
+    }
+
+    public Task<Cause> FindCauseAsync(
+        ContainerObservation exited, TimeProvider time, CancellationToken cancellationToken) => Task.FromResult(_cause);
+
+    public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<ContainerStatus?>(new() { ContainerId = Now.Id, Pid = Now.Pid, ExitCode = Now.ExitCode });
+
+    public Task WaitAsync(CancellationToken cancellationToken) => throw new InvalidOperationException("not supervised");
+
+    public void Withdraw() => IsWithdrawn = true;
+
+    public void Readmit() => IsWithdrawn = false;
+
+    public Task AttachAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task PrepareAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new NodeDescription());
+
+    public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public ITaskController CreateController(SwarmTask task, TaskFiles files) => this;
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
