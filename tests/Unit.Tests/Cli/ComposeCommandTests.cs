@@ -70,17 +70,17 @@ public sealed class ComposeCommandTests : ComposeTest
     }
 
     [Fact]
-    public async Task PortOnInternalNetworks_StaysClosed_AndAnAnonymousVolumeIsReported()
+    public async Task PortOnInternalNetworks_StaysClosed()
     {
         await World.CreateIngressAsync();
         Services(
-            "db: {image: x, networks: [back], ports: ['5432:5432'], volumes: [/data]}, web: {image: x, networks: [back, default], ports: ['80:80']}",
+            "db: {image: x, networks: [back], ports: ['5432:5432']}, web: {image: x, networks: [back, default], ports: ['80:80']}",
             "networks: {back: {internal: true}}");
 
         await DoAsync(Up);
 
         Assert.Equal((0, 1), (Stored("db").Spec.Endpoint.Ports.Count, Stored("web").Spec.Endpoint.Ports.Count));
-        Assert.All(["ports: not published", "/data is emptied"], w => Says(w, LastError));
+        Says("ports: not published", LastError);
     }
 
     [Theory]

@@ -41,7 +41,7 @@ public abstract class RunningProjectTest : ComposeTest
         ComposeAsync($"up -d --no-push-local --resolve-image never {flags}".TrimEnd());
 
     private protected Task CommitAsync(StoreTransaction transaction) =>
-        World.Store.CommitAsync(transaction, TestContext.Current.CancellationToken);
+        World.Store.CommitAsync(transaction, TestContext.Current.CancellationToken).AsTask();
 
     private protected Task ChangeTaskAsync(string key, Action<SwarmTask> change)
     {
