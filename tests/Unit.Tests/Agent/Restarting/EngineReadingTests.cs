@@ -4,7 +4,9 @@ using SwarmOrleans.Agent.Docker.Restarting;
 using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
 using Cause = SwarmOrleans.Contracts.ContainerExit.Types.Cause;
+using Health = Docker.DotNet.Models.Health;
 using Message = Docker.DotNet.Models.Message;
+using TaskSpec = SwarmOrleans.Contracts.TaskSpec;
 
 namespace SwarmOrleans.Tests.Unit.Agent.Restarting;
 
