@@ -153,17 +153,15 @@ internal static class RestartRules
     }
 
     /// <summary>The task's error while it is in this phase; empty for none.</summary>
-    public static string ErrorOf(ContainerLifecycle lifecycle)
+    public static string ErrorOf(ContainerStatus container)
     {
-        var exit = lifecycle.LastExit?.Describe();
-        var hasExited = lifecycle.LastExit?.Time?.ToDateTimeOffset() >= lifecycle.StartedAt?.ToDateTimeOffset();
-        return lifecycle.Phase switch
+        var exit = container.Lifecycle?.LastExit?.Describe();
+        return container.Lifecycle?.Phase switch
         {
             Phase.Unhealthy => "unhealthy container",
-            Phase.Restarting when hasExited => $"restarting after {exit}",
-            Phase.Restarting when lifecycle.WasHealthy => "restarting: unhealthy container",
-            Phase.Stopped when exit is not null => $"stopped with {exit}",
-            Phase.Stopped => "stopped before its first start",
+            Phase.Restarting when container.Pid != 0 => "restarting: unhealthy container",
+            Phase.Restarting when exit is not null => $"restarting after {exit}",
+            Phase.Stopped => exit is null ? "stopped" : $"stopped with {exit}",
             Phase.Paused => "paused through the engine",
             _ => "",
         };

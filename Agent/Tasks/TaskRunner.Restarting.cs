@@ -15,12 +15,11 @@ internal sealed partial class TaskRunner : ISupervisedTask
     void ISupervisedTask.Report(ContainerStatus container, PortStatus? ports, GuardDecision guard)
     {
         var isWaiting = guard.WaitReason.Length > 0;
-        var error = container.Lifecycle is { } lifecycle ? RestartRules.ErrorOf(lifecycle) : "";
         var status = new SwarmTaskStatus(Status)
         {
             Container = container,
             PortStatus = ports ?? Status.PortStatus,
-            Err = isWaiting ? guard.WaitReason : error,
+            Err = isWaiting ? guard.WaitReason : RestartRules.ErrorOf(container),
             WaitsForVolume = isWaiting && StartGuard.Guards(_expanded!),
         };
         foreach (var warning in guard.Warnings.Concat(_controller!.Warnings).Except(Status.Warnings))
