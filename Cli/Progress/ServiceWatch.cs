@@ -35,7 +35,7 @@ internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnch
 
         if (goal == WaitGoal.Released)
         {
-            return new ConvergenceStatus(Convergence.Of(now.Service, now.UpToDate), "starting", Outcome.Done);
+            return new ConvergenceStatus(Convergence.Of(now.Service, now.UpToDate), "", Outcome.Done);
         }
 
         var givesUp = _failures.Observe(now);
@@ -84,7 +84,12 @@ internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnch
         {
             var canExit = spec.Task.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
             var isRunning = canExit && !status.Progress.HasCompleted;
-            return isRunning ? status with { Note = "waiting for it to exit", Outcome = Outcome.None } : status;
+            if (isRunning)
+            {
+                return status with { Note = "waiting for it to exit", Outcome = Outcome.None };
+            }
+
+            return canExit ? status with { Note = "the migration has succeeded" } : status;
         }
 
         if (goal != WaitGoal.Converged && !status.Progress.IsJob && status.Progress.Exited is { } exited)

@@ -35,6 +35,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         Description = "replace a task when it exits, with a new host name and new anonymous volumes, as in a stack",
     };
 
+    private readonly Option<bool> _keepExited = new("--keep-exited")
+    {
+        Description = "do not start an unchanged service again if it has exited with 0",
+    };
+
     private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
     private readonly ImageFlags _images = new();
     private readonly UpWaitFlags _wait = new();
@@ -45,6 +50,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         var command = new Command("up", "Deploy or update the project, and wait until it has converged")
         {
             _services, _orphans, _recreate, _renew, _noDeps, _scale, _timeout, _ship, _relocate, _disposable,
+            _keepExited,
         };
         _images.AddTo(command);
         _deployment.AddTo(command);
@@ -75,7 +81,10 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         UpAdjustments.DropUnmetDependencies(request.Services, deployed);
         ApplyFlags(result, request, steps.NamesOf(named.Length > 0 ? named : keys), lifecycleError);
 
-        var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null && lifecycleError is null);
+        var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null && lifecycleError is null)
+        {
+            KeepsExited = result.GetValue(_keepExited),
+        };
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(state => state.Name));
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
         StackReport.Warn(globals, WarningsOf(request, deployed));

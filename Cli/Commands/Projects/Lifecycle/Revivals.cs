@@ -12,6 +12,9 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// </param>
 internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEndedTasks)
 {
+    /// <summary>Like a migration, every service that has exited with 0 is left alone.</summary>
+    public bool KeepsExited { get; init; }
+
     public static bool IsJob(ServiceSpec spec) => spec.ReplicatedJob is not null || spec.GlobalJob is not null;
 
     /// <summary>The deployment must replace its tasks even if its spec is unchanged.</summary>
@@ -35,7 +38,7 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
             return state.HasStopped;
         }
 
-        return !startsEndedTasks && (state.HasStopped || progress.Exited is not null);
+        return !startsEndedTasks && (state.HasStopped || (progress.Exited is not null && !KeepsExited));
     }
 
     /// <summary>The service needs a start command.</summary>
@@ -44,7 +47,8 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
     public bool MustStart(ServiceState before, ServiceState now)
     {
         var progress = Convergence.Of(now.Service, now.UpToDate);
-        var hasSucceeded = migrations.Contains(now.Name) && progress is { HasCompleted: true, Done: > 0 };
+        var runsOnce = KeepsExited || migrations.Contains(now.Name);
+        var hasSucceeded = runsOnce && progress is { HasCompleted: true, Done: > 0 };
         if (IsJob(now.Service.Spec) || (hasSucceeded && now.Service.DependencyWait is null))
         {
             return false;

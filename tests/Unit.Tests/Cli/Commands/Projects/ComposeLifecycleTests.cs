@@ -81,6 +81,22 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
         Assert.Equal(["Start cache, Start db"], Events);
     }
 
+    [Theory]
+    [InlineData("--keep-exited", 0ul)]
+    [InlineData("--no-wait --keep-exited", 0ul)]
+    [InlineData("--no-wait", 1ul)]
+    public async Task ServerThatExitedWith0_IsReplacedWithoutAWait_UnlessItIsKept(string flags, ulong replacements)
+    {
+        Services("db: {image: x}");
+        Exits["db"] = 0;
+        await UpAsync();
+
+        await UpAsync(flags);
+
+        Assert.Equal(replacements, TaskOf("db").ForceUpdate);
+        Assert.Empty(Events);
+    }
+
     [Fact]
     public async Task Up_DoesNotReplaceAContainerWhoseSlowStartHasPausedItsUpdate()
     {
