@@ -161,10 +161,21 @@ internal static class RestartRules
             Phase.Unhealthy => "unhealthy container",
             Phase.Restarting when container.Pid != 0 => "restarting: unhealthy container",
             Phase.Restarting when exit is not null => $"restarting after {exit}",
-            Phase.Stopped => exit is null ? "stopped" : $"stopped with {exit}",
+            Phase.Stopped => StopReasonOf(container.Lifecycle.LastExit),
             Phase.Paused => "paused through the engine",
             _ => "",
         };
+    }
+
+    private static string StopReasonOf(ContainerExit? exit)
+    {
+        var agent = exit?.Cause switch
+        {
+            Cause.EngineClient => "through the engine",
+            Cause.EngineRestart => "by a restart of its engine or machine",
+            _ => "by a command",
+        };
+        return exit is null ? "stopped" : FormattableString.Invariant($"stopped {agent}, with exit status {exit.Code}");
     }
 
     private static Condition ConditionOf(RestartPolicy? policy) => policy?.Condition ?? Condition.Any;

@@ -36,7 +36,7 @@ internal static class SpecDifference
                     yield return line;
                 }
             }
-            else
+            else if (Format(before) != Format(after))
             {
                 yield return $"{place}: {Format(before)} -> {Format(after)}";
             }

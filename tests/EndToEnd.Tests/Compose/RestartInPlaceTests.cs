@@ -53,7 +53,7 @@ public sealed class RestartInPlaceTests : LabTest
         await UntilServesAsync();
         await Manager.Swarmd.StartAsync();
         await Swarm.UntilReadyAsync(Hosts);
-        await Manager.UntilPrintsAsync("swarmctl service ps shop_once", "STOPPED.*engine or machine restarted");
+        await Manager.UntilPrintsAsync("swarmctl service ps shop_once", "STOPPED.*restart of its engine");
         await Manager.UntilPrintsAsync("swarmctl service ps shop_failing", "STOPPED");
         await UpAsync();
         Assert.Equal(containers, (await Worker.Engine.ContainersAsync()).Order(StringComparer.Ordinal));

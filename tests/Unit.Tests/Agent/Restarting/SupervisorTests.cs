@@ -179,7 +179,7 @@ public sealed class SupervisorTests : IDisposable
         _thread.Finish(_runner.StopAsync());
         Adopt();
         Pass(60);
-        Assert.Equal("stopped with exit status 0, stopped through the engine", _runner.Status.Err);
+        Assert.Equal("stopped through the engine, with exit status 0", _runner.Status.Err);
 
         _container.Start();
         Pass(1);
