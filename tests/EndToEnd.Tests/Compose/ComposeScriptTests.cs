@@ -67,6 +67,8 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
         Assert.Equal("db\n", await ComposeAsync("ps --services"));
 
         await ComposeAsync("up -d");
+        await Client.ShellAsync("docker image rm handmade");
+        Assert.Equal("Nothing has changed.\n", await ComposeAsync("up -d"));
         await ComposeAsync("down");
 
         Assert.Equal("by hand", await ComposeAsync("run -T --no-deps tool cat /out/saved"));

@@ -3,7 +3,6 @@ using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Cli.Progress;
-using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
 using ImagesClient = SwarmOrleans.Contracts.Images.ImagesClient;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
@@ -73,9 +72,8 @@ internal sealed class LocalOnlyImages(
     private LocalOnlyImage? PushedEarlier(ServiceSpec spec, SwarmImage target)
     {
         var image = spec.Task.Container.Image;
-        var former = DeployedSpecOf(spec);
-        var isSameName = former?.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel) == image;
-        if (!isSameName || SwarmImage.Of(former!.Task.Container?.Image) is not { } stored || stored.Name != target.Name)
+        var stored = SwarmImage.Of(DeployedSpecOf(spec)?.Task.Container?.Image);
+        if (stored is null || stored with { Digest = null } != target)
         {
             return null;
         }
