@@ -70,7 +70,9 @@ internal static class ArgumentOrder
     private static string[] Unbundle(Command command, List<Option> inherited, string word)
     {
         var isBundle = word is ['-', not '-', var second, ..] && char.IsAsciiLetter(second);
-        var isFlag = isBundle && Find(command, inherited, word) is null && Find(command, inherited, word[..2]) is Option<bool>;
+        var isFlag = isBundle
+            && Find(command, inherited, word) is null
+            && Find(command, inherited, word[..2]) is Option<bool>;
         return isFlag ? [word[..2], $"-{word[2..]}"] : [];
     }
 

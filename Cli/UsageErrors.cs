@@ -34,7 +34,9 @@ internal static class UsageErrors
         // Elsewhere, a key or a number may start with one dash.
         var isCompose = Lineage(parsed.CommandResult.Command).Any(c => c.Name == "compose");
         return parsed.Tokens.TakeWhile(t => t.Type != TokenType.DoubleDash)
-            .FirstOrDefault(t => arguments.Contains(t) && (t.Value is ['-', '-', ..] || (isCompose && t.Value is ['-', _, ..])))?.Value;
+            .FirstOrDefault(t => arguments.Contains(t) && IsFlag(t.Value))?.Value;
+
+        bool IsFlag(string word) => word is ['-', '-', ..] || (isCompose && word is ['-', _, ..]);
     }
 
     private static string MessageOf(ParseError error) => error.SymbolResult switch

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Cli.Images;
 /// <param name="RepoDigests">Its NAME@DIGEST in each repository that it was pulled from or pushed to.</param>
 internal sealed record LocalImage(string Id, IReadOnlyList<string> RepoDigests)
 {
-    /// <summary>With the containerd image store, this is also true of an image that was built under that name.</summary>
+    /// <summary>With the containerd image store, this is also true of an image built under that name.</summary>
     public bool HasDigestIn(ImageReference reference) => RepoDigests.Select(ImageReference.TryParse)
         .Any(known => known?.Registry == reference.Registry && known.Repository == reference.Repository);
 }

@@ -19,7 +19,7 @@ internal sealed class ConvergenceWatch(TimeProvider time)
     /// <summary>The tasks need not stay stable for the monitor period.</summary>
     public bool SkipsMonitor { get; init; }
 
-    /// <summary>The status of a service that is scheduled, held by a dependency or stopped; null for any other.</summary>
+    /// <summary>Null unless the service is scheduled, held by a dependency or stopped.</summary>
     public static ConvergenceStatus? BeforeRollout(Service service, Convergence progress)
     {
         if (service.Spec.Schedule is not null)

@@ -39,7 +39,8 @@ internal sealed class PlacementWatch(TimeProvider time)
             return "the node of its task is down";
         }
 
-        var isHeld = task.Status.WaitsForVolume || (task.Lifecycle() is null && task.Status.State <= TaskState.Starting);
+        var isHeld = task.Status.WaitsForVolume
+            || (task.Lifecycle() is null && task.Status.State <= TaskState.Starting);
         return isHeld && task.Status.Err.Length > 0 ? task.Status.Err : null;
     }
 

@@ -71,7 +71,8 @@ internal sealed class StackWait(
 
     private static string Line(ConvergenceStatus status, SwarmTask? failed)
     {
-        var error = failed?.Status.Err ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
+        var error = failed?.Status.Err
+            ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
         var isSaid = status.Outcome == Outcome.Done || status.Note.Contains(error ?? "", StringComparison.Ordinal);
         string?[] parts = [LineDisplay.Summary(status.Progress), status.Note, isSaid ? null : error];
         return string.Join("; ", parts.Where(t => !string.IsNullOrEmpty(t)));

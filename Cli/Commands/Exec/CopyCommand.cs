@@ -21,7 +21,7 @@ internal static class CopyCommand
         var target = project is null ? "TARGET" : "SERVICE";
         var from = new Argument<string>("SOURCE") { Description = $"local path, {target}:PATH, or - for a tar archive on standard input" };
         var to = new Argument<string>("DESTINATION") { Description = $"local path, {target}:PATH, or - for a tar archive on standard output" };
-        var index = new Option<uint?>("--index") { Description = "slot of the replica; an upload goes to all by default" };
+        var index = new Option<uint?>("--index") { Description = "slot of the replica; all for an upload by default" };
         var command = new Command("cp", "Copy files between this machine and a running task") { from, to };
         if (project is not null)
         {

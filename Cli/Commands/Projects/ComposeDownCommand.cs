@@ -33,7 +33,8 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         globals.WriteResult(result, new RemoveStackResponse { Changes = { changes } }, string.Join('\n', lines));
         if (failures.Count > 0)
         {
-            throw new CommandException($"cannot remove {string.Join(", ", failures.Select(c => $"{c.Kind} {c.Name}"))}");
+            var kept = failures.Select(change => $"{change.Kind} {change.Name}");
+            throw new CommandException($"cannot remove {string.Join(", ", kept)}");
         }
     }
 
@@ -56,7 +57,8 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
             var stoppable = selected.Where(state => !Revivals.IsJob(state.Service.Spec));
             var busyJobs = selected.Except(stoppable).Where(state => state.OnNodes.Any());
             StackReport.Warn(globals, busyJobs.Select(job => $"{job.Name} is a job, and keeps its stop grace period"));
-            await new ServiceActions(globals, result, timeout).StopAsync(stoppable, project.Services, cancellationToken);
+            var actions = new ServiceActions(globals, result, timeout);
+            await actions.StopAsync(stoppable, project.Services, cancellationToken);
         }
 
         var removal = new OrderedRemoval(globals, result, project);
@@ -84,7 +86,8 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         Report(globals, result, changes, failures, $"{subject} is not deployed.");
     }
 
-    private async Task<DeployedProject> ReadAsync(ParseResult result, string[] named, CancellationToken cancellationToken)
+    private async Task<DeployedProject> ReadAsync(
+        ParseResult result, string[] named, CancellationToken cancellationToken)
     {
         // The files say which volumes are the project's: one that it once created may be external by now.
         var needsFiles = result.GetValue(_volumes) && input.HasFiles(result);
@@ -93,7 +96,8 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
             return await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
         }
 
-        var files = needsFiles ? (await input.OpenAsync(result, [], cancellationToken)).Read(readsContent: false) : null;
+        var reader = needsFiles ? await input.OpenAsync(result, [], cancellationToken) : null;
+        var files = reader?.Read(readsContent: false);
         var name = files?.Name ?? await input.ReadNameAsync(result, cancellationToken);
         var services = await StackState.ReadAsync(globals.Client(result), name, cancellationToken);
         return new DeployedProject(name, services, files);

@@ -12,8 +12,16 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// </summary>
 internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
 {
-    private readonly Option<bool> _noDeps = new("--no-deps") { Description = "do not start the service's dependencies" };
-    private readonly Option<bool> _ship = new("--ship") { Description = "copy the sources of relative bind mounts, as in \"up\"" };
+    private readonly Option<bool> _noDeps = new("--no-deps")
+    {
+        Description = "do not start the service's dependencies",
+    };
+
+    private readonly Option<bool> _ship = new("--ship")
+    {
+        Description = "copy the sources of relative bind mounts, as in \"up\"",
+    };
+
     private readonly Option<bool> _deployed = new("--deployed")
     {
         Description = "use the deployed service instead of the Compose files, and start no dependencies",
@@ -36,9 +44,10 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         var images = _images.Read(globals, result);
         if (await UsesDeployedAsync(result, cancellationToken))
         {
-            if (_images.HasAny(result) || result.GetValue(_ship) || SpecFlags.IsGiven(result, _deployment.RegistryAuthFlag))
+            var sendsLogin = SpecFlags.IsGiven(result, _deployment.RegistryAuthFlag);
+            if (_images.HasAny(result) || result.GetValue(_ship) || sendsLogin)
             {
-                throw new CommandException("the flags for images and mounts do not apply to a run of the deployed service");
+                throw new CommandException("image and mount flags do not apply to a run of the deployed service");
             }
 
             return null;
@@ -76,7 +85,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         var failures = await start.RunAsync(Action.Start, toStart, cancellationToken);
         var whole = $"{services.Count} dependencies of {key}";
         await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
-        return response.OneOffService ?? throw new CommandException("the manager has returned no spec; pass --deployed");
+        return response.OneOffService ?? throw new CommandException("the manager has sent no spec; pass --deployed");
     }
 
     private async Task<bool> UsesDeployedAsync(ParseResult result, CancellationToken cancellationToken)

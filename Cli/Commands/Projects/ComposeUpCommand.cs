@@ -2,7 +2,6 @@ using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
-using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
@@ -93,35 +92,15 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         response.Placement.AddRange(notes.Where(note => selected.Contains(note.Service)));
         var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
         _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
-        var commander = new ServiceCommander(globals, result);
+        var completion = new UpCompletion(globals, result, response, services, toStart);
         if (request.DryRun)
         {
-            // A plan that replaces the tasks says so itself.
-            var unchanged = ProjectDeployment.UnchangedIn(response);
-            var stopped = services.Where(service => service.IsStopped() || unchanged.Contains(service.Id));
-            foreach (var name in toStart.Intersect(stopped.Select(service => service.Spec.Annotations.Name)))
-            {
-                await commander.Output.WriteLineAsync($"Would start service {name}");
-            }
-
-            return StackDeployment.StatusOfPlan(response, startsServices: toStart.Count > 0);
+            return completion.Plan();
         }
 
-        if (goal is null)
-        {
-            await StartAtOnceAsync(commander, services.IntersectBy(toStart, s => s.Spec.Annotations.Name), cancellationToken);
-            return 0;
-        }
-
-        var start = new OrderedStart(globals, result, commander, services)
-        {
-            Display = StackWaitFlags.DisplayOf(globals, _wait.IsQuiet(result)),
-            Unchanged = ProjectDeployment.UnchangedIn(response),
-            Migrations = steps.Migrations,
-            Goal = goal.Value,
-        };
-        var whole = $"{services.Count} services of stack {project.Name}";
-        await WaitAsync(result, start, toStart, whole, cancellationToken);
+        await (goal is null
+            ? completion.StartAtOnceAsync(cancellationToken)
+            : completion.StartAndWaitAsync(project.Name, steps.Migrations, _wait, cancellationToken));
         return 0;
     }
 
@@ -170,46 +149,6 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             const string Consequence = "a task that exits is replaced, and loses its host name and anonymous volumes";
             StackReport.Warn(globals, [$"{lifecycleError}; until then {Consequence}"]);
         }
-    }
-
-    private async Task StartAtOnceAsync(
-        ServiceCommander commander, IEnumerable<Service> services, CancellationToken cancellationToken)
-    {
-        foreach (var service in services)
-        {
-            var name = service.Spec.Annotations.Name;
-            if (service.DependencyWait is { } wait)
-            {
-                StackReport.Warn(globals, [$"{name} stays stopped until \"swarmctl compose start\": {wait.Message}"]);
-                continue;
-            }
-
-            await commander.SendAsync(Action.Start, service, cancellationToken);
-            await commander.Output.WriteLineAsync($"Starting service {name}");
-        }
-    }
-
-    private async Task WaitAsync(
-        ParseResult result, OrderedStart start, List<string> toStart, string whole, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<ServiceFailure> ends = [];
-        try
-        {
-            await WaitLimit.RunAsync(
-                _wait.Limit(result),
-                async stop => ends = await start.RunAsync(Action.Start, toStart, stop),
-                cancellationToken);
-        }
-        catch (Exception e) when (cancellationToken.IsCancellationRequested && toStart.Count == 0
-            && e is OperationCanceledException or Grpc.Core.RpcException)
-        {
-            await globals.Error.WriteLineAsync(
-                "The deployment continues in the background. Run \"swarmctl compose ps\" to check progress.");
-        }
-
-        var unplaced = ends.Where(end => end.IsUnplaced).ToList();
-        StackReport.Warn(globals, unplaced.Select(end => $"{end.Service} has not started yet: {end.Reason}"));
-        await new FailureReport(globals, result).ThrowIfAnyAsync([.. ends.Except(unplaced)], whole, cancellationToken);
     }
 
     private static IEnumerable<string> WarningsOf(DeployStackRequest request, IReadOnlyList<ServiceState> deployed)

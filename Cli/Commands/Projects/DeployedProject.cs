@@ -15,7 +15,11 @@ internal sealed record DeployedProject(string Name, IReadOnlyList<ServiceState> 
 
     /// <summary>It reads the files only if no service is named, or one that is not deployed.</summary>
     public static async Task<DeployedProject> ReadAsync(
-        GlobalOptions globals, ProjectInput input, ParseResult result, string[] named, CancellationToken cancellationToken)
+        GlobalOptions globals,
+        ProjectInput input,
+        ParseResult result,
+        string[] named,
+        CancellationToken cancellationToken)
     {
         var reader = input.HasOwnFiles(result) ? await input.OpenAsync(result, [], cancellationToken) : null;
         var name = reader?.ReadName() ?? await input.ReadNameAsync(result, cancellationToken);

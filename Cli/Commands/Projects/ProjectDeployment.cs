@@ -26,19 +26,28 @@ internal sealed class ProjectDeployment(
 
     /// <summary>Reads the files, and checks that they can be deployed.</summary>
     public static async Task<Project> ReadAsync(
-        GlobalOptions globals, ProjectInput input, ParseResult result, string[] named, CancellationToken cancellationToken)
+        GlobalOptions globals,
+        ProjectInput input,
+        ParseResult result,
+        string[] named,
+        CancellationToken cancellationToken)
     {
         var project = (await input.OpenAsync(result, named, cancellationToken)).Read();
         if (project.Unsupported.Count > 0 || project.Stack.Services.Count == 0)
         {
-            throw new CommandException(string.Join("\n", project.Unsupported.DefaultIfEmpty($"project {project.Name} has no enabled service")));
+            var errors = project.Unsupported.DefaultIfEmpty($"project {project.Name} has no enabled service");
+            throw new CommandException(string.Join("\n", errors));
         }
 
         StackReport.Warn(globals, project.Stack.Notes);
         await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Projects], cancellationToken);
-        if (!input.IgnoredKeys(result).Contains(ExternalKey) && await ExternalVolumes.FindMissingAsync(globals.Connect(result), project.Stack, cancellationToken) is [var missing, ..])
+        var missing = input.IgnoredKeys(result).Contains(ExternalKey)
+            ? []
+            : await ExternalVolumes.FindMissingAsync(globals.Connect(result), project.Stack, cancellationToken);
+        if (missing.Count > 0)
         {
-            throw new CommandException($"{missing}, or pass --ignore {ExternalKey} if a volume plugin or stock engine has it");
+            throw new CommandException(
+                $"{missing[0]}, or pass --ignore {ExternalKey} if a volume plugin or stock engine has it");
         }
 
         return project;
@@ -87,8 +96,11 @@ internal sealed class ProjectDeployment(
         return (toStart, [.. states.Select(state => state.Service)]);
     }
 
-    public static HashSet<string> UnchangedIn(DeployStackResponse response) =>
-        [.. StackDeployment.ServicesOf(response).Where(c => c.Action == StackChange.Types.Action.Keep).Select(c => c.Id)];
+    public static HashSet<string> UnchangedIn(DeployStackResponse response)
+    {
+        var kept = StackDeployment.ServicesOf(response).Where(change => change.Action == StackChange.Types.Action.Keep);
+        return [.. kept.Select(change => change.Id)];
+    }
 
     private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
 }

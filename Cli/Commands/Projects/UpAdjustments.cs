@@ -13,7 +13,8 @@ internal static class UpAdjustments
     public static void Scale(Project project, string value)
     {
         var parts = value.Split('=');
-        if (parts.Length != 2 || !uint.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        if (parts.Length != 2
+            || !uint.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var count))
         {
             throw new InvalidValueException("--scale", value, "must be SERVICE=NUMBER");
         }

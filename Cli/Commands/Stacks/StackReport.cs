@@ -26,7 +26,8 @@ internal static class StackReport
             : [];
     }
 
-    public static void Write(TextWriter output, DeployStackResponse response, bool isDryRun, bool startsServices = false)
+    public static void Write(
+        TextWriter output, DeployStackResponse response, bool isDryRun, bool startsServices = false)
     {
         foreach (var note in response.Placement)
         {

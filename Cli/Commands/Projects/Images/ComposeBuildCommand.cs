@@ -11,7 +11,7 @@ internal static class ComposeBuildCommand
     {
         var services = ComposeCommands.ServicesArgument();
         var variables = new Option<string[]>("--build-arg") { Description = "build argument", HelpName = "NAME=VALUE" };
-        var withDependencies = new Option<bool>("--with-dependencies") { Description = "also build their dependencies" };
+        var withDependencies = new Option<bool>("--with-dependencies") { Description = "also build dependencies" };
         Option<bool>[] passedOn =
         [
             new("--no-cache") { Description = "do not use the build cache" },
@@ -40,11 +40,12 @@ internal static class ComposeBuildCommand
             var flags = passedOn.Where(result.GetValue).Select(flag => flag.Name)
                 .Concat((result.GetValue(variables) ?? []).Select(variable => $"--build-arg={variable}"))
                 .ToList();
+            var docker = new LocalDocker(globals.Error);
             foreach (var build in builds)
             {
                 // The context comes last, and a later build argument wins.
                 string[] arguments = [.. build.Arguments.SkipLast(1), .. flags, build.Arguments[^1]];
-                await new LocalDocker(globals.Error).BuildAsync(build with { Arguments = arguments }, cancellationToken);
+                await docker.BuildAsync(build with { Arguments = arguments }, cancellationToken);
                 await globals.Output.WriteLineAsync($"Built image {build.Image}");
             }
         });

@@ -8,13 +8,21 @@ using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
-/// <summary><c>swarmctl compose pull</c>. Only a deployment knows the nodes that need an image, so they pull then.</summary>
+/// <summary><c>swarmctl compose pull</c>. Nodes pull when a deployment gives them a task.</summary>
 internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput input)
 {
     private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "only print errors" };
-    private readonly Option<bool> _includeDeps = new("--include-deps") { Description = "also check their dependencies" };
-    private readonly Option<bool> _ignoreBuildable = new("--ignore-buildable") { Description = "skip services with a build" };
+    private readonly Option<bool> _includeDeps = new("--include-deps")
+    {
+        Description = "also check their dependencies",
+    };
+
+    private readonly Option<bool> _ignoreBuildable = new("--ignore-buildable")
+    {
+        Description = "skip services with a build",
+    };
+
     private readonly Option<bool> _ignoreFailures = new("--ignore-pull-failures")
     {
         Description = "succeed even if an image is not available",
@@ -24,7 +32,7 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
 
     public Command Create()
     {
-        var command = new Command("pull", "Check that registries have the images, and say which ones \"up\" will update")
+        var command = new Command("pull", "Check the images in their registries, and say which \"up\" will update")
         {
             _services, _quiet, _includeDeps, _ignoreBuildable, _ignoreFailures, _deployment.RegistryAuthFlag,
         };
@@ -60,7 +68,9 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
     {
         var named = result.GetValue(_services)!;
         var project = (await input.OpenAsync(result, named, cancellationToken)).Read(readsContent: false);
-        IEnumerable<string> keys = named.Length == 0 || result.GetValue(_includeDeps) ? project.Services.Selected : named;
+        IEnumerable<string> keys = named.Length == 0 || result.GetValue(_includeDeps)
+            ? project.Services.Selected
+            : named;
         var output = result.GetValue(_quiet) ? TextWriter.Null : globals.Output;
         var pulled = new List<ServiceSpec>();
         var names = keys.Select(key => ProjectNames.Service(project.Name, key));
@@ -68,7 +78,8 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
         {
             if (project.Builds.FirstOrDefault(build => build.Image == spec.Task.Container.Image) is { } build)
             {
-                await output.WriteLineAsync($"{spec.Annotations.Name}: {await PullAsync(result, build, cancellationToken)}");
+                var outcome = await PullAsync(result, build, cancellationToken);
+                await output.WriteLineAsync($"{spec.Annotations.Name}: {outcome}");
             }
             else if (spec.Task.Container.PullPolicy == PullPolicy.Never)
             {
@@ -90,11 +101,18 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
     }
 
     private async Task<List<string>> CheckAsync(
-        ParseResult result, Project project, List<ServiceSpec> specs, TextWriter output, CancellationToken cancellationToken)
+        ParseResult result,
+        Project project,
+        List<ServiceSpec> specs,
+        TextWriter output,
+        CancellationToken cancellationToken)
     {
-        var request = await _deployment.RequestAsync(result, project.Name, project.Stack with { Services = specs }, cancellationToken);
-        var resolved = await new RegistryImages(globals, result, project.Name).ResolveAsync(request.Services, cancellationToken);
-        var deployed = await StackCommands.ServicesOfAsync(globals.Client(result), project.Name, leaving: false, cancellationToken);
+        var stack = project.Stack with { Services = specs };
+        var request = await _deployment.RequestAsync(result, project.Name, stack, cancellationToken);
+        var resolved = await new RegistryImages(globals, result, project.Name)
+            .ResolveAsync(request.Services, cancellationToken);
+        var client = globals.Client(result);
+        var deployed = await StackCommands.ServicesOfAsync(client, project.Name, leaving: false, cancellationToken);
         var errors = new List<string>();
         foreach (var spec in specs)
         {

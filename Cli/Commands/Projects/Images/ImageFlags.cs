@@ -5,7 +5,11 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <summary>The flags that say where <c>compose up</c> and <c>compose run</c> get their images.</summary>
 internal sealed class ImageFlags
 {
-    private readonly Option<bool> _build = new("--build") { Description = "build images even if the local engine has them" };
+    private readonly Option<bool> _build = new("--build")
+    {
+        Description = "build images even if the local engine has them",
+    };
+
     private readonly Option<bool> _noBuild = new("--no-build")
     {
         Description = "build no image; nodes pull one that the local engine lacks",

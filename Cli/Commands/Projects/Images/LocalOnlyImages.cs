@@ -78,7 +78,8 @@ internal sealed class LocalOnlyImages(
             return null;
         }
 
-        globals.Error.WriteLine($"Using the pushed image {image} for {spec.Annotations.Name}; --pull always replaces it");
+        var name = spec.Annotations.Name;
+        globals.Error.WriteLine($"Using the pushed image {image} for {name}; --pull always replaces it");
         return new LocalOnlyImage(image, Id: null, stored, [spec]);
     }
 
@@ -151,7 +152,8 @@ internal sealed class LocalOnlyImages(
     }
 
     // A service that runs the nodes' own image is not restarted only to get the pushed one.
-    private async Task<List<ServiceSpec>> WithoutSettledAsync(List<ServiceSpec> users, CancellationToken cancellationToken)
+    private async Task<List<ServiceSpec>> WithoutSettledAsync(
+        List<ServiceSpec> users, CancellationToken cancellationToken)
     {
         var changing = new List<ServiceSpec>();
         foreach (var spec in users)

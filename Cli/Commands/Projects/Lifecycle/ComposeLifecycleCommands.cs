@@ -60,7 +60,8 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
             var all = project.Named(project.Graph.WithDependencies(selected.Select(state => state.Name)));
             var goal = result.GetValue(wait) ? WaitGoal.Running : WaitGoal.Started;
             var actions = new ServiceActions(globals, result, stopTimeout: null);
-            await WaitLimit.RunAsync(timeout, stop => actions.StartAsync(Action.Start, all, goal, stop), cancellationToken);
+            await WaitLimit.RunAsync(
+                timeout, stop => actions.StartAsync(Action.Start, all, goal, stop), cancellationToken);
         });
         return command;
     }
@@ -82,7 +83,8 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
             var actions = new ServiceActions(globals, result, timeout.Read(result));
             var named = result.GetValue(services)!;
             var followsLinks = named.Length > 0 && !result.GetValue(noDeps);
-            var project = await DeployedProject.ReadAsync(globals, input, result, followsLinks ? [] : named, cancellationToken);
+            var project = await DeployedProject.ReadAsync(
+                globals, input, result, followsLinks ? [] : named, cancellationToken);
             var selected = followsLinks ? WithLinked(project, project.Select(named)) : project.Select(named);
             var jobs = selected.FindAll(state => Revivals.IsJob(state.Service.Spec));
             Warn(jobs, "is a job, and is not restarted; \"up --force-recreate\" runs it again");
@@ -92,7 +94,7 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
         return command;
     }
 
-    /// <summary>Without the services that have completed, and without jobs, of which it warns if they may run.</summary>
+    /// <summary>Without completed services and jobs. It warns of the jobs that may run.</summary>
     public static List<ServiceState> Stoppable(GlobalOptions globals, IEnumerable<ServiceState> selected)
     {
         var stoppable = new List<ServiceState>();

@@ -12,7 +12,10 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
     private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
     private readonly Option<bool> _force = new("--force", "-f") { Description = "do not ask for confirmation" };
     private readonly Option<bool> _stop = new("--stop", "-s") { Description = "stop the services first" };
-    private readonly Option<bool> _volumes = new("--volumes", "-v") { Description = "also delete their anonymous volumes" };
+    private readonly Option<bool> _volumes = new("--volumes", "-v")
+    {
+        Description = "also delete their anonymous volumes",
+    };
 
     public Command Create()
     {
@@ -75,7 +78,8 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
         var volumes = result.GetValue(_volumes) && stopped.Count > 0
             ? await ProjectVolumeRemoval.PrepareAsync(invoker, project.Name, null, isNamedOnly: true, cancellationToken)
             : null;
-        var changes = await new OrderedRemoval(globals, result, project).RemoveServicesAsync(stopped, cancellationToken);
+        var removal = new OrderedRemoval(globals, result, project);
+        var changes = await removal.RemoveServicesAsync(stopped, cancellationToken);
         if (volumes is null)
         {
             var removed = stopped.Select(state => state.Service);

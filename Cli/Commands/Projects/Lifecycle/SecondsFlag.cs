@@ -30,7 +30,8 @@ internal sealed class SecondsFlag : Option<string?>
             return null;
         }
 
-        if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds > MaxSeconds)
+        var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
+        if (!isNumber || seconds > MaxSeconds)
         {
             throw new InvalidValueException(Name, text, $"must be a number of seconds from 0 to {MaxSeconds}");
         }

@@ -38,7 +38,7 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
             RequireAwaitedDependencies(selected);
         }
 
-        var held = selected.Where(state => action == Action.Restart && state.Service.DependencyWait is not null).ToList();
+        var held = selected.Where(s => action == Action.Restart && s.Service.DependencyWait is not null).ToList();
         var services = selected.Except(held).Select(state => state.Service).ToList();
         var start = new OrderedStart(globals, result, _commander, services)
         {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
-using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
@@ -21,7 +20,10 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
     public Command Create()
     {
         _status.AcceptOnlyFromAmong(ContainerRow.States);
-        var command = new Command("ps", "List the tasks of the project") { _services, _all, _quiet, _keys, _format, _status };
+        var command = new Command("ps", "List the tasks of the project")
+        {
+            _services, _all, _quiet, _keys, _format, _status,
+        };
         command.SetAction(RunAsync);
         return command;
     }
@@ -37,8 +39,10 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         var client = globals.Client(result);
         var name = await input.ReadNameAsync(result, cancellationToken);
         var found = await ComposeCommands.ServicesAsync(client, name, result.GetValue(_services)!, cancellationToken);
-        var states = await StackState.ReadAsync(client, found, cancellationToken);
-        var listed = states.SelectMany(state => result.GetValue(_all) ? state.Tasks : state.Latest);
+        var states = await StackState.ReadByIdAsync(client, [.. found.Select(s => s.Id)], cancellationToken);
+        var listed = states.SelectMany(
+            state => result.GetValue(_all) ? state.Tasks : state.Latest,
+            (state, task) => ContainerRow.WithLoss(task, state));
         var tasks = TaskTable.Sort(listed.Where(task => HasStatus(result, task) ?? true)).ToList();
         if (globals.IsJson(result))
         {
@@ -66,13 +70,15 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
     private async Task WriteAsComposeAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var named = result.GetValue(_services)!;
-        var (project, states) = await ReadAsync(result, named, cancellationToken);
-        var nodes = await globals.Client(result).ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
+        var client = globals.Client(result);
+        var (project, found) = await FindAsync(result, named, cancellationToken);
+        var states = await StackState.ReadByIdAsync(client, [.. found.Select(s => s.Id)], cancellationToken);
+        var nodes = await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
         var nodeNames = globals.ShowsIds(result) ? [] : nodes.Nodes.ToDictionary(node => node.Id, Lookup.NameOf);
         var rows = new List<Dictionary<string, object?>>();
         foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
         {
-            foreach (var task in TaskTable.Sort(state.Latest))
+            foreach (var task in TaskTable.Sort(state.Latest.Select(task => ContainerRow.WithLoss(task, state))))
             {
                 if (HasStatus(result, task) ?? (result.GetValue(_all) || ContainerRow.IsUp(task)))
                 {
@@ -84,7 +90,8 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
 
         if (result.GetValue(_keys))
         {
-            ContainerRow.Format.Write(globals.Output, "{{.Service}}", isQuiet: false, rows.DistinctBy(row => row["Service"]));
+            var services = rows.DistinctBy(row => row["Service"]);
+            ContainerRow.Format.Write(globals.Output, "{{.Service}}", isQuiet: false, services);
         }
         else
         {
@@ -92,16 +99,17 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         }
     }
 
-    private async Task<(string Project, IReadOnlyList<ServiceState> States)> ReadAsync(
+    private async Task<(string Project, IEnumerable<Service> Services)> FindAsync(
         ParseResult result, string[] named, CancellationToken cancellationToken)
     {
         if (named.Length > 0)
         {
             var project = await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
-            return (project.Name, project.Select(named));
+            return (project.Name, project.Select(named).Select(state => state.Service));
         }
 
         var name = await input.ReadNameAsync(result, cancellationToken);
-        return (name, await StackState.ReadAsync(globals.Client(result), name, cancellationToken));
+        var client = globals.Client(result);
+        return (name, await StackCommands.ServicesOfAsync(client, name, leaving: false, cancellationToken));
     }
 }

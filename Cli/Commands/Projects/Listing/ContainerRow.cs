@@ -1,4 +1,5 @@
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
@@ -10,7 +11,8 @@ internal static class ContainerRow
     public static readonly string[] States = ["created", "running", "restarting", "paused", "exited", "lost"];
 
     public static readonly ListFormat Format = new(
-        "ID", "Name", "Project", "Service", "Image", "Node", "State", "Health", "ExitCode", "Restarts", "Status", "Ports");
+        "ID", "Name", "Project", "Service", "Image", "Node",
+        "State", "Health", "ExitCode", "Restarts", "Status", "Ports");
 
     public static string StateOf(SwarmTask task)
     {
@@ -25,17 +27,21 @@ internal static class ContainerRow
             Phase.Paused => "paused",
             Phase.Stopped => "exited",
             not null => "running",
-            null when task.Status.State > TaskState.Running => "exited",
+            null when task.Status.State > TaskState.Running => HasContainer(task) ? "exited" : "created",
             null => task.Status.State >= TaskState.Starting ? "running" : "created",
         };
     }
+
+    /// <summary>Managers mark no task as lost that they would not replace, such as one of a stopped service.</summary>
+    public static SwarmTask WithLoss(SwarmTask task, ServiceState state) =>
+        state.DownNodes.Contains(task.NodeId) ? new SwarmTask(task) { Lost = true } : task;
 
     /// <summary>Compose lists it without <c>--all</c>.</summary>
     public static bool IsUp(SwarmTask task) => StateOf(task) is "running" or "restarting" or "paused";
 
     public static Dictionary<string, object?> Of(string project, Service service, SwarmTask task, string node)
     {
-        var ports = (service.Endpoint?.Ports ?? []).Where(port => port.PublishMode != PortConfig.Types.PublishMode.Host);
+        var ports = (service.Endpoint?.Ports ?? []).Where(p => p.PublishMode != PortConfig.Types.PublishMode.Host);
         return new Dictionary<string, object?>
         {
             ["ID"] = task.Id,
@@ -52,6 +58,9 @@ internal static class ContainerRow
             ["Ports"] = Ports.Format(ports.Concat(task.Status.PortStatus?.Ports ?? [])),
         };
     }
+
+    private static bool HasContainer(SwarmTask task) =>
+        task.Status.State is TaskState.Complete or TaskState.Failed || task.Status.Container?.ContainerId.Length > 0;
 
     // A check that only the image declares is not known here once it passes.
     private static string HealthOf(SwarmTask task)

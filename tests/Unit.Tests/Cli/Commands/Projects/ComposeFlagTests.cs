@@ -98,8 +98,9 @@ public sealed class ComposeFlagTests : ComposeTest
     public void Pull_NamesTheCommandThatUpdatesAnImage(PullPolicy policy, bool hasMoved, string text)
     {
         var wanted = new ContainerSpec { Image = "x:1", PullPolicy = policy };
+        var newest = hasMoved ? NewDigest : OldDigest;
 
-        Says(text, ComposePullCommand.Describe(wanted, $"x:1@{(hasMoved ? NewDigest : OldDigest)}", $"x:1@{OldDigest}"));
+        Says(text, ComposePullCommand.Describe(wanted, $"x:1@{newest}", $"x:1@{OldDigest}"));
     }
 
     [Theory]
@@ -107,7 +108,7 @@ public sealed class ComposeFlagTests : ComposeTest
     [InlineData("docker.io/library/redis:7", "redis", true)]
     [InlineData("mine:7", "redis", false)]
     [InlineData("registry.example/redis", "redis", false)]
-    public void LocalImage_WasPulled_OnlyIfItHasADigestInItsOwnRepository(string image, string repository, bool wasPulled)
+    public void LocalImage_WasPulled_OnlyWithADigestInItsOwnRepository(string image, string repository, bool wasPulled)
     {
         var local = new LocalImage("id", [$"{repository}@{OldDigest}"]);
 

@@ -124,6 +124,7 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
 
         Says("Warning: shop_db: node n1 is down; its task there may still run", LastError);
         Assert.DoesNotContain("Stopped", output, StringComparison.Ordinal);
+        Assert.Equal("", await ComposeAsync("ps --services"));
     }
 
     [Fact]
@@ -198,7 +199,8 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
     {
         var node = World.Store.Current.Find<Node>("node1")!.Clone();
         node.Role = NodeRole.Manager;
-        node.Description.Capabilities.Add(NodeCapabilities.All.Except([NodeCapabilities.Lifecycle]).Select(c => c.Name));
+        var older = NodeCapabilities.All.Except([NodeCapabilities.Lifecycle]);
+        node.Description.Capabilities.Add(older.Select(capability => capability.Name));
         await CommitAsync(new StoreTransaction().Update(node));
 
         await UpAsync();

@@ -1,0 +1,90 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>What <c>compose up</c> does after the deployment: it starts what is down, and waits.</summary>
+/// <param name="globals">The global options.</param>
+/// <param name="result">The command line.</param>
+/// <param name="response">The deployment's changes.</param>
+/// <param name="services">Its services.</param>
+/// <param name="toStart">The names of those that need a start command.</param>
+internal sealed class UpCompletion(
+    GlobalOptions globals,
+    ParseResult result,
+    DeployStackResponse response,
+    List<Service> services,
+    List<string> toStart)
+{
+    private readonly ServiceCommander _commander = new(globals, result);
+
+    private IEnumerable<Service> Stopped => services.IntersectBy(toStart, service => service.Spec.Annotations.Name);
+
+    /// <returns>The exit status of a dry run.</returns>
+    public int Plan()
+    {
+        // A change that replaces the tasks says so itself.
+        var unchanged = ProjectDeployment.UnchangedIn(response);
+        foreach (var service in Stopped.Where(service => service.IsStopped() || unchanged.Contains(service.Id)))
+        {
+            _commander.Output.WriteLine($"Would start service {service.Spec.Annotations.Name}");
+        }
+
+        return StackDeployment.StatusOfPlan(response, startsServices: toStart.Count > 0);
+    }
+
+    public async Task StartAtOnceAsync(CancellationToken cancellationToken)
+    {
+        foreach (var service in Stopped)
+        {
+            var name = service.Spec.Annotations.Name;
+            if (service.DependencyWait is { } wait)
+            {
+                StackReport.Warn(globals, [$"{name} stays stopped until \"swarmctl compose start\": {wait.Message}"]);
+                continue;
+            }
+
+            await _commander.SendAsync(Action.Start, service, cancellationToken);
+            await _commander.Output.WriteLineAsync($"Starting service {name}");
+        }
+    }
+
+    /// <exception cref="CommandException">A service has failed, or the time is over.</exception>
+    public async Task StartAndWaitAsync(
+        string project, HashSet<string> migrations, UpWaitFlags flags, CancellationToken cancellationToken)
+    {
+        var start = new OrderedStart(globals, result, _commander, services)
+        {
+            Display = StackWaitFlags.DisplayOf(globals, flags.IsQuiet(result)),
+            Unchanged = ProjectDeployment.UnchangedIn(response),
+            Migrations = migrations,
+            Goal = flags.Goal(result)!.Value,
+        };
+        IReadOnlyList<ServiceFailure> ends = [];
+        try
+        {
+            await WaitLimit.RunAsync(
+                flags.Limit(result),
+                async stop => ends = await start.RunAsync(Action.Start, toStart, stop),
+                cancellationToken);
+        }
+        catch (Exception e) when (cancellationToken.IsCancellationRequested && ContinuesAfter(e))
+        {
+            await globals.Error.WriteLineAsync(
+                "The deployment continues in the background. Run \"swarmctl compose ps\" to check progress.");
+        }
+
+        var unplaced = ends.Where(end => end.IsUnplaced).ToList();
+        StackReport.Warn(globals, unplaced.Select(end => $"{end.Service} has not started yet: {end.Reason}"));
+        var whole = $"{services.Count} services of stack {project}";
+        await new FailureReport(globals, result).ThrowIfAnyAsync([.. ends.Except(unplaced)], whole, cancellationToken);
+    }
+
+    // Managers go on with a rollout, but only this client sends the start commands.
+    private bool ContinuesAfter(Exception interruption) =>
+        toStart.Count == 0 && interruption is OperationCanceledException or RpcException;
+}
