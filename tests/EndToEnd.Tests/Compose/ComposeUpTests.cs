@@ -5,6 +5,9 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// <summary>The life of a project that is only on the user's machine.</summary>
 public sealed class ComposeUpTests(SharedLab shared) : SharedLabTest(shared)
 {
+    // Every host has the image of PostgreSQL already.
+    private const string Up = "up --no-push-local";
+
     private const string Project = """
         services:
           web:
@@ -35,28 +38,28 @@ public sealed class ComposeUpTests(SharedLab shared) : SharedLabTest(shared)
         await Client.WriteAsync("visits/compose.yaml", Project);
         await Client.WriteAsync("visits/web/Dockerfile", "FROM tiny\nCOPY version /www/version\n");
         await WriteVersionAsync("1", "create table visits as select 'Ada' as name;");
-        await ComposeAsync("up");
+        await ComposeAsync(Up);
         foreach (var host in Hosts)
         {
             await UntilServesAsync($"http://{host}:8080/version", "1");
         }
 
         Assert.Contains("SELECT 1", await ComposeAsync("logs migrate"));
-        Assert.Contains("Nothing has changed.", await ComposeAsync("up"));
+        Assert.Contains("Nothing has changed.", await ComposeAsync(Up));
 
         var before = await TaskIdsAsync("visits_web");
         await WriteVersionAsync("2", "select from missing;");
-        var failure = await Client.ShellFailsAsync("cd visits; swarmctl compose up --build");
+        var failure = await Client.ShellFailsAsync($"cd visits; swarmctl compose {Up} --build");
         Assert.Contains("\"missing\" does not exist", failure);
         Assert.Equal(before, await TaskIdsAsync("visits_web"));
         Assert.Equal("1", await Client.GetAsync("http://h0:8080/version"));
 
         await WriteVersionAsync("2", "table visits;");
-        await ComposeAsync("up");
+        await ComposeAsync(Up);
         await UntilServesAsync("http://h0:8080/version", "2");
 
         await ComposeAsync("down");
-        await ComposeAsync("up");
+        await ComposeAsync(Up);
         Assert.Contains("Ada", await ComposeAsync("exec -T db psql -c 'table visits'"));
 
         await ComposeAsync("down -v");
