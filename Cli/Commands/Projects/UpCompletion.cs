@@ -22,7 +22,8 @@ internal sealed class UpCompletion(
 {
     private readonly ServiceCommander _commander = new(globals, result);
 
-    private IEnumerable<Service> Stopped => services.IntersectBy(toStart, service => service.Spec.Annotations.Name);
+    private IEnumerable<Service> Stopped =>
+        toStart.Select(name => services.Single(service => service.Spec.Annotations.Name == name));
 
     /// <returns>The exit status of a dry run.</returns>
     public int Plan()

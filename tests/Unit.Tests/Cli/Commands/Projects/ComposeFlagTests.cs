@@ -1,5 +1,7 @@
+using SwarmOrleans.Cli.Commands.Exec;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Images;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
@@ -121,6 +123,18 @@ public sealed class ComposeFlagTests : ComposeTest
     [InlineData("shop_", "app", "shop/local/app:latest")]
     public void LocalImage_IsStoredUnderTheProjectsName(string project, string image, string name) =>
         Assert.Equal(SwarmImage.Prefix + name, LocalOnlyImages.TargetOf(project, image).ToString());
+
+    [Fact]
+    public async Task Copy_UploadsToEveryReplica_AndDownloadsFromOne()
+    {
+        await DoAsync(Up);
+        var web = new ServiceState(Stored("web"), [new() { Id = "b", Slot = 2 }, new() { Id = "a", Slot = 1 }], []);
+
+        Assert.Equal(["a", "b"], CopyCommand.ReplicasOf(web, slot: null, CopyPath.Parse("file")));
+        Assert.Equal(["shop_web.2"], CopyCommand.ReplicasOf(web, slot: 2, CopyPath.Parse("file")));
+        Assert.Equal(["shop_web"], CopyCommand.ReplicasOf(web, slot: null, CopyPath.Parse("web:/file")));
+        Assert.Throws<Cli.CommandException>(() => CopyCommand.ReplicasOf(web, slot: null, CopyPath.Parse("-")));
+    }
 
     [Fact]
     public async Task Version_NeedsNoProject() =>
