@@ -3,7 +3,6 @@ using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Cli.Progress;
-using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
 using ImagesClient = SwarmOrleans.Contracts.Images.ImagesClient;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
@@ -73,14 +72,14 @@ internal sealed class LocalOnlyImages(
     private LocalOnlyImage? PushedEarlier(ServiceSpec spec, SwarmImage target)
     {
         var image = spec.Task.Container.Image;
-        var former = DeployedSpecOf(spec);
-        var isSameName = former?.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel) == image;
-        if (!isSameName || SwarmImage.Of(former!.Task.Container?.Image) is not { } stored || stored.Name != target.Name)
+        var stored = SwarmImage.Of(DeployedSpecOf(spec)?.Task.Container?.Image);
+        if (stored is null || stored with { Digest = null } != target)
         {
             return null;
         }
 
-        globals.Error.WriteLine($"Using the pushed image {image} for {spec.Annotations.Name}; --pull always replaces it");
+        var name = spec.Annotations.Name;
+        globals.Error.WriteLine($"Using the pushed image {image} for {name}; --pull always replaces it");
         return new LocalOnlyImage(image, Id: null, stored, [spec]);
     }
 
@@ -153,7 +152,8 @@ internal sealed class LocalOnlyImages(
     }
 
     // A service that runs the nodes' own image is not restarted only to get the pushed one.
-    private async Task<List<ServiceSpec>> WithoutSettledAsync(List<ServiceSpec> users, CancellationToken cancellationToken)
+    private async Task<List<ServiceSpec>> WithoutSettledAsync(
+        List<ServiceSpec> users, CancellationToken cancellationToken)
     {
         var changing = new List<ServiceSpec>();
         foreach (var spec in users)
