@@ -53,7 +53,8 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
             {
                 foreach (var volume in await _oneOffs.WaitForVolumesAsync(task, cancellationToken))
                 {
-                    await WarnAsync($"the node has not reported volume {volume}; deploy once \"swarmctl volume ls\" shows it");
+                    await WarnAsync(
+                        $"the node has not reported volume {volume}; deploy once \"swarmctl volume ls\" shows it");
                 }
             }
 

@@ -46,7 +46,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         CloseInternalPorts(stack, warnings);
         var builds = new BuildReader(name, model, ValueOf, warnings).Read(stack.Services, isIgnored: source.IgnoredKeys.Contains("build"));
         warnings.MissingVariables.UnionWith(source.MissingVariables);
-        List<string> unsupported = [.. UnsupportedKeys.Check(warnings, source.IgnoredKeys), .. NameCollisions.Of(stack)];
+        var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys).Concat(NameCollisions.Of(stack)).ToList();
         return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported) { Builds = builds };
 
         string? ValueOf(string variable) => variable == NameVariable ? name : source.ValueOf(variable);

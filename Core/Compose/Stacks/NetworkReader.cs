@@ -67,7 +67,9 @@ internal static class NetworkReader
 
     private static void RemoveIpv6(NetworkSpec spec, MapReader map)
     {
-        var ranges = spec.Ipam?.Configs.Where(range => range.Subnet.Contains(':', StringComparison.Ordinal)).ToList() ?? [];
+        var ranges = (spec.Ipam?.Configs ?? [])
+            .Where(range => range.Subnet.Contains(':', StringComparison.Ordinal))
+            .ToList();
         if (!spec.Ipv6Enabled && ranges.Count == 0)
         {
             return;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
@@ -17,8 +18,8 @@ public sealed partial class ComposeDifferentialTests : LabTest
     public async Task Project_LivesAsWithDockerCompose()
     {
         var seeds = ReadSeeds();
-        var options = new LabOptions { Hosts = 1, ClientEngine = true, Images = [Project.Image, Project.ImageWithVolume] };
-        await StartAsync(options, "docker-compose");
+        LabImage[] images = [Project.Image, Project.ImageWithVolume];
+        await StartAsync(new LabOptions { Hosts = 1, ClientEngine = true, Images = images }, "docker-compose");
         var version = await Client.RunAsync("docker-compose", "version", "--short");
         Assert.SkipWhen(version.StartsWith("1.", StringComparison.Ordinal), "needs docker-compose 2 or later");
 
@@ -53,6 +54,18 @@ public sealed partial class ComposeDifferentialTests : LabTest
         Assert.NotEqual(new Scenario(7).Steps, new Scenario(8).Steps);
     }
 
+    [Theory]
+    [Trait(Tier.Trait, Tier.Fast)]
+    [InlineData("kill -9", "docker stop", "restart the engine", "edit: a new version", "the migration fails")]
+    [InlineData("compose stop", "compose start", "compose restart", "compose down -v", "compose rm", "compose run")]
+    [InlineData("--wait", "--no-deps", "--scale", "--force-recreate", "--renew-anon-volumes")]
+    public void ExtendedSeeds_HaveEveryKindOfStep(params string[] kinds)
+    {
+        var steps = string.Join('\n', Enumerable.Range(1, 20).SelectMany(seed => new Scenario(seed).Steps));
+
+        Assert.All(kinds, kind => Assert.Contains(kind, steps, StringComparison.Ordinal));
+    }
+
     private static List<int> ReadSeeds()
     {
         var text = Environment.GetEnvironmentVariable("DIFFERENTIAL_SEEDS") is { Length: > 0 } set ? set : DefaultSeeds;
@@ -85,9 +98,12 @@ public sealed partial class ComposeDifferentialTests : LabTest
             await Lab.SaveReportAsync($"seed{scenario.Seed}-state");
         }
 
+        var seen = IntendedDifference.All.Index()
+            .Where(difference => comparison.Seen.Contains(difference.Item))
+            .Select(difference => difference.Index + 1);
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"seed {scenario.Seed}: {watch.Elapsed.TotalSeconds:0} s, "
-            + (failure ?? $"the same but for {comparison.Seen.Count} intended differences"));
+            + (failure ?? $"the same but for the intended differences [{string.Join(", ", seen)}]"));
         await comparison.CleanUpAsync();
         return failure is null ? null : $"{failure}\n{scenario}\nThe output of each step is in {log}";
     }

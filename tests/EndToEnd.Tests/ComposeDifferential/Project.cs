@@ -22,7 +22,11 @@ internal sealed record Project(string Name, IReadOnlyList<Server> Servers)
         Instructions = ["""CMD ["/bin/serve"]"""],
         Scripts = new Dictionary<string, string>
         {
-            ["/bin/serve"] = """trap "exit $STOP_STATUS" TERM; echo "$KEY" > /www/key; httpd -f -p 0.0.0.0:80 -h /www & wait""",
+            ["/bin/serve"] = """
+                trap "exit $STOP_STATUS" TERM
+                echo "$KEY" > /www/key
+                httpd -f -p 0.0.0.0:80 -h /www & wait
+                """,
             ["/bin/migrate"] = """
                 if [ -e /tmp/ran ]; then container=same; else container=new; fi
                 touch /tmp/ran

@@ -62,7 +62,7 @@ internal sealed class Scenario
                 HasHostname = OneIn(4),
                 HasContainerName = hasContainerName,
                 Dependency = servers.Count > 0 && OneIn(2) ? Pick([.. servers]).Key : null,
-                AwaitsMigration = servers.Count == 1 && OneIn(3),
+                AwaitsMigration = servers.Count == 1 && OneIn(2),
             });
         }
 
@@ -75,15 +75,16 @@ internal sealed class Scenario
         [
             (4, AddUp),
             (4, AddEdit),
-            (3, () => _steps.Add(new Step.Crash(AnyServer().Key))),
-            (1, () => _steps.Add(new Step.ToolStop(AnyServer().Key))),
-            (1, () => _steps.Add(new Step.EngineRestart())),
+            (3, () => AddFault(new Step.Crash(AnyServer().Key))),
+            (2, () => AddFault(new Step.ToolStop(AnyServer().Key))),
+            (2, () => AddFault(new Step.EngineRestart())),
+            (1, AddScaling),
             (2, () => AddCommand($"stop{AnyOrAll()}")),
             (2, () => AddCommand($"start{AnyOrAll()}")),
             (2, () => AddCommand($"restart{AnyOrAll()}")),
             (2, AddRun),
             (2, AddRemoval),
-            (_current.HasMigration ? 1 : 0, AddFailingMigration),
+            (_current.HasMigration ? 2 : 0, AddFailingMigration),
         ];
         Pick([.. choices.SelectMany(choice => Enumerable.Repeat(choice.Add, choice.Weight))])();
     }
@@ -93,13 +94,32 @@ internal sealed class Scenario
         var server = AnyServer();
         var replicas = server.HasContainerName ? 1 : Pick(1, 2, 3);
         AddCommand(Pick(
-            "up -d",
             "up --wait",
             $"up -d {server.Key}",
             $"up -d --no-deps {server.Key}",
             $"up -d --force-recreate{AnyOrAll()}",
             $"up -d --renew-anon-volumes{AnyOrAll()}",
             $"up -d --scale {server.Key}={replicas}"));
+    }
+
+    private void AddFault(Step fault)
+    {
+        _steps.Add(fault);
+        if (OneIn(2))
+        {
+            AddCommand(Pick("up -d", "start", "restart"));
+        }
+    }
+
+    // The second replica goes and returns.
+    private void AddScaling()
+    {
+        if (AnyServer() is { HasContainerName: false } server)
+        {
+            AddCommand($"up -d --scale {server.Key}=2");
+            AddCommand($"up -d --scale {server.Key}={Pick(0, 1)}");
+            AddCommand($"up -d --scale {server.Key}=2");
+        }
     }
 
     private void AddEdit()
@@ -130,7 +150,14 @@ internal sealed class Scenario
     private void AddRemoval()
     {
         var key = AnyServer().Key;
-        AddCommand(Pick("down", "down -v", $"down {key}", "rm -f", $"rm -f --stop {key}"));
+        var line = Pick("down", "down -v", $"down {key}", "rm -f", $"rm -f --stop {key}");
+        if (line == $"down {key}")
+        {
+            // With nothing else running, Compose removes the network, and cannot start the stopped containers again.
+            AddCommand("up -d");
+        }
+
+        AddCommand(line);
         if (!OneIn(4))
         {
             AddCommand("up -d");

@@ -102,7 +102,8 @@ internal sealed class Site(Host host, string program, Project project)
             return [];
         }
 
-        var output = await host.Engine.DockerAsync(["exec", running[0].Id, "sh", "-c", Probe, "sh", .. project.DnsNames]);
+        string[] probe = ["sh", "-c", Probe, "sh", .. project.DnsNames];
+        var output = await host.Engine.DockerAsync(["exec", running[0].Id, .. probe]);
         return output.Lines()
             .Select(line => line.Split(' ', 2))
             .ToDictionary(words => new Fact(words[0], Aspect.Name), words => words[1]);

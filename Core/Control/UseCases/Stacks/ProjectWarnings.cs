@@ -110,8 +110,9 @@ internal static class ProjectWarnings
         var nodes = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var change in changes)
         {
-            var constraints = ConstraintSet.Of(change.NewSpec.Task);
-            var eligible = lacking.Where(node => constraints.Matches(node) && HasCapabilities(node, change.NewSpec.Task));
+            var task = change.NewSpec.Task;
+            var constraints = ConstraintSet.Of(task);
+            var eligible = lacking.Where(node => constraints.Matches(node) && HasCapabilities(node, task));
             var names = eligible.Select(node => node.DisplayName()).ToList();
             if (names.Count > 0)
             {

@@ -84,7 +84,7 @@ public sealed class StackDeployments(
         return changes;
     }
 
-    /// <summary>The one-off service of a request that has been deployed or tried, without registry credentials.</summary>
+    /// <summary>The one-off service of a deployed or tried request, without registry credentials.</summary>
     /// <returns>Null if it has none.</returns>
     public ServiceSpec? OneOffServiceOf(DeployStackRequest request)
     {

@@ -31,17 +31,17 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         }
 
         // Compose mounts an empty file like any other.
-        var isProject = request.Services.Append(request.OneOffService).Any(spec => spec?.Task?.Project is not null);
+        var mayBeEmpty = request.Services.Append(request.OneOffService).Any(spec => spec?.Task?.Project is not null);
         foreach (var spec in request.Secrets)
         {
-            StackObjects.Check("secret", spec.Annotations, () => PayloadValidator.Validate(spec, mayBeEmpty: isProject));
+            StackObjects.Check("secret", spec.Annotations, () => PayloadValidator.Validate(spec, mayBeEmpty));
             _secrets[spec.Annotations.Name] = Take(StackPayloads.Find(
                 view, request.Name, new Secret { Spec = spec }, StackPayloads.ContentOf, name => new Secret { Id = ids.Of(ObjectKind.Secret, name), Spec = Named(spec, name) }), spec.Annotations, s => s.Spec.Annotations);
         }
 
         foreach (var spec in request.Configs)
         {
-            StackObjects.Check("config", spec.Annotations, () => PayloadValidator.Validate(spec, mayBeEmpty: isProject));
+            StackObjects.Check("config", spec.Annotations, () => PayloadValidator.Validate(spec, mayBeEmpty));
             _configs[spec.Annotations.Name] = Take(StackPayloads.Find(
                 view, request.Name, new Config { Spec = spec }, StackPayloads.ContentOf, name => new Config { Id = ids.Of(ObjectKind.Config, name), Spec = Named(spec, name) }), spec.Annotations, c => c.Spec.Annotations);
         }

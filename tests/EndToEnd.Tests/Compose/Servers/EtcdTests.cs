@@ -46,7 +46,8 @@ public sealed class EtcdTests : ServerLifeTest
         return LiveAsync(image, File, Members);
     }
 
-    protected override Task WriteAsync(string record) => ComposeAsync($"exec -T e1 etcdctl put /records/{record} {record}");
+    protected override Task WriteAsync(string record) =>
+        ComposeAsync($"exec -T e1 etcdctl put /records/{record} {record}");
 
     // A member that has lost its data cannot rejoin under its old id, so each must answer.
     protected override async Task<IEnumerable<string>> ReadAsync()

@@ -64,7 +64,8 @@ public abstract class ServerLifeTest : LabTest
     {
         foreach (var service in services)
         {
-            await Wait.UntilAsync($"{service} is healthy after the {phase}", () => IsHealthyAsync(service), RecoverySeconds);
+            var what = $"{service} is healthy after the {phase}";
+            await Wait.UntilAsync(what, () => IsHealthyAsync(service), RecoverySeconds);
         }
 
         List<string> found = [];

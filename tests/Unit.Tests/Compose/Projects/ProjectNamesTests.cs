@@ -54,7 +54,10 @@ public sealed class ProjectNamesTests : IDisposable
         var project = _directory.Read("""
             services:
               db.local: {image: x, volumes: ["my.data:/data"]}
-              app.local: {image: x, links: ["db.local:sql"], depends_on: {db.local: {condition: service_started, restart: true}}}
+              app.local:
+                image: x
+                links: ["db.local:sql"]
+                depends_on: {db.local: {condition: service_started, restart: true}}
             volumes: {my.data: }
             """);
         var db = project.Stack.Services[0];
@@ -124,7 +127,8 @@ public sealed class ProjectNamesTests : IDisposable
         Assert.Matches("enable_ipv6: ignored.*fd00:9::/64", Assert.Single(project.Stack.Notes));
         Assert.Equal("10.9.0.0/24", project.Stack.Networks.Single().Spec!.Ipam.Configs.Single().Subnet);
 
-        project = _directory.Read(networks + "services: {a: {image: x, networks: {default: {ipv6_address: 'fd00:9::2'}}}}");
+        const string withAddress = "services: {a: {image: x, networks: {default: {ipv6_address: 'fd00:9::2'}}}}";
+        project = _directory.Read(networks + withAddress);
         Assert.Matches("ipv6_address: overlay networks are IPv4 only", Assert.Single(project.Unsupported));
     }
 

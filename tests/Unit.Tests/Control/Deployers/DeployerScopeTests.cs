@@ -197,7 +197,8 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         }
 
         Assert.Equal(["shop_new"], _world.View.Cluster!.StackGrants.Single().OwnedVolumes);
-        Assert.Contains("node.executor==docker", _world.View.Tasks.WithoutService().Single().Spec.Placement.Constraints);
+        var task = _world.View.Tasks.WithoutService().Single();
+        Assert.Contains("node.executor==docker", task.Spec.Placement.Constraints);
     }
 
     [Fact]

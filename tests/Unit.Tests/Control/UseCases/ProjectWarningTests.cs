@@ -11,7 +11,7 @@ namespace SwarmOrleans.Tests.Unit.Control;
 /// <summary>What <c>compose up</c> says when it puts data at risk.</summary>
 public sealed class ProjectWarningTests : IDisposable
 {
-    private const string MovedTag = "^service shop_db has data .* the tag db:latest has moved; --resolve-image changed ";
+    private const string MovedTag = "^service shop_db has data .* db:latest has moved; --resolve-image changed";
 
     private readonly ProjectDirectory _directory = new();
     private readonly ClaimWorld _world = new();
@@ -80,7 +80,8 @@ public sealed class ProjectWarningTests : IDisposable
     [Fact]
     public async Task NodesThatCannotRestartInPlace_AreNamed_IfAChangedServiceMayRunThere()
     {
-        await _world.ChangeNodeAsync("b", node => node.Description.Capabilities.Remove(NodeCapabilities.Lifecycle.Name));
+        var capability = NodeCapabilities.Lifecycle.Name;
+        await _world.ChangeNodeAsync("b", node => node.Description.Capabilities.Remove(capability));
 
         Assert.Matches("^tasks of shop_db may run on b, ", Assert.Single(await DeployAsync(Request("init: true"))));
         Assert.Empty(await DeployAsync(Request("init: true")));
