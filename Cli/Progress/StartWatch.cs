@@ -37,7 +37,9 @@ internal sealed class StartWatch(TimeProvider time)
 
         if (HaveStarted(state, progress) && !HasOldContainer(state))
         {
-            return new ConvergenceStatus(progress, "the service has started", Outcome.Done);
+            var isWaiting = progress.Tasks.Any(task => task.LivePhase() == Phase.Starting);
+            var text = isWaiting ? "its containers have started, and are not healthy yet" : "the service has started";
+            return new ConvergenceStatus(progress, text, Outcome.Done);
         }
 
         var isRolledOut = (ulong)progress.Tasks.Count >= progress.Wanted;

@@ -18,7 +18,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
     public Command Create()
     {
         const string Description =
-            "Remove the project, or services and their dependants, in reverse dependency order; volumes are kept";
+            "Remove the project, or the named services, in reverse dependency order; volumes are kept";
         var command = new Command("down", Description) { _services, _volumes, _orphans, _timeout };
         command.SetAction(RunAsync);
         return command;
@@ -48,9 +48,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         }
 
         var project = await ReadAsync(result, named, cancellationToken);
-        var selected = named.Length == 0
-            ? [.. project.Services]
-            : project.Named(project.Graph.WithDependants(project.Select(named).Select(state => state.Name)));
+        var selected = named.Length == 0 ? project.Services.ToList() : [.. project.Select(named)];
         var volumes = await PrepareVolumesAsync(result, project, named, selected, cancellationToken);
         if (timeout is not null)
         {

@@ -57,13 +57,15 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
             return null;
         }
 
-        if (service.IsStopped())
+        var waited = unmet.SelectMany(s => s.Updatable).ToList();
+        if (service.IsStopped() || waited.Exists(t => t.IsStopped()))
         {
-            return Waiting(dependency);
+            var wait = Waiting(dependency);
+            wait.Message += $"; it is stopped until \"swarmctl service start {dependency.Service}\"";
+            return wait;
         }
 
-        var waited = unmet.SelectMany(s => s.Updatable);
-        if (dependency.Condition == Condition.Healthy && waited.FirstOrDefault(t => t.IsUnhealthy()) is { } unhealthy)
+        if (dependency.Condition == Condition.Healthy && waited.Find(t => t.IsUnhealthy()) is { } unhealthy)
         {
             return Failed("is unhealthy", unhealthy);
         }

@@ -50,6 +50,11 @@ internal static class CommandStep
             {
                 work.Edit(task).Command = command;
             }
+
+            if (task.NodeId.Length > 0 && TaskFacts.IsDown(node))
+            {
+                LostTaskStep.StopOrMark(work, work.Find(task.Id)!);
+            }
         }
     }
 

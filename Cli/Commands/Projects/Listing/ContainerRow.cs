@@ -32,7 +32,7 @@ internal static class ContainerRow
         };
     }
 
-    /// <summary>Managers mark no task as lost that they would not replace, such as one of a stopped service.</summary>
+    /// <summary>Managers mark no task as lost that they were already shutting down.</summary>
     public static SwarmTask WithLoss(SwarmTask task, ServiceState state) =>
         state.DownNodes.Contains(task.NodeId) ? new SwarmTask(task) { Lost = true } : task;
 

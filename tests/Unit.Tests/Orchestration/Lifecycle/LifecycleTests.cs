@@ -77,6 +77,24 @@ public sealed class LifecycleTests
         Assert.NotEqual(old.NodeId, Assert.Single(world.Running).NodeId);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void StoppedContainer_IsLostWithItsNode_AndIsReplacedOnlyIfThatIsStillDownAtTheStart(bool returns)
+    {
+        var world = Project();
+        var old = world.Running[0];
+        Report(world, old, Phase.Running);
+        Command(world, Action.Stop);
+        world.SetNodeState(old.NodeId, NodeStatus.Types.State.Down);
+        world.Finish(Long);
+        Assert.True(Assert.Single(world.Tasks).IsLost);
+
+        world.SetNodeState(old.NodeId, returns ? NodeStatus.Types.State.Ready : NodeStatus.Types.State.Down);
+        Command(world, Action.Start);
+        Assert.Equal(returns, Assert.Single(world.Wanted).Id == old.Id);
+    }
+
     [Fact]
     public void ContainerThatAToolHasStopped_GetsNoReplacement()
     {
