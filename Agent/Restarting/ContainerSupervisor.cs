@@ -14,7 +14,7 @@ internal interface ISupervisedTask
     SwarmTaskStatus Status { get; }
 
     /// <summary>Stores and reports the status, unless it is the present one.</summary>
-    void Report(ContainerStatus container, PortStatus? ports, GuardDecision guard);
+    void Report(ContainerStatus container, PortStatus? ports, GuardDecision guard, string error);
 }
 
 /// <summary>
@@ -36,6 +36,7 @@ internal sealed class ContainerSupervisor(
     private ContainerLifecycle _lifecycle = task.Status.Container?.Lifecycle ?? new() { Phase = Phase.Starting };
     private GuardDecision _decision = Admitted;
     private PortStatus? _ports;
+    private string? _refusal;
     private DateTimeOffset? _attachedStart;
     private bool _hasRun;
     private volatile bool _hasExited;
@@ -68,7 +69,7 @@ internal sealed class ContainerSupervisor(
             // The exit is noted when the engine answers again. Until then the container must not count as running.
             _lifecycle = new ContainerLifecycle(_lifecycle) { Phase = Phase.Stopped };
             var status = new ContainerStatus(task.Status.Container ?? new()) { Pid = 0, Lifecycle = _lifecycle };
-            task.Report(status, _ports, _decision);
+            task.Report(status, _ports, _decision, "stopped with its engine");
             throw;
         }
     }
@@ -107,6 +108,7 @@ internal sealed class ContainerSupervisor(
         if (RestartRules.IsNewStart(_lifecycle, observed))
         {
             _lifecycle = RestartRules.AfterStart(_lifecycle, observed);
+            _refusal = null;
         }
 
         var command = task.Assigned.Command;
@@ -229,7 +231,22 @@ internal sealed class ContainerSupervisor(
             return StartingPoll;
         }
 
-        await container.StartAsync(cancellationToken);
+        try
+        {
+            await container.StartAsync(cancellationToken);
+        }
+        catch (StartRefusedException e)
+        {
+            if (RestartRules.AfterRefusal(_lifecycle, Policy, time.GetUtcNow()) is not { } next)
+            {
+                throw new TaskException(e.Message, inner: e);
+            }
+
+            _lifecycle = next;
+            _refusal = $"cannot start it again: {e.Message}";
+            return TimeSpan.Zero;
+        }
+
         await NoteRunAsync(cancellationToken);
         return TimeSpan.Zero;
     }
@@ -252,7 +269,8 @@ internal sealed class ContainerSupervisor(
             status.Lifecycle = null;
         }
 
-        task.Report(status, _ports, _decision);
+        var refusal = _lifecycle.Phase == Phase.Restarting ? _refusal : null;
+        task.Report(status, _ports, _decision, refusal ?? RestartRules.ErrorOf(status));
     }
 
     private static ContainerStatus StatusOf(ContainerObservation observed, ContainerLifecycle lifecycle) => new()

@@ -16,6 +16,7 @@ public interface IRestartableContainer
     IDisposable Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time);
 
     /// <summary>Starts a container that is created or has exited.</summary>
+    /// <exception cref="StartRefusedException">A later attempt may succeed.</exception>
     Task StartAsync(CancellationToken cancellationToken);
 
     /// <summary>Completes the networking of a running container, whoever has started it. Idempotent.</summary>

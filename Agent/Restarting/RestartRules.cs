@@ -107,7 +107,8 @@ internal static class RestartRules
                 return (next, true);
             }
 
-            CountFailure(next, container, policy);
+            var wasStable = container.FinishedAt - container.StartedAt >= StableTime;
+            CountFailure(next, policy, container.FinishedAt, wasStable);
             delay = Backoff(policy, next.ConsecutiveFailures);
         }
 
@@ -115,6 +116,21 @@ internal static class RestartRules
         next.Restarts++;
         next.RestartAt = (container.FinishedAt + delay).ToTimestamp();
         return (next, false);
+    }
+
+    /// <summary>A refused start of a container that has run is a failure in place. Null if the task fails.</summary>
+    public static ContainerLifecycle? AfterRefusal(
+        ContainerLifecycle lifecycle, RestartPolicy? policy, DateTimeOffset now)
+    {
+        if (lifecycle.Starts == 0 || ConditionOf(policy) == Condition.None || !HasAttemptLeft(lifecycle, policy, now))
+        {
+            return null;
+        }
+
+        var next = lifecycle.Clone();
+        CountFailure(next, policy, now, wasStable: false);
+        next.RestartAt = (now + Backoff(policy, next.ConsecutiveFailures)).ToTimestamp();
+        return next;
     }
 
     /// <summary>A start on request does not wait, and gives the policy all its attempts back.</summary>
@@ -202,15 +218,14 @@ internal static class RestartRules
         return (ulong)lifecycle.AttemptTimes.Count(time => now - time.ToDateTimeOffset() < window) < policy.MaxAttempts;
     }
 
-    private static void CountFailure(ContainerLifecycle next, ContainerObservation container, RestartPolicy? policy)
+    private static void CountFailure(ContainerLifecycle next, RestartPolicy? policy, DateTimeOffset at, bool wasStable)
     {
-        var wasStable = container.FinishedAt - container.StartedAt >= StableTime;
         next.ConsecutiveFailures = wasStable ? 1 : next.ConsecutiveFailures + 1;
         next.Failures++;
         next.Attempts++;
         if (policy is { MaxAttempts: > 0, Window: not null })
         {
-            next.AttemptTimes.Add(container.FinishedAt.ToTimestamp());
+            next.AttemptTimes.Add(at.ToTimestamp());
             if ((ulong)next.AttemptTimes.Count > Math.Min(policy.MaxAttempts, MaxAttemptTimes))
             {
                 next.AttemptTimes.RemoveAt(0);

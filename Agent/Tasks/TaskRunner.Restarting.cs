@@ -10,16 +10,28 @@ internal sealed partial class TaskRunner : ISupervisedTask
 {
     private const int MaxWarnings = 10;
 
-    private volatile ContainerSupervisor? _supervisor;
+    // Followers of its log get this long to read the rest.
+    private static readonly TimeSpan LogDrainTime = TimeSpan.FromSeconds(5);
 
-    void ISupervisedTask.Report(ContainerStatus container, PortStatus? ports, GuardDecision guard)
+    private readonly CancellationTokenSource _retired = new();
+    private volatile ContainerSupervisor? _supervisor;
+    private volatile bool _hasSuccessor;
+
+    /// <summary>This node has a newer task of the same slot.</summary>
+    public void NoteSuccessor()
+    {
+        _hasSuccessor = true;
+        _changed.TrySetResult();
+    }
+
+    void ISupervisedTask.Report(ContainerStatus container, PortStatus? ports, GuardDecision guard, string error)
     {
         var isWaiting = guard.WaitReason.Length > 0;
         var status = new SwarmTaskStatus(Status)
         {
             Container = container,
             PortStatus = ports ?? Status.PortStatus,
-            Err = isWaiting ? guard.WaitReason : RestartRules.ErrorOf(container),
+            Err = isWaiting ? guard.WaitReason : error,
             WaitsForVolume = isWaiting && StartGuard.Guards(_expanded!),
         };
         foreach (var warning in guard.Warnings.Concat(_controller!.Warnings).Except(Status.Warnings))
@@ -41,6 +53,38 @@ internal sealed partial class TaskRunner : ISupervisedTask
         status.Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow());
         Volatile.Write(ref _status, status);
         _report(_task.Id, status);
+    }
+
+    // Waits for a change, or until the container of a replaced task is due for removal.
+    private async Task IdleAsync()
+    {
+        var remaining = ContainerRetention.Remaining(_task.Spec, _status, _hasSuccessor, _time.GetUtcNow());
+        if (remaining is null || _retired.IsCancellationRequested)
+        {
+            await ChangedAsync();
+            return;
+        }
+
+        try
+        {
+            if (remaining > TimeSpan.Zero)
+            {
+                await _changed.Task.WithinAsync(remaining.Value, _time, _stop.Token);
+                return;
+            }
+
+            await _controller!.RemoveAsync(_stop.Token);
+            await _time.DelayAsync(LogDrainTime, _stop.Token);
+            _retired.Cancel();
+        }
+        catch (TaskException)
+        {
+            await PauseAsync(MaxBackoffFactor);
+        }
+        catch (OperationCanceledException)
+        {
+            // The agent stops, or the task is removed.
+        }
     }
 
     private ContainerSupervisor? CreateSupervisor(SwarmTask task, ITaskController controller)

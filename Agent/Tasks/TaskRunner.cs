@@ -60,7 +60,7 @@ internal sealed partial class TaskRunner
     /// <exception cref="TaskException">Its runtime has nothing to read.</exception>
     public async IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token, _retired.Token);
         if (options.Follow)
         {
             await _resolved.Task.OrCancelledAsync(either.Token);
@@ -172,7 +172,7 @@ internal sealed partial class TaskRunner
             var (step, state, message) = TaskStateMachine.Next(_status.State, task.DesiredState);
             if (step == TaskStep.None)
             {
-                await ChangedAsync();
+                await IdleAsync();
                 continue;
             }
 

@@ -176,6 +176,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     {
         TaskRunner? runner;
         Task? removal;
+        List<TaskRunner> slot;
         lock (_lock)
         {
             if (_runners.TryGetValue(task.Id, out runner))
@@ -191,11 +192,19 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             };
             _runners.Add(task.Id, runner);
             removal = _removals.GetValueOrDefault(task.Id);
+            slot = task.Spec?.Project is null ? [] : [.. _runners.Values.Where(r => IsSameSlot(r.Assigned, task))];
+        }
+
+        foreach (var older in slot.OrderBy(r => r.Assigned.Meta?.CreatedAt?.ToDateTimeOffset()).SkipLast(1))
+        {
+            older.NoteSuccessor();
         }
 
         runner.Start(removal);
         Interlocked.Exchange(ref _nextTask, NewSignal()).TrySetResult();
     }
+
+    private static bool IsSameSlot(SwarmTask a, SwarmTask b) => a.ServiceId == b.ServiceId && a.Slot == b.Slot;
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 

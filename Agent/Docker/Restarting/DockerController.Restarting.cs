@@ -1,3 +1,5 @@
+using System.Net;
+using Docker.DotNet;
 using SwarmOrleans.Agent.Docker.Restarting;
 using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
@@ -37,7 +39,16 @@ internal sealed partial class DockerController : IRestartableContainer
             await files.WriteAsync((await engine.TraitsAsync(cancellationToken)).Users, cancellationToken);
         }
 
-        await StartContainerAsync(cancellationToken);
+        try
+        {
+            await StartContainerAsync(cancellationToken);
+        }
+        catch (TaskException e) when (e is { IsTemporary: false, InnerException: DockerApiException refusal }
+            && refusal.StatusCode != HttpStatusCode.NotFound)
+        {
+            // If the container or one of its networks is gone, only a new task helps.
+            throw new StartRefusedException(e.Message, e);
+        }
     }
 
     async Task IRestartableContainer.AttachAsync(CancellationToken cancellationToken)

@@ -18,6 +18,9 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
 
     public int Starts { get; private set; }
 
+    /// <summary>Why the engine refuses starts; null if it does not.</summary>
+    public string? Refusal { get; set; }
+
     public bool IsEngineDown { get; set; }
 
     public bool IsWithdrawn { get; private set; }
@@ -62,6 +65,11 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
+        if (Refusal is not null)
+        {
+            throw new StartRefusedException(Refusal);
+        }
+
         Start();
         return Task.CompletedTask;
     }

@@ -55,7 +55,7 @@ public sealed class SupervisorTests : IDisposable
             Assert.Equal((Phase.Running, ""), (Lifecycle.Phase, _runner.Status.Err));
         }
 
-        Pass(10);
+        Pass(11);
         _container.Exit(137, Cause.OutOfMemory);
         Pass(1);
         Assert.Equal((TaskState.Running, Phase.Running), (_runner.Status.State, Lifecycle.Phase));
@@ -197,6 +197,57 @@ public sealed class SupervisorTests : IDisposable
         Assert.Equal((TaskState.Shutdown, true), (_runner.Status.State, _container.IsRemoved));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ReplacedContainer_IsRemoved_ButOneThatFailedKeepsItsLogForAWhile(bool hasFailed)
+    {
+        Start();
+        if (hasFailed)
+        {
+            _container.Exit(1);
+            Pass(2);
+        }
+
+        _runner.Update(new SwarmTask(_runner.Assigned) { DesiredState = TaskState.Shutdown });
+        Pass(1);
+        Assert.Equal(!hasFailed, _container.IsRemoved);
+        Pass(300);
+        Assert.True(_container.IsRemoved);
+    }
+
+    [Fact]
+    public void CompletedContainer_StaysUntilItHasASuccessor()
+    {
+        _policy.Condition = Condition.None;
+        Start();
+        _container.Exit(0);
+        Pass(600);
+        Assert.False(_container.IsRemoved);
+        _runner.NoteSuccessor();
+        Pass(1);
+        Assert.True(_container.IsRemoved);
+    }
+
+    [Fact]
+    public void RefusedRestart_IsRetried_AndARefusedFirstStartFailsTheTask()
+    {
+        Start();
+        _container.Refusal = "no such directory";
+        _container.Exit(1);
+        Pass(20);
+        Assert.Equal("cannot start it again: no such directory", _runner.Status.Err);
+        _container.Refusal = null;
+        Pass(20);
+        Assert.Equal((Phase.Running, ""), (Lifecycle.Phase, _runner.Status.Err));
+
+        _thread.Finish(_runner.StopAsync());
+        _container.Set(new ContainerObservation("c", RunState.Created));
+        _container.Refusal = "port is in use";
+        Run(new SwarmTask(_runner.Assigned) { Status = null });
+        Assert.Equal((TaskState.Failed, "port is in use"), (_runner.Status.State, _runner.Status.Err));
+    }
+
     [Fact]
     public void Commands_StopStartAndRestartTheSameContainer_Once()
     {
@@ -266,7 +317,12 @@ public sealed class SupervisorTests : IDisposable
         {
             Id = "t",
             ServiceAnnotations = new Annotations { Labels = { ["com.docker.stack.namespace"] = "shop" } },
-            Spec = new TaskSpec { Container = new ContainerSpec { Mounts = { mount } }, Restart = _policy },
+            Spec = new TaskSpec
+            {
+                Container = new ContainerSpec { Mounts = { mount } },
+                Restart = _policy,
+                Project = new ProjectService(),
+            },
             DesiredState = TaskState.Running,
         });
     }
