@@ -33,6 +33,11 @@ internal sealed class Scenario
 
         // This shows the data of the services that are down.
         AddCommand("up -d");
+        if (OneIn(8))
+        {
+            AddCommand("down -v");
+            AddCommand("up -d");
+        }
     }
 
     public int Seed { get; }
@@ -126,11 +131,15 @@ internal sealed class Scenario
     {
         var server = AnyServer();
         var policy = Pick([.. Policies.Except([server.Restart])]);
+
+        // To swarmctl, always and unless-stopped are the same, so a change between them comes with a new version.
+        var isAlike = policy == "unless-stopped" || server.Restart == "unless-stopped";
+        var withPolicy = server with { Restart = policy, Version = server.Version + (isAlike ? 1 : 0) };
         List<Step.Edit> edits =
         [
             new($"a new version of {server.Key}", _current.With(server with { Version = server.Version + 1 })),
             new($"a new version of {server.Key}", _current.With(server with { Version = server.Version + 1 })),
-            new($"{server.Key} gets restart: {policy}", _current.With(server with { Restart = policy })),
+            new($"{server.Key} gets restart: {policy}", _current.With(withPolicy)),
             new(
                 $"{server.Key} gets or loses its hostname",
                 _current.With(server with { HasHostname = !server.HasHostname })),
