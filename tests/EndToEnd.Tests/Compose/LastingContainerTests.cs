@@ -63,6 +63,8 @@ public sealed class LastingContainerTests(SharedLab shared) : SharedLabTest(shar
         await ComposeAsync("up -d --resolve-image never --force-recreate db");
         await Wait.UntilAsync("db is new", async () => await TaskIdsAsync("lasting_db") is [var id] && id != task.Id);
         await InDbAsync("test ! -e /layer -a -e /db/data/orders -a -e /scratch/cache -a $(hostname) = $(cat /db/name)");
+        await Wait.UntilAsync("the old container is gone", async () =>
+            !(await Node.ShellAsync("docker ps -aq --no-trunc")).Contains(container, StringComparison.Ordinal));
 
         await ComposeAsync("down");
         Assert.NotEmpty(await Node.ShellAsync("find $(docker info -f '{{.DockerRootDir}}')/volumes -name orders"));

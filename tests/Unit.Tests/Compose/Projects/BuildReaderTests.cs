@@ -34,7 +34,7 @@ public sealed class BuildReaderTests : IDisposable
     }
 
     [Fact]
-    public void Target_IsAValidNameOfTheProject() => Assert.Equal("swarm.localhost/shop/my-web.1:latest", Read("services: {My_-Web.1: {image: x, build: .}}").Target.ToString());
+    public void Target_IsAValidNameOfTheProject() => Assert.Equal("swarm.localhost/shop/shop_my-web-1-7e87f6:latest", Read("services: {My_-Web.1: {image: x, build: .}}").Target.ToString());
 
     [Theory]
     [InlineData("build: {contxt: .}", "did you mean \"context\"")]

@@ -19,7 +19,7 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
     [InlineData("stop", "Stop web|Stop app|Stop db")]
     [InlineData("-p shop stop db web", "Stop web|Stop db")]
     [InlineData("-p shop down", "Remove web|Remove app|Remove db")]
-    [InlineData("down app", "Remove web|Remove app")]
+    [InlineData("down app", "Remove app")]
     [InlineData("restart", "Restart db|Restart app|Restart web")]
     [InlineData("restart db", "Restart db|Restart app")]
     [InlineData("restart --no-deps db", "Restart db")]
