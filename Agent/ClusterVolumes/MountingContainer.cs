@@ -7,11 +7,13 @@ namespace SwarmOrleans.Agent.ClusterVolumes;
 internal sealed class MountingContainer(IRestartableContainer inner, Func<CancellationToken, Task> mount)
     : IRestartableContainer
 {
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public async Task RestoreAsync(CancellationToken cancellationToken)
     {
         await mount(cancellationToken);
-        await inner.StartAsync(cancellationToken);
+        await inner.RestoreAsync(cancellationToken);
     }
+
+    public Task StartAsync(CancellationToken cancellationToken) => inner.StartAsync(cancellationToken);
 
     public Task<ContainerObservation> ObserveAsync(CancellationToken cancellationToken) =>
         inner.ObserveAsync(cancellationToken);

@@ -217,11 +217,17 @@ internal sealed class ContainerSupervisor(
 
     private async Task<TimeSpan> StartIfDueAsync(ContainerObservation observed, CancellationToken cancellationToken)
     {
-        var delay = RestartRules.RemainingDelay(_lifecycle, Policy, time.GetUtcNow());
-        if (_lifecycle.Phase == Phase.Stopped || delay > TimeSpan.Zero)
+        if (_lifecycle.Phase == Phase.Stopped)
         {
             Report(observed);
-            return _lifecycle.Phase == Phase.Stopped ? SteadyPoll : delay;
+            return await TryRestoreAsync(cancellationToken) ? SteadyPoll : StartingPoll;
+        }
+
+        var delay = RestartRules.RemainingDelay(_lifecycle, Policy, time.GetUtcNow());
+        if (delay > TimeSpan.Zero)
+        {
+            Report(observed);
+            return delay;
         }
 
         _decision = guard is null ? Admitted : await guard.CheckAsync(observed, cancellationToken);
@@ -231,6 +237,7 @@ internal sealed class ContainerSupervisor(
             return StartingPoll;
         }
 
+        await container.RestoreAsync(cancellationToken);
         try
         {
             await container.StartAsync(cancellationToken);
@@ -249,6 +256,21 @@ internal sealed class ContainerSupervisor(
 
         await NoteRunAsync(cancellationToken);
         return TimeSpan.Zero;
+    }
+
+    // So that a tool can start it after a reboot. Its secrets come from a manager.
+    private async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await container.RestoreAsync(cancellationToken);
+            return true;
+        }
+        catch (TaskException)
+        {
+            // The next start reports it.
+            return false;
+        }
     }
 
     private async Task NoteRunAsync(CancellationToken cancellationToken)

@@ -15,6 +15,9 @@ public interface IRestartableContainer
     /// <param name="time">Clock.</param>
     IDisposable Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time);
 
+    /// <summary>Brings back what a start needs and a reboot has removed, such as its secrets. Idempotent.</summary>
+    Task RestoreAsync(CancellationToken cancellationToken);
+
     /// <summary>Starts a container that is created or has exited.</summary>
     /// <exception cref="StartRefusedException">A later attempt may succeed.</exception>
     Task StartAsync(CancellationToken cancellationToken);

@@ -31,14 +31,16 @@ internal sealed partial class DockerController : IRestartableContainer
         });
     }
 
-    async Task IRestartableContainer.StartAsync(CancellationToken cancellationToken)
+    async Task IRestartableContainer.RestoreAsync(CancellationToken cancellationToken)
     {
-        // They are in memory, so a reboot has removed them.
         if (!files.AreWritten)
         {
             await files.WriteAsync((await engine.TraitsAsync(cancellationToken)).Users, cancellationToken);
         }
+    }
 
+    async Task IRestartableContainer.StartAsync(CancellationToken cancellationToken)
+    {
         try
         {
             await StartContainerAsync(cancellationToken);

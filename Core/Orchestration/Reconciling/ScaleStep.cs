@@ -46,7 +46,7 @@ internal static class ScaleStep
         }
 
         // A stable sort keeps running before not running and low before high slots inside one rank.
-        var order = ranked.OrderBy(r => r.Rank).Select(r => r.Slot).ToList();
+        var order = HasIdentities(work.Service.Spec) ? slots : [.. ranked.OrderBy(r => r.Rank).Select(r => r.Slot)];
         foreach (var victim in order.Skip(wanted))
         {
             Retire(work, victim.Key);
@@ -54,6 +54,10 @@ internal static class ScaleStep
 
         return [.. order.Take(wanted).OrderBy(s => s.Key)];
     }
+
+    // As in Compose, the highest slots go where each has a host name and data of its own.
+    private static bool HasIdentities(ServiceSpec spec) =>
+        spec is { Task.Project: not null, Routes.Count: 0, Autoscale: null } && LocalMounts.Any(spec.Task);
 
     // A replica that keeps failing goes before one that serves, however crowded that one's node is.
     private static int RankOf(Workspace work, SlotView slot, Dictionary<string, int> perNode)

@@ -19,7 +19,7 @@ public sealed class RestartInPlaceTests : LabTest
             ports: ["8080:80"]
             volumes: ["data:/data"]
             secrets: [password]
-          once: {<<: *server, container_name: once}
+          once: {<<: *server, container_name: once, secrets: [password]}
           failing: {<<: *server, container_name: failing, restart: on-failure}
         volumes:
           data:
@@ -67,6 +67,7 @@ public sealed class RestartInPlaceTests : LabTest
         await UntilServesAsync();
         Assert.Contains((await Worker.Engine.ContainersAsync("shop_db")).Single(), containers);
         Assert.Equal("hidden", await Worker.Engine.DockerAsync("exec", "db", "cat", "/run/secrets/password"));
+        await Worker.UntilPrintsAsync("docker start once && docker exec once cat /run/secrets/password", "hidden");
     }
 
     private Task<string> UpAsync() => Manager.ShellAsync("cd shop; swarmctl compose up --resolve-image never");

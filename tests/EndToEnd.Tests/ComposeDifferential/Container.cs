@@ -6,7 +6,7 @@ namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 /// <summary>A container of the project, as its engine describes it.</summary>
 internal sealed class Container(JsonNode inspected)
 {
-    public string Id => (string)inspected["Id"]!;
+    public string Id => (string)inspected[nameof(Id)]!;
 
     public string Key => Label(Project.KeyLabel)!;
 
@@ -20,18 +20,18 @@ internal sealed class Container(JsonNode inspected)
         }
     }
 
-    public string Status => (string)inspected["State"]!["Status"]!;
+    public string Status => (string)inspected["State"]![nameof(Status)]!;
 
     public bool IsRunning => Status == "running";
 
-    public bool IsHealthy => (string?)inspected["State"]!["Health"]?["Status"] is null or "healthy";
+    public bool IsHealthy => (string?)inspected["State"]!["Health"]?[nameof(Status)] is null or "healthy";
 
     /// <summary>On its host.</summary>
     public string ProcessId => ((int)inspected["State"]!["Pid"]!).ToString(CultureInfo.InvariantCulture);
 
-    public string StartedAt => (string)inspected["State"]!["StartedAt"]!;
+    public string StartedAt => (string)inspected["State"]![nameof(StartedAt)]!;
 
-    public string Hostname => (string)inspected["Config"]!["Hostname"]!;
+    public string Hostname => (string)inspected["Config"]![nameof(Hostname)]!;
 
     public string Version => inspected["Config"]!["Env"]!.AsArray()
         .Select(variable => (string)variable!)

@@ -26,13 +26,14 @@ public sealed class Engine
     /// <summary>More flags for the next start.</summary>
     public List<string> Flags { get; }
 
+    // The watchdog finds the cgroups by the name of the lab's directory.
+    private string Cgroup => $"/{Path.GetFileName(_host.Lab.Directory)}.{_host.Name}";
+
     /// <summary>Starts the engine, and waits until it answers.</summary>
     public async Task StartAsync()
     {
-        // The watchdog finds the cgroups by the name of the lab's directory.
-        var cgroup = $"/{Path.GetFileName(_host.Lab.Directory)}.{_host.Name}";
         await _host.WriteAsync("/run/lab.json", "{}");
-        await Process.StartAsync(["dockerd", "--config-file=/run/lab.json", $"--cgroup-parent={cgroup}", .. Flags]);
+        await Process.StartAsync(["dockerd", "--config-file=/run/lab.json", $"--cgroup-parent={Cgroup}", .. Flags]);
 
         using var client = new HttpClient(UnixSocketHandler.To(_host.PathOf("/run/docker.sock")));
         await Wait.UntilAsync(
@@ -80,5 +81,22 @@ public sealed class Engine
     {
         var changes = image.Instructions.Select(instruction => $"--change={instruction}");
         await DockerAsync(["import", .. changes, await image.ArchiveAsync(_host.Lab), image.Name]);
+    }
+
+    /// <summary>With cgroup v1, a process in a paused container cannot die until it is thawed.</summary>
+    internal void ThawContainers()
+    {
+        var directory = $"/sys/fs/cgroup/freezer{Cgroup}";
+        foreach (var container in Directory.Exists(directory) ? Directory.GetDirectories(directory) : [])
+        {
+            try
+            {
+                File.WriteAllText(Path.Combine(container, "freezer.state"), "THAWED");
+            }
+            catch (IOException)
+            {
+                // It has been removed meanwhile.
+            }
+        }
     }
 }

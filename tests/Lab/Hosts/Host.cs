@@ -169,6 +169,8 @@ public sealed class Host
         Disk.DropUnflushedData();
         _namespaces = null;
         File.Delete(Path.Combine(Directory, "init"));
-        await namespaces.DestroyAsync();
+        var destroyed = namespaces.DestroyAsync();
+        Engine.ThawContainers();
+        await destroyed;
     }
 }

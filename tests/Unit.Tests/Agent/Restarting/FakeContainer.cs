@@ -114,6 +114,8 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
 
     public void Readmit() => IsWithdrawn = false;
 
+    public Task RestoreAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     public Task AttachAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;

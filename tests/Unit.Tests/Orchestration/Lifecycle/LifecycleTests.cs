@@ -147,6 +147,19 @@ public sealed class LifecycleTests
         Assert.Equal(moves, Assert.Single(world.Wanted).Id != task.Id);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public void ScaleDown_KeepsTheLowestSlotIfSlotsHaveData_AndElseTheOneThatServes(bool hasData, ulong expected)
+    {
+        var volume = new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = "/data" };
+        var world = Project(replicas: 2, configure: s => s.Task.Container.Mounts.AddRange(hasData ? [volume] : []));
+        Report(world, world.Running[0], Phase.Restarting, failures: 1);
+        world.Update(spec => spec.Replicated.Replicas = 1);
+        world.Finish(Long);
+        Assert.Equal(expected, Assert.Single(world.Wanted).Slot);
+    }
+
     [Fact]
     public void VolumesOfTheImage_JoinTheSpec_AndOnlyTheWaitingTaskIsReplaced()
     {
