@@ -237,6 +237,12 @@ internal sealed class ContainerSupervisor(
             return StartingPoll;
         }
 
+        if (task.Assigned.Command?.Sequence > _lifecycle.CommandSequence)
+        {
+            // It has come during the check.
+            return TimeSpan.Zero;
+        }
+
         await container.RestoreAsync(cancellationToken);
         try
         {

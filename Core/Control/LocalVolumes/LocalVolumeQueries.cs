@@ -33,6 +33,7 @@ public static class LocalVolumeQueries
     /// <summary>Tells the reconciler which tasks use a locked volume; null while nothing is locked.</summary>
     public static Func<SwarmTask, bool>? LockTest(StoreView view) => view is { LocalVolumes.ActiveOperations.Count: > 0 }
         ? task => LocalMounts.SourcesOf(task, view.Find<Node>(task.NodeId)).Any(volume => view.IsHeld(StoreKeys.VolumeLock(task.NodeId, volume)))
+            && !view.LocalVolumes.ActiveOperations.All(o => Spares(o, task) || !view.Mounts(task, o))
         : null;
 
     /// <summary>Whether the slot of a task has a claim on another node, for a volume that the task mounts.</summary>
@@ -54,8 +55,14 @@ public static class LocalVolumeQueries
     public static IEnumerable<SwarmTask> UsersOf(StoreView view, VolumeOperation operation)
     {
         ArgumentNullException.ThrowIfNull(operation);
-        return operation.NodeIds.SelectMany(id => view.Tasks.OfNode(id)).Where(t => t.IsOnNode() && view.Mounts(t, operation));
+        return operation.NodeIds.SelectMany(id => view.Tasks.OfNode(id))
+            .Where(t => t.IsOnNode() && view.Mounts(t, operation) && !Spares(operation, t));
     }
+
+    /// <summary>A backup leaves a stopped container as it is. The agent fails it if the container is started.</summary>
+    internal static bool Spares(VolumeOperation operation, SwarmTask task) =>
+        operation.Type == VolumeOperation.Types.Type.Backup
+        && task.LivePhase() == ContainerLifecycle.Types.Phase.Stopped;
 
     internal static bool Mounts(this StoreView view, SwarmTask task, VolumeOperation operation) =>
         LocalMounts.SourcesOf(task, view.Find<Node>(task.NodeId)).Any(operation.Volumes.Contains);

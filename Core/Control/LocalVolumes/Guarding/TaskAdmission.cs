@@ -30,7 +30,7 @@ internal sealed class TaskAdmission
         StoreView view, string nodeId, AdmitTaskRequest request)
     {
         var task = view.Find<SwarmTask>(request.TaskId);
-        if (task is null || task.NodeId != nodeId || task.Lost || !ContainerVerdicts.ShouldRun(view, task))
+        if (task is null || task.NodeId != nodeId || !MayStart(view, task))
         {
             var refusal = new AdmitTaskResponse
             {
@@ -47,6 +47,12 @@ internal sealed class TaskAdmission
 
         return (admission._response, admission._writes);
     }
+
+    // After a reboot, the agent may ask before it has the stop of the task's service.
+    private static bool MayStart(StoreView view, SwarmTask task) =>
+        !task.Lost
+        && ContainerVerdicts.ShouldRun(view, task)
+        && view.Find<Service>(task.ServiceId)?.IsStopped() != true;
 
     private void Check(AdmitTaskRequest request)
     {

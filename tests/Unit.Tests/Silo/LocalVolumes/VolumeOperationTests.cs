@@ -67,6 +67,31 @@ public sealed class VolumeOperationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Backup_NeitherReplacesNorStartsAStoppedContainer()
+    {
+        var task = _world.Tasks("db")[0].Clone();
+        var lifecycle = new ContainerLifecycle { Phase = ContainerLifecycle.Types.Phase.Stopped };
+        task.Status.Container = new ContainerStatus { Lifecycle = lifecycle };
+        _world.Commit(new StoreTransaction().Update(task));
+
+        await StartAsync(Type.Backup, "data", "");
+        Assert.Equal(Phase.Copying, Active.Phase);
+        await CompleteAsync();
+        Assert.Equal(task.Id, Assert.Single(_world.Tasks("db")).Id);
+        Assert.Empty(_world.View.LocalVolumes.ActiveOperations);
+    }
+
+    [Fact]
+    public void TaskOfAStoppedService_IsNotAdmitted()
+    {
+        var stop = new ServiceCommand { Action = ServiceCommand.Types.Action.Stop, Sequence = 1 };
+        var request = new AdmitTaskRequest { TaskId = _world.Tasks("db")[0].Id };
+        Assert.Equal("", TaskAdmission.Decide(_world.View, "a", request).Response.WaitReason);
+        _world.Commit(new StoreTransaction().Update(new Service(_world.Service("db")) { Command = stop }));
+        Assert.NotEqual("", TaskAdmission.Decide(_world.View, "a", request).Response.WaitReason);
+    }
+
+    [Fact]
     public async Task Backup_KeepsItsTaskWaiting_WhileAnotherHasTakenItsRoom()
     {
         await _world.UpdateAsync("db", s => s.Task.Resources = Reserving(700));
