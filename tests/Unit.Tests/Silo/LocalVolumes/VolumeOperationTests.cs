@@ -82,13 +82,14 @@ public sealed class VolumeOperationTests : IAsyncLifetime
     }
 
     [Fact]
-    public void TaskOfAStoppedService_IsNotAdmitted()
+    public async Task TaskOfAStoppedService_IsNotAdmitted()
     {
         var stop = new ServiceCommand { Action = ServiceCommand.Types.Action.Stop, Sequence = 1 };
         var request = new AdmitTaskRequest { TaskId = _world.Tasks("db")[0].Id };
-        Assert.Equal("", TaskAdmission.Decide(_world.View, "a", request).Response.WaitReason);
+        var admissions = new VolumeAdmissions(_world.Store);
+        Assert.Equal("", (await admissions.AdmitAsync("a", request, Stop)).WaitReason);
         _world.Commit(new StoreTransaction().Update(new Service(_world.Service("db")) { Command = stop }));
-        Assert.NotEqual("", TaskAdmission.Decide(_world.View, "a", request).Response.WaitReason);
+        Assert.NotEqual("", (await admissions.AdmitAsync("a", request, Stop)).WaitReason);
     }
 
     [Fact]
