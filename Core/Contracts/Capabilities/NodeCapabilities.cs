@@ -84,6 +84,12 @@ public static class NodeCapabilities
         IsUsedByTask = task => task.Restart is { InPlace: true },
     };
 
+    /// <summary>Managers store and decide releases. Until all of them do, a deployment makes none.</summary>
+    public static NodeCapability Releases { get; } = new("releases", "releases")
+    {
+        IsUsedByService = spec => spec.Update?.Defaults is not null,
+    };
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -101,6 +107,7 @@ public static class NodeCapabilities
         ImagePrefetch,
         VolumeGuard,
         Lifecycle,
+        Releases,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },

@@ -71,4 +71,10 @@ public enum ObjectKind
 
     /// <summary>An image in the image store.</summary>
     StoredImage = 42,
+
+    /// <summary>A deployment of a stack, and its outcome.</summary>
+    Release = 43,
+
+    /// <summary>The specs that a release has deployed.</summary>
+    ReleaseSpecs = 44,
 }

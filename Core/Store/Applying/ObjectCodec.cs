@@ -41,6 +41,8 @@ internal static class ObjectCodec
         ObjectKind.IngressConfig => IngressConfig.Parser.ParseFrom(content),
         ObjectKind.HostCertificate => HostCertificate.Parser.ParseFrom(content),
         ObjectKind.StoredImage => StoredImage.Parser.ParseFrom(content),
+        ObjectKind.Release => Release.Parser.ParseFrom(content),
+        ObjectKind.ReleaseSpecs => ReleaseSpecs.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
 
@@ -86,6 +88,7 @@ internal static class ObjectCodec
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);
+        Copy(from.RoutedPorts, to.RoutedPorts);
     }
 
     private static void Copy<T>(RepeatedField<T> from, RepeatedField<T> to)
