@@ -13,6 +13,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
     private readonly Site _compose = new(lab.Client, "docker-compose", scenario.Project);
     private readonly Site _swarm = new(lab.Hosts[0], "swarmctl compose", scenario.Project);
     private readonly HashSet<string> _exited = [];
+    private readonly HashSet<string> _scaledAway = [];
     private readonly List<string> _log = [];
     private List<Container> _running = [];
 
@@ -115,7 +116,19 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
 
     private async Task RunCommandAsync(Step.Command command)
     {
+        var before = await _compose.ContainersAsync();
         var results = await Task.WhenAll(_compose.ComposeAsync(command.Line), _swarm.ComposeAsync(command.Line));
+        var left = (await _compose.ContainersAsync()).Select(container => container.Replica);
+        var removed = before.Select(container => container.Replica).Except(left);
+        if (command.IsRemoval)
+        {
+            _scaledAway.ExceptWith(removed);
+        }
+        else
+        {
+            _scaledAway.UnionWith(removed);
+        }
+
         var expected = results[0];
         var actual = results[1];
         _log.Add($"Compose, exit status {expected.ExitCode}:\n{expected.StandardOutput}{expected.StandardError}");
@@ -204,6 +217,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
                 fact, expected.GetValueOrDefault(fact, Fact.Absent), actual.GetValueOrDefault(fact, Fact.Absent))
             {
                 HasExited = _exited.Contains(fact.Subject),
+                WasScaledAway = _scaledAway.Contains(fact.Subject),
             };
             if (mismatch.Compose == mismatch.Swarm)
             {

@@ -12,7 +12,7 @@ namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 /// </summary>
 public sealed partial class ComposeDifferentialTests : LabTest
 {
-    private const string DefaultSeeds = "1";
+    private const string DefaultSeeds = "14";
 
     [Fact]
     public async Task Project_LivesAsWithDockerCompose()

@@ -17,6 +17,7 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
         new("A migration that has succeeded runs again only when it changes.", IsMigrationSkipped),
         StaysStopped,
         new("A service's name resolves to a virtual IP address.", IsVirtualAddress),
+        new("A replica that returns after scaling gets its anonymous volumes back.", AreVolumesReturned),
     ];
 
     private static bool IsReplacedAfterExit(Mismatch mismatch) => mismatch switch
@@ -35,6 +36,29 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
     private static bool IsMigrationSkipped(Mismatch mismatch) =>
         mismatch is { Fact.Aspect: Aspect.Migration, Swarm: Fact.Absent }
         && !mismatch.Compose.Contains("the new", StringComparison.Ordinal);
+
+    private static bool AreVolumesReturned(Mismatch mismatch)
+    {
+        if (mismatch is not { Fact.Aspect: Aspect.Volumes, WasScaledAway: true })
+        {
+            return false;
+        }
+
+        var expected = mismatch.Compose.Split("; ");
+        var actual = mismatch.Swarm.Split("; ");
+        return expected.Length == actual.Length && expected.Zip(actual, HasOnlyOlderMarks).All(isTrue => isTrue);
+    }
+
+    // Each is like "/anonymous: 3 4".
+    private static bool HasOnlyOlderMarks(string compose, string swarm)
+    {
+        if (compose.Split(": ") is not [var path and ("/anonymous" or "/image"), var marks])
+        {
+            return compose == swarm;
+        }
+
+        return swarm.StartsWith(path, StringComparison.Ordinal) && swarm.EndsWith(marks, StringComparison.Ordinal);
+    }
 
     private static bool IsVirtualAddress(Mismatch mismatch) =>
         mismatch is { Fact.Aspect: Aspect.Name, Compose: Fact.Unknown, Swarm: Fact.Unreachable };
