@@ -17,7 +17,10 @@ public static class DataSize
     {
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(view);
-        return transaction.Writes.Sum(w => AddedBy(w.Item, w.Item is null ? null : view.Find(w.Kind, w.Id)));
+
+        // The history of releases is bounded, and must not keep a fix from being deployed.
+        var own = transaction.Writes.Where(w => w.Kind is not (ObjectKind.Release or ObjectKind.ReleaseSpecs));
+        return own.Sum(w => AddedBy(w.Item, w.Item is null ? null : view.Find(w.Kind, w.Id)));
     }
 
     private static long AddedBy(IStoreObject? item, IStoreObject? old)

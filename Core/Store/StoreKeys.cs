@@ -16,6 +16,16 @@ public static class StoreKeys
     /// <summary>Held by every service that has a route.</summary>
     public const string UseOfRoutes = "uses-routes";
 
+    /// <summary>Held by every release that has no outcome yet.</summary>
+    public const string RunningRelease = "running-release";
+
+    /// <summary>Held by every release of the stack.</summary>
+    public static string ReleaseOf(string stack) => $"release-of/{stack}";
+
+    /// <summary>Held by the release of the stack with that number.</summary>
+    public static string ReleaseNumber(string stack, ulong number) =>
+        FormattableString.Invariant($"release/{number}/{stack}");
+
     /// <summary>Held by the service that has the route with this host and path.</summary>
     public static string Route(string name) => $"route/{name}";
 

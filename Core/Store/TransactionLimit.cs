@@ -16,7 +16,7 @@ public static class TransactionLimit
     public static long LengthOf(StoreTransaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return transaction.Writes.Sum(w => w.Item is IMessage item
+        return transaction.Writes.Sum(w => w.Item is IMessage item and not ReleaseSpecs
             ? item.CalculateSize() - ((w.Item as Service)?.PreviousSpec?.CalculateSize() ?? 0L)
             : 0);
     }

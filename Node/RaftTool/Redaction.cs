@@ -28,6 +28,7 @@ internal static class Redaction
             case SwarmTask task:
                 var copy = task.Clone();
                 Clear(copy.Spec);
+                copy.Status?.HealthOutput = "";
                 return copy;
             case IngressConfig ingress:
                 return new IngressConfig(ingress) { AcmeKey = "", LocalCaKey = "" };
@@ -37,6 +38,10 @@ internal static class Redaction
                 var known = progress.Clone();
                 known.Revisions.ToList().ForEach(r => Clear(r.Spec?.Task));
                 return known;
+            case ReleaseSpecs specs:
+                var released = specs.Clone();
+                released.Services.ToList().ForEach(s => Clear(s.Spec?.Task));
+                return released;
             default:
                 return item;
         }

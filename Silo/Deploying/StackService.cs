@@ -1,6 +1,7 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 
@@ -15,10 +16,13 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
         ArgumentNullException.ThrowIfNull(request);
         var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
         var before = stacks.Current;
-        var changes = request.DryRun ? await planner.PlanAsync(stacks, request, context.CancellationToken) : await stacks.DeployAsync(request, context.CancellationToken);
+        var (changes, release) = request.DryRun
+            ? new DeployedStack(await planner.PlanAsync(stacks, request, context.CancellationToken), Release: null)
+            : await stacks.ReleaseAsync(request, context.CancellationToken);
         return new DeployStackResponse
         {
             Changes = { changes },
+            Release = release,
             Warnings = { VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
             OneOffService = stacks.OneOffServiceOf(request),
         };

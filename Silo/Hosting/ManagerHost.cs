@@ -23,6 +23,7 @@ using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Managers;
 using SwarmOrleans.Silo.Networking;
+using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Silo.Serving;
 using SwarmOrleans.Silo.Stats;
@@ -114,6 +115,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddControlApi();
         services.AddDeployments();
         services.AddLifecycle();
+        services.AddReleases();
         services.AddExplanations();
         services.AddScheduling();
         services.AddLocalVolumes();

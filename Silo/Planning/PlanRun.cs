@@ -66,7 +66,7 @@ internal sealed class PlanRun : IAsyncDisposable
             {
                 idle = 0;
             }
-            else if (wakeAt is { } at && idle < PlanBounds.MaxIdleRounds)
+            else if (wakeAt is { } at && idle < PlanBounds.MaxIdleRounds && !WaitsForDefaultDeadline(at))
             {
                 idle++;
                 _clock.Advance(at);
@@ -94,6 +94,15 @@ internal sealed class PlanRun : IAsyncDisposable
 
         // A schedule never runs out of timers.
         return _store.Current.Find<Service>(_serviceId)?.Spec.Schedule is null ? result.WakeAt : null;
+    }
+
+    // The plan shows the task that gets no node, not the failure that follows minutes later.
+    private bool WaitsForDefaultDeadline(DateTimeOffset wakeAt)
+    {
+        var view = _store.Current;
+        return wakeAt - _clock.GetUtcNow() > TimeSpan.FromMinutes(1)
+            && view.Find<Service>(_serviceId)?.Spec.Update?.ProgressDeadline is null
+            && view.Tasks.OfService(_serviceId).Any(task => task.IsWanted() && task.Observed() < TaskState.Assigned);
     }
 
     private async Task FollowAsync()

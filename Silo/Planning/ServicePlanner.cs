@@ -85,12 +85,22 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
     {
         ArgumentNullException.ThrowIfNull(stacks);
         var view = await stacks.ReadyAsync(request, cancellationToken);
+        return await PlanAsync(view, trial => stacks.TryAsync(trial, request, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>What the changes that <paramref name="tryAsync"/> makes on a trial would lead to.</summary>
+    /// <exception cref="UseCaseException">They would be refused, for that reason.</exception>
+    public async Task<IReadOnlyList<StackChange>> PlanAsync(
+        StoreView view,
+        Func<TrialStore, Task<IReadOnlyList<StackChange>>> tryAsync,
+        CancellationToken cancellationToken)
+    {
         await _turn.WaitAsync(cancellationToken);
         try
         {
             var clock = new PlanClock(time.GetUtcNow());
             var trial = new TrialStore(view, clock);
-            var changes = await stacks.TryAsync(trial, request, cancellationToken);
+            var changes = await tryAsync(trial);
             var bounds = Bounds();
             foreach (var change in changes.Where(c => c is { Kind: "service", Action: not StackChange.Types.Action.Keep }))
             {
@@ -140,6 +150,11 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
             CutShort = isCut && run.CutShort.Length == 0 ? bounds.TooManyTasks() : run.CutShort,
             Warnings = { VolumeWarnings.OfPlan(before, trial.Current, service) },
         };
+        if (trial.Current.Find<Service>(service.Id)?.Rollout is { Warning.Length: > 0 } rollout)
+        {
+            plan.Warnings.Add(rollout.Warning);
+        }
+
         PlanWriter.Describe(plan, run.Fates, trial.Current, start, bounds.MaxListed);
         return plan;
     }

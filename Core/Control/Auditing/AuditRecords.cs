@@ -36,7 +36,8 @@ public static class AuditRecords
     }
 
     /// <summary>Whether the request only plans a change.</summary>
-    public static bool IsDryRun(object? request) => request is DeployStackRequest { DryRun: true } or UpdateServiceRequest { Rollout: RolloutAction.PlanRebalance };
+    public static bool IsDryRun(object? request) => request is DeployStackRequest { DryRun: true } or UpdateServiceRequest { Rollout: RolloutAction.PlanRebalance }
+        or RollBackStackRequest { DryRun: true };
 
     /// <summary>The object that a request is about, by its name before the change.</summary>
     public static string TargetOf(StoreView view, object? request)
@@ -53,6 +54,8 @@ public static class AuditRecords
             CreateResourceRequest r => $"resource {r.Annotations?.Name}",
             DeployStackRequest r => $"stack {r.Name}",
             RemoveStackRequest r => $"stack {r.Name}",
+            RollBackStackRequest r => $"stack {r.Name}",
+            ListReleasesRequest r => $"stack {r.Stack}",
             GrantsRequest r => $"stack {r.Stack}",
             AdoptStackRequest r => $"stack {r.Stack}",
             LocalVolumeRequest r => $"volume {r.Volume}",

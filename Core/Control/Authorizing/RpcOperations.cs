@@ -22,6 +22,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Images", "ListImages"),
         (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
+        (Operation.Read, Ours + "ReleaseControl", "ListReleases GetRelease"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
 
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
@@ -36,6 +37,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
+        (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
         (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
 

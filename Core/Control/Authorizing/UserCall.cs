@@ -14,6 +14,9 @@ public sealed record UserCall(Caller Caller, AuditRecord Record, Func<AuditRecor
     /// <summary>The user of the current call, if that is a deployer.</summary>
     public static Caller? Deployer => Current.Value?.Caller is { Role: CallerRole.Deployer } deployer ? deployer : null;
 
+    /// <summary>The name of the current call's user. The node's own calls have none, and count as local.</summary>
+    public static string UserName => (Current.Value?.Caller ?? Caller.Local).Name;
+
     /// <summary>Returns the reason if a deployer's grants no longer allow the call.</summary>
     public Func<UseCaseException?> Denial { get; init; } = () => null;
 

@@ -17,6 +17,8 @@ internal static class DeployerFields
         (ReplicatedService.Descriptor, "replicas"),
         (ReplicatedJob.Descriptor, "max_concurrent total_completions"),
         (UpdateConfig.Descriptor, "parallelism delay failure_action monitor max_failure_ratio order progress_deadline canary"),
+        (UpdateConfig.Descriptor, "defaults"),
+        (UpdateDefaults.Descriptor, "order failure_action monitor"),
         (CanaryPolicy.Descriptor, "percent max_error_percent duration min_requests"),
         (AutoscalePolicy.Descriptor, "min_replicas max_replicas target_nano_cpus target_memory_bytes stabilization_window"),
         (RebalancePolicy.Descriptor, "max_moving cool_down"),

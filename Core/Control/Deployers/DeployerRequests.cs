@@ -64,6 +64,9 @@ public static class DeployerRequests
         RemoveImageRequest r => DeployerImages.WriteDenial(scope.Stacks, ImageCatalog.NameIn(r.Reference)),
         DeployStackRequest r => scope.WriteStack(r.Name),
         RemoveStackRequest r => scope.WriteStack(r.Name),
+        RollBackStackRequest r => scope.WriteStack(r.Name),
+        ListReleasesRequest r => scope.ReadStack(r.Stack),
+        GetReleaseRequest r => scope.View.Find<Release>(r.ReleaseId) is { } found ? scope.ReadStack(found.Stack) : null,
         LocalVolumeRequest r when action == "RemoveLocalVolume" => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         SubscribeLogsRequest { Selector: { NodeIds.Count: 0 } selector } =>
             scope.ReadExisting(ObjectKind.Service, selector.ServiceIds) ?? scope.ReadExisting(ObjectKind.Task, selector.TaskIds),
@@ -81,6 +84,9 @@ public static class DeployerRequests
     private static UseCaseException? ReadExisting(this DeployerScope scope, ObjectKind kind, params IEnumerable<string> ids) => ids
         .Select(id => scope.View.Find(kind, id) is null ? UseCaseException.NotFound(kind.ToString().ToLowerInvariant(), id) : scope.Read(kind, id))
         .FirstOrDefault(denial => denial is not null);
+
+    private static UseCaseException? ReadStack(this DeployerScope scope, string stack) =>
+        scope.Stacks.Contains(stack) ? null : scope.NotOwned($"stack {stack}");
 
     // Even a plan shows the specs of the objects with the stack's label.
     private static UseCaseException? WriteStack(this DeployerScope scope, string stack) =>

@@ -27,6 +27,17 @@ internal static class DeployerWrites
                 continue;
             }
 
+            // Specs are written only with their release, and a rollback checks them like any other.
+            if (kind is ObjectKind.Release or ObjectKind.ReleaseSpecs)
+            {
+                if ((stored ?? item) is Release release && !scope.Stacks.Contains(release.Stack))
+                {
+                    throw scope.NotOwned($"stack {release.Stack}");
+                }
+
+                continue;
+            }
+
             var owner = stored is null ? AssignOwner(scope, item!) : scope.RequireOwned(stored);
             if (item is not (null or Service { PendingDelete: true } or Network { PendingDelete: true }))
             {

@@ -1,16 +1,19 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>The images that specs and revisions name, in one view. Building it reads all services.</summary>
+/// <summary>The images that specs, revisions and releases name, in one view. Building it reads all services.</summary>
 public sealed class ImageUses(StoreView view)
 {
-    private readonly ILookup<string, string> _services = (
-        from service in view.All<Service>()
-        from spec in (view.Find<ServiceProgress>(service.Id)?.Revisions.Select(r => r.Spec) ?? []).Append(service.Spec).Append(service.PreviousSpec)
-        where spec?.Task?.Container is not null
-        select (Key: KeyOf(spec.Task.Container.Image), service.Spec.Annotations.Name)).Distinct().ToLookup(use => use.Key, use => use.Name, StringComparer.Ordinal);
+    private readonly ILookup<string, string> _services = view.All<Service>()
+        .SelectMany(service => SpecsOf(view, service))
+        .Concat(ReleaseHistory.KeptSpecs(view))
+        .Where(spec => spec.Task?.Container is not null)
+        .Select(spec => (Key: KeyOf(spec.Task.Container.Image), spec.Annotations.Name))
+        .Distinct()
+        .ToLookup(use => use.Key, use => use.Name, StringComparer.Ordinal);
 
     /// <summary>Whether a service names the image, in any spelling.</summary>
     public bool Includes(string reference) => _services.Contains(KeyOf(reference));
@@ -28,6 +31,12 @@ public sealed class ImageUses(StoreView view)
         ArgumentNullException.ThrowIfNull(view);
         return view.Tasks.OfNode(nodeId).Any(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running
             && (SwarmImage.Of(task.Spec?.Container?.Image)?.Id == imageId || SwarmImage.Of(task.Prefetch?.Image)?.Id == imageId));
+    }
+
+    private static IEnumerable<ServiceSpec> SpecsOf(StoreView view, Service service)
+    {
+        var revisions = view.Find<ServiceProgress>(service.Id)?.Revisions.Select(revision => revision.Spec) ?? [];
+        return revisions.Append(service.Spec).Append(service.PreviousSpec).OfType<ServiceSpec>();
     }
 
     private static string KeyOf(string image) =>

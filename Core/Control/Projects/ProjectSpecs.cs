@@ -41,6 +41,32 @@ internal static class ProjectSpecs
         DefaultHostnames.Apply(view, spec, stored);
     }
 
+    /// <summary>Gives the spec of an earlier release the host name and anonymous volumes of today.</summary>
+    /// <param name="view">The cluster state.</param>
+    /// <param name="spec">The earlier spec, which is modified.</param>
+    /// <param name="stored">The deployed service.</param>
+    public static void Restore(StoreView view, ServiceSpec spec, Service stored)
+    {
+        if (stored.Spec.Task.Project is not { } project || spec.Task.Container is not { } container)
+        {
+            return;
+        }
+
+        if (spec.Task.Project is { HasDefaultHostname: true })
+        {
+            container.Hostname = "";
+        }
+
+        foreach (var mount in container.Mounts.Where(AnonymousVolumes.IsAnonymous))
+        {
+            mount.Source = "";
+        }
+
+        spec.Task.Project ??= project.Clone();
+        AnonymousVolumes.SetImageTargets(spec.Task, []);
+        Complete(view, spec, stored, renewsVolumes: false);
+    }
+
     /// <summary>Sets the fields that follow from the rest of a spec, at every change of it.</summary>
     /// <param name="spec">The requested spec, which is modified.</param>
     /// <param name="stored">The current spec; null for a new service.</param>

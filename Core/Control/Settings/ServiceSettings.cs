@@ -24,6 +24,8 @@ internal static class ServiceSettings
         if (spec is { Annotations: not null, Task: not null })
         {
             RefuseUnknownLabels(spec, stored);
+            spec.Update?.Defaults = null;
+            spec.Rollback?.Defaults = null;
             ApplyLabels(spec, stored, keepSettings);
             SettingValues.RemoveEmpty(spec);
             ImagePins.Apply(view, spec, stored);

@@ -62,6 +62,37 @@ internal static class ServiceChange
         return next;
     }
 
+    /// <summary>The service with the spec that it had in a release.</summary>
+    public static Service Restore(Service stored, ServiceSpec spec, ulong release, Timestamp now)
+    {
+        var next = stored.Clone();
+        next.StopTimeout = null;
+        next.PreviousSpec = next.Spec;
+        next.PreviousSpecVersion = next.SpecVersion;
+        next.Spec = spec;
+        next.SpecVersion = stored.Meta.Version.Clone();
+        next.UpdateStatus = Services.IsJob(spec) ? null : new UpdateStatus
+        {
+            State = UpdateStatus.Types.UpdateState.RollbackStarted,
+            Message = FormattableString.Invariant($"manually requested rollback to release {release}"),
+            StartedAt = now,
+        };
+        Begin(stored, next, isRollback: true, now);
+        return next;
+    }
+
+    /// <summary>The rule for the rollout of a request. One that only scales or relabels keeps the rule.</summary>
+    public static RolloutStatus? RolloutOf(Service stored, Service next, UpdateServiceRequest request)
+    {
+        var rule = request.MonitorsWholeRollout ? RolloutStatus.Types.Rule.WholeRollout : default;
+        if (RolloutRules.HaveSameTasks(stored.Spec, next.Spec))
+        {
+            rule = stored.Rollout?.Rule ?? rule;
+        }
+
+        return rule == RolloutStatus.Types.Rule.Docker ? null : new RolloutStatus { Rule = rule };
+    }
+
     /// <summary>The service on its way out: its tasks are to stop. It starts no more, and so needs no secrets and configs, which can go before it.</summary>
     public static Service MarkForRemoval(Service stored)
     {

@@ -53,6 +53,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
         if (request.RollbackTo > 0)
         {
             ManagerCapabilities.Require(view, service.Spec, next.Spec);
+            next.Rollout = ServiceChange.RolloutOf(service, next, request);
             ServiceChange.Begin(service, next, isRollback: true, Timestamp.FromDateTimeOffset(time.GetUtcNow()));
             SplitVolumes.Require(view, next);
             ServiceDependencies.Link(transaction, view, next);

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
@@ -171,7 +172,9 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
             throw UseCaseException.Precondition($"update out of sequence: service {id} has been changed since it was read").Because(ErrorReason.VersionConflict);
         }
 
+        SafeDefaults.Carry(spec, stored.Spec);
         var next = ServiceChange.Apply(stored, spec, request.Rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
+        next.Rollout = ServiceChange.RolloutOf(stored, next, request);
         ManagerCapabilities.Require(view, stored.Spec, next.Spec);
         requireSupported?.Invoke(view, stored.Spec, next.Spec);
         SplitVolumes.Require(view, next);

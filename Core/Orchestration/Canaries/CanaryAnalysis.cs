@@ -22,7 +22,7 @@ public static class CanaryAnalysis
         if ((policy.HasMaxErrorPercent || update.FailureAction == UpdateConfig.Types.FailureAction.Rollback) && own.Find(t => t.FailsRollout()) is { } failed)
         {
             var cause = failed.Status.Err.Length > 0 ? failed.Status.Err : failed.Lifecycle()?.LastExit?.Describe();
-            return CanaryGate.RollBack(service, $"task {failed.Id} failed: {cause}", now.ToTimestamp());
+            return CanaryGate.RollBack(service, $"task {failed.Id} failed: {cause}", now.ToTimestamp(), failed);
         }
 
         if (!policy.HasMaxErrorPercent || requests < MinRequests(policy))

@@ -37,8 +37,14 @@ internal static class CanaryGate
         new(service) { Canary = null, UpdateStatus = new UpdateStatus(service.UpdateStatus) { State = State.Updating, Message = $"canary promoted{cause}" } };
 
     /// <summary>The replicas never left the previous spec, so the rollback is complete at once.</summary>
-    public static Service RollBack(Service service, string cause, Timestamp now) => new(service)
+    public static Service RollBack(Service service, string cause, Timestamp now, SwarmTask? task = null) => new(service)
     {
+        Rollout = new RolloutStatus
+        {
+            Rule = service.Rollout?.Rule ?? default,
+            Failure = task is null ? $"its canary has failed: {cause}" : TaskFailures.Describe(task),
+            FailedTaskId = task?.Id ?? "",
+        },
         Canary = null,
         Spec = RollbackTarget.AtScaleOf(service.Spec, service.PreviousSpec),
         SpecVersion = service.PreviousSpecVersion,

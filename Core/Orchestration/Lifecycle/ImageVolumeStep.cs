@@ -18,11 +18,13 @@ internal static class ImageVolumeStep
             if (Lacks(work.Service.Spec, image, targets))
             {
                 AnonymousVolumes.SetImageTargets(work.EditService().Spec.Task, targets);
+                UpdateOrders.Choose(work.Service.Spec);
             }
 
             if (Lacks(work.Service.PreviousSpec, image, targets))
             {
                 AnonymousVolumes.SetImageTargets(work.EditService().PreviousSpec.Task, targets);
+                UpdateOrders.Choose(work.Service.PreviousSpec);
             }
         }
     }

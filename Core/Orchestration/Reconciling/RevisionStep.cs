@@ -32,7 +32,7 @@ internal static class RevisionStep
         var limit = work.Cluster?.Spec?.Orchestration?.RevisionHistoryLimit is { } set and > 0 ? set : DefaultLimit;
         while (revisions.Count > limit)
         {
-            revisions.RemoveAt(0);
+            revisions.RemoveAt(RevisionMarks.IndexToDrop(revisions));
         }
     }
 
@@ -43,6 +43,7 @@ internal static class RevisionStep
     private static void Note(Workspace work, ServiceSpec spec, ulong version)
     {
         var revisions = work.Progress.Revisions;
+        var isUnfinished = RevisionMarks.IsUnfinished(work, spec, version);
         var number = (revisions.Count > 0 ? revisions[^1].Number : 0) + 1;
         if (revisions.Count > 0 && IsSameButScale(revisions[^1].Spec, spec))
         {
@@ -62,6 +63,7 @@ internal static class RevisionStep
             Spec = spec,
             SpecVersion = new ObjectVersion { Index = version },
             Since = work.Timestamp,
+            IsUnfinished = isUnfinished,
         });
     }
 

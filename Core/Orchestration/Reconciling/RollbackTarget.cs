@@ -11,6 +11,14 @@ internal sealed record RollbackTarget(ServiceSpec Spec, ObjectVersion? Version)
     /// </summary>
     public static RollbackTarget? Of(Service service, ServiceProgress progress)
     {
+        var skipsUnfinished = service.Rollout is { Rule: not RolloutStatus.Types.Rule.Docker }
+            && RevisionChoice.IsPreviousUnfinished(service, progress.Revisions);
+        var others = progress.Revisions.Where(r => !RevisionStep.IsSameRollout(r.Spec, service.Spec));
+        if (skipsUnfinished && RevisionChoice.LastFinished(service, others) is { } finished)
+        {
+            return new RollbackTarget(AtScaleOf(service.Spec, finished.Spec), finished.SpecVersion);
+        }
+
         if (service.PreviousSpec is { } previous && !RevisionStep.IsSameRollout(previous, service.Spec))
         {
             return new RollbackTarget(previous.Autoscale is null ? previous : AtScaleOf(service.Spec, previous), service.PreviousSpecVersion);

@@ -62,6 +62,11 @@ public static class Rollouts
         var next = service.Clone();
         next.UpdateStatus.State = state;
         next.UpdateStatus.Message = message;
+        if (state == State.Updating && next.Rollout is { } rollout)
+        {
+            next.Rollout = new RolloutStatus { Rule = rollout.Rule };
+        }
+
         return next;
     }
 }

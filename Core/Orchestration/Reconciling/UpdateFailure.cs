@@ -11,6 +11,7 @@ internal static class UpdateFailure
     public static void Act(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config, Slot failed)
     {
         var wantsRollback = work.Service.UpdateStatus?.State != State.RollbackStarted && config.FailureAction == Action.Rollback;
+        NoteFailure(work, failed);
         if ((wantsRollback ? TryRollBack(work, CauseOf(failed)) : "") is { } obstacle)
         {
             Pause(work, slots, failed, obstacle);
@@ -20,6 +21,7 @@ internal static class UpdateFailure
     public static void Pause(Workspace work, ProgressIndex<SlotKey, Slot> slots, Slot failed, string obstacle = "")
     {
         var isRollback = work.Service.UpdateStatus?.State == State.RollbackStarted;
+        NoteFailure(work, failed);
         slots.RemoveWhere(s => s.PullError.Length > 0);
         PrefetchStep.DropAll(work);
 
@@ -32,6 +34,26 @@ internal static class UpdateFailure
         var status = work.EditService().UpdateStatus;
         status.State = isRollback ? State.RollbackPaused : State.Paused;
         status.Message = $"{(isRollback ? "rollback" : "update")} paused {CauseOf(failed)}{obstacle}";
+    }
+
+    private static void NoteFailure(Workspace work, Slot failed)
+    {
+        if (failed.PullError.Length > 0)
+        {
+            // The task that the slot names is the old one, which still runs.
+            RolloutRules.NoteFailure(work.EditService(), failed.PullError, taskId: "");
+            return;
+        }
+
+        var task = work.Find(failed.TaskId);
+        var cause = task is null ? "a new task has failed" : TaskFailures.Describe(task);
+        if (failed.Overdue)
+        {
+            var deadline = RolloutRules.ConfigOf(work.Service).ProgressDeadline.Or(TimeSpan.Zero);
+            cause = TaskFailures.DescribeOverdue(task, deadline);
+        }
+
+        RolloutRules.NoteFailure(work.EditService(), cause, failed.TaskId);
     }
 
     private static string CauseOf(Slot failed) => failed.PullError.Length > 0 ? $"before stopping task {failed.TaskId}: {failed.PullError}"

@@ -16,8 +16,13 @@ internal static class UpdateStates
         }
     }
 
-    public static void Complete(Workspace work)
+    public static void Complete(Workspace work, bool hasFailed = false)
     {
+        if (!hasFailed && work.Service.UpdateStatus is null or { State: State.Updating or State.RollbackStarted })
+        {
+            RevisionMarks.Finish(work);
+        }
+
         if (work.Service.UpdateStatus?.State is not (State.Updating or State.RollbackStarted))
         {
             return;

@@ -160,15 +160,22 @@ internal sealed class UpdateStep
     // The order changed to stop-first while new tasks lacked capacity: stop the old ones, up to the update's parallelism.
     private void FreeCapacity()
     {
-        if (_config.Order == Order.StartFirst)
+        var isFallback = _config.Order == Order.StartFirst;
+        if (isFallback && _config.Defaults?.Order != true)
         {
             return;
         }
 
         var crowded = _slots.All.Where(s => s.SettledAt is null && OverlapStep.WaitsForCapacity(_work, KeyOf(s))).ToList();
         var down = _slots.All.Count(s => s.SettledAt is null) - crowded.Count;
+        crowded.RemoveAll(slot => isFallback && !StopFirstFallback.Applies(_work, slot, KeyOf(slot)));
         foreach (var slot in crowded.TakeWhile(_ => _config.Parallelism == 0 || (ulong)down++ < _config.Parallelism))
         {
+            if (isFallback)
+            {
+                (_work.EditService().Rollout ??= new RolloutStatus()).Warning = StopFirstFallback.Warning;
+            }
+
             foreach (var task in _work.InSlot(KeyOf(slot)))
             {
                 _work.SetDesired(task, TaskState.Shutdown);
@@ -209,6 +216,11 @@ internal sealed class UpdateStep
         {
             _work.Wake(_work.Now + deadline);
         }
+
+        if (isStartFirst && _config.Defaults?.Order == true)
+        {
+            _work.Wake(_work.Now + StopFirstFallback.Patience);
+        }
     }
 
     private void FinishIfDone(List<SlotView> dirty)
@@ -234,9 +246,10 @@ internal sealed class UpdateStep
             return;
         }
 
+        var hasFailed = _slots.All.Count(s => s.Failed) / (float)_run.Total > _config.MaxFailureRatio;
         _slots.RemoveWhere(s => !behind.Contains(KeyOf(s)));
         _run.Done = true;
-        UpdateStates.Complete(_work);
+        UpdateStates.Complete(_work, hasFailed);
     }
 
     // The spec has changed again, but not in what this slot is being updated to: it still counts as down, also when its task was lost and made again.
@@ -257,6 +270,5 @@ internal sealed class UpdateStep
     private static SlotKey KeyOf(Slot slot) => new(slot.Slot_, slot.NodeId);
 
     /// <summary>The settings of the update or rollback that is in progress, or would be.</summary>
-    internal static UpdateConfig ConfigOf(Service service) =>
-        (service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused ? service.Spec.Rollback : service.Spec.Update) ?? new UpdateConfig { Parallelism = 1 };
+    internal static UpdateConfig ConfigOf(Service service) => RolloutRules.ConfigOf(service);
 }

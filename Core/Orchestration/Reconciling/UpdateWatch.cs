@@ -21,6 +21,7 @@ internal static class UpdateWatch
     /// <summary>Notes what has become of the slots that had their turn.</summary>
     public static void Observe(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config, bool isPaused)
     {
+        var countsUntilEnd = RolloutRules.CountsUntilEnd(work.Service, config);
         foreach (var slot in slots.All)
         {
             var task = work.Find(slot.TaskId);
@@ -29,7 +30,7 @@ internal static class UpdateWatch
                 Settle(work, slot, task, isPaused ? TimeSpan.Zero : config.ProgressDeadline.Or(TimeSpan.Zero));
             }
             else if (slot.Created && !slot.Failed && task is not null && task.FailsRollout()
-                && task.StateTime() - slot.SettledAt.ToDateTimeOffset() <= Monitor(config))
+                && (countsUntilEnd || task.StateTime() - slot.SettledAt.ToDateTimeOffset() <= Monitor(config)))
             {
                 slot.Failed = true;
             }

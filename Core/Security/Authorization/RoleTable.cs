@@ -24,6 +24,7 @@ public static class RoleTable
         ["docker.swarmkit.v1.Logs/"] = Callers.Manager,
         ["swarmorleans.v1.Explainer/"] = Callers.Manager,
         ["swarmorleans.v1.Stacks/"] = Callers.Manager,
+        ["swarmorleans.v1.ReleaseControl/"] = Callers.Manager,
         ["swarmorleans.v1.ServiceLifecycle/"] = Callers.Manager,
         ["swarmorleans.v1.ProjectDirectories/"] = Callers.Manager,
         ["swarmorleans.v1.TaskExec/"] = Callers.Manager,

@@ -65,6 +65,15 @@ internal static class IndexKeys
             case StoredImage image:
                 keys.AddRange(image.Tags.Select(tag => StoreKeys.ImageTag(image.Name, tag)).Append(StoreKeys.ImageName(image.Name)).Select(key => (IndexName.HolderOfKey, key)));
                 break;
+            case Release release:
+                keys.Add((IndexName.HolderOfKey, StoreKeys.ReleaseOf(release.Stack)));
+                keys.Add((IndexName.HolderOfKey, StoreKeys.ReleaseNumber(release.Stack, release.Number)));
+                if (release.Outcome == Release.Types.Outcome.Running)
+                {
+                    keys.Add((IndexName.HolderOfKey, StoreKeys.RunningRelease));
+                }
+
+                break;
             case NodeSession session:
                 keys.Add((IndexName.SessionByManager, session.ManagerId));
                 break;

@@ -11,7 +11,7 @@ public sealed partial class FolderOrderTests
         "Reconciling", "Membership", "Group", "Stats", "Grains", "Keys", "Certificates", "Networking", "ClusterVolumes",
         "Autoscaling", "CanaryRollouts", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images",
         "Managers", "Scheduling", "Planning", "Explaining", "Deploying", "Diagnosing", "Auditing", "Users", "ControlApi",
-        "Lifecycle", "Hosting",
+        "Lifecycle", "Releasing", "Hosting",
     ];
 
     [Fact]

@@ -1,9 +1,10 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Removes a stack's superseded secrets and configs once no spec, previous spec or revision references them.</summary>
+/// <summary>Removes a stack's superseded secrets and configs once no spec, previous spec, revision or release references them.</summary>
 internal static class StackCleanup
 {
     /// <returns>What was removed.</returns>
@@ -20,6 +21,7 @@ internal static class StackCleanup
 
         var needed = view.All<Service>().SelectMany(s => SpecsOf(view, s)).SelectMany(IdsOf).ToHashSet(StringComparer.Ordinal);
         needed.UnionWith(view.IngressConfig?.SecretCertificates.Select(c => c.SecretId) ?? []);
+        needed.UnionWith(ReleaseHistory.KeptSpecs(view).SelectMany(IdsOf));
         needed.UnionWith(OneOffReferences.Needed(view));
         var removed = new List<StackChange>();
         foreach (var item in former.Where(i => !needed.Contains(i.Id)))

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Trying;
 
@@ -22,7 +23,12 @@ public sealed class StackDeployments(
     /// </summary>
     /// <returns>What has changed, and what has stayed.</returns>
     /// <exception cref="UseCaseException">It is refused, or fails: the running stack is as it was.</exception>
-    public async Task<IReadOnlyList<StackChange>> DeployAsync(DeployStackRequest request, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<StackChange>> DeployAsync(DeployStackRequest request, CancellationToken cancellationToken) =>
+        (await ReleaseAsync(request, cancellationToken)).Changes;
+
+    /// <summary>As <see cref="DeployAsync"/>, and returns the release too.</summary>
+    /// <exception cref="UseCaseException">It is refused, or fails: the running stack is as it was.</exception>
+    public async Task<DeployedStack> ReleaseAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         var view = await ReadyAsync(request, cancellationToken);
@@ -39,9 +45,12 @@ public sealed class StackDeployments(
             throw;
         }
 
-        return changes.Any(c => c.Action is StackChange.Types.Action.Update or StackChange.Types.Action.Remove)
-            ? [.. changes, .. await store.RetireAsync(request, cancellationToken)]
-            : changes;
+        if (changes.Any(c => c.Action is StackChange.Types.Action.Update or StackChange.Types.Action.Remove))
+        {
+            changes = [.. changes, .. await store.RetireAsync(request, cancellationToken)];
+        }
+
+        return new DeployedStack(changes, run.Release);
     }
 
     /// <summary>Waits until nothing that the request needs is being removed.</summary>

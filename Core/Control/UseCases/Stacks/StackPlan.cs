@@ -13,6 +13,9 @@ internal sealed record StackPlan(
 {
     /// <summary>The request's one-off service, which is not stored.</summary>
     public PlannedService? OneOff { get; init; }
+
+    /// <summary>The number of the release that it restores; 0 for a deployment.</summary>
+    public ulong RollbackTo { get; init; }
 }
 
 /// <summary>A service of a stack.</summary>

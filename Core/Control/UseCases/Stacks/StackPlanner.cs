@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Projects;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Store;
 
@@ -68,7 +69,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         var stored = view.FindByName<Service>(spec.Annotations?.Name ?? "");
         if (stored is not null)
         {
-            RequireChangeable(stored);
+            RequireChangeable(request.Name, stored);
         }
 
         StackObjects.Check("service", spec.Annotations, () =>
@@ -141,12 +142,14 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         {
             StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
             ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false);
+            var firstOrder = SafeDefaults.Apply(spec, stored: null, UnsetSettingsOf(view, name));
             var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
             RecordChange(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
+            _changes[^1].Note = firstOrder;
             return created;
         }
 
-        RequireChangeable(stored);
+        RequireChangeable(request.Name, stored);
         StackObjects.Check("service", spec.Annotations, () =>
         {
             spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
@@ -161,18 +164,25 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ProjectSpecs.Complete(view, spec, stored, renewsVolumes: request.RenewedServices.Contains(name));
             ServiceChange.Check(stored.Spec, spec);
         });
+        var order = SafeDefaults.Apply(spec, stored, UnsetSettingsOf(view, name));
         var isSame = stored.Spec.Equals(spec);
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
         _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
+        _changes[^1].Note = isSame && stored.HasSafeDefaults ? "" : order;
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
     }
 
-    private void RequireChangeable(Service stored)
+    private UpdateDefaults? UnsetSettingsOf(StoreView view, string service) =>
+        ManagerCapabilities.AllSupport(view, NodeCapabilities.Releases)
+            ? request.UpdateDefaults.GetValueOrDefault(service)
+            : null;
+
+    public static void RequireChangeable(string stack, Service stored)
     {
         var name = stored.Spec.Annotations.Name;
-        if (!StackLabels.BelongsTo(request.Name, stored.Spec.Annotations))
+        if (!StackLabels.BelongsTo(stack, stored.Spec.Annotations))
         {
-            throw new UseCaseException(UseCaseError.AlreadyExists, $"service {name} already exists and does not belong to stack {request.Name}");
+            throw new UseCaseException(UseCaseError.AlreadyExists, $"service {name} already exists and does not belong to stack {stack}");
         }
 
         if (stored.PendingDelete)
@@ -238,7 +248,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         _changes.Add(new StackChange { Action = action, Kind = kind, Name = name, Id = id, OldSpec = WithoutRegistryAuth(old), NewSpec = WithoutRegistryAuth(next) });
 
     // Registry credentials never appear in a response.
-    private static ServiceSpec? WithoutRegistryAuth(ServiceSpec? spec)
+    public static ServiceSpec? WithoutRegistryAuth(ServiceSpec? spec)
     {
         if (spec?.Task?.Container?.PullOptions is null)
         {

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -25,7 +26,9 @@ public sealed class StackRemovals(ISwarmStore store)
             {
                 var services = view.All<Service>().Where(s => !s.PendingDelete && StackLabels.BelongsTo(name, s.Spec.Annotations)).OrderBy(DisplayNames.Of, StringComparer.Ordinal).ToList();
                 changes = [.. services.Select(s => Removal(s))];
-                return services.Aggregate(new StoreTransaction(), (transaction, service) => transaction.Update(ServiceChange.MarkForRemoval(service)));
+                var transaction = ReleaseHistory.Remove(new StoreTransaction(), view.ReleasesOf(name));
+                services.ForEach(service => transaction.Update(ServiceChange.MarkForRemoval(service)));
+                return transaction;
             },
             cancellationToken);
 

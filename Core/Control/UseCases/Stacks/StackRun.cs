@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Lifecycle;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -23,6 +24,12 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     private readonly Dictionary<string, StackChange> _changes = new(StringComparer.Ordinal);
     private readonly List<IStoreObject> _written = [];
 
+    /// <summary>Plans in the place of the request, for a rollback.</summary>
+    public Func<StoreView, StackPlan>? Planner { get; init; }
+
+    /// <summary>After the deployment, the release to wait for; null if there is none.</summary>
+    public Release? Release { get; private set; }
+
     /// <summary>Deploys.</summary>
     /// <returns>What has changed, and what has stayed.</returns>
     /// <exception cref="UseCaseException">It is refused, or nothing can be written. <see cref="UndoAsync"/> removes what was written before.</exception>
@@ -30,7 +37,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     {
         for (var attempt = 1; ; view = store.Current)
         {
-            var plan = new StackPlanner(ids, request).Plan(view);
+            var plan = Planner?.Invoke(view) ?? new StackPlanner(ids, request).Plan(view);
             foreach (var change in plan.Changes.Where(c => c.Action != StackChange.Types.Action.Keep))
             {
                 _changes.TryAdd(change.Id, change);
@@ -84,7 +91,15 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         var transaction = new StoreTransaction();
         var now = Timestamp.FromDateTimeOffset(time.GetUtcNow());
         var ports = new Dictionary<(PortConfig.Types.Protocol, uint), string>();
-        var written = plan.Services.Select(s => s.Stored is null ? ServiceChange.Create(s.Id, s.Spec, now) : ServiceChange.Apply(s.Stored, s.Spec, isRollback: false, now)).ToList();
+        var written = plan.Services.Select(service => Write(service, plan.RollbackTo, now)).ToList();
+        var makesRelease = ManagerCapabilities.AllSupport(view, NodeCapabilities.Releases);
+        foreach (var service in written.Where(_ => makesRelease))
+        {
+            service.Rollout = new RolloutStatus { Rule = RolloutStatus.Types.Rule.Release };
+            service.HasSafeDefaults |= view.Find<Service>(service.Id) is null;
+        }
+
+        ReleaseWrites.RequireValid(request.Note);
         ServiceCommandWrites.RequireValid(request.StopTimeout);
         foreach (var service in written.Where(service => service.PreviousSpec is not null))
         {
@@ -107,7 +122,32 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
         plan.Relabelled.ToList().ForEach(item => transaction.Update(item));
         removed.ForEach(s => transaction.Update(s));
+        if (makesRelease)
+        {
+            var id = ids.Of(ObjectKind.Release, request.Name);
+            Release = new ReleaseWrites(view, request, plan, now).Add(transaction, id, written, _changes.Count > 0);
+        }
+
         return transaction;
+    }
+
+    private static Service Write(PlannedService planned, ulong rollbackTo, Timestamp now)
+    {
+        if (planned.Stored is { } stored)
+        {
+            return rollbackTo > 0
+                ? ServiceChange.Restore(stored, planned.Spec, rollbackTo, now)
+                : ServiceChange.Apply(stored, planned.Spec, isRollback: false, now);
+        }
+
+        var created = ServiceChange.Create(planned.Id, planned.Spec, now);
+        if (rollbackTo > 0)
+        {
+            // It would wait for a migration that the rollback does not run.
+            created.DependencyWait = null;
+        }
+
+        return created;
     }
 
     // The store's view does not know what the transaction itself takes.

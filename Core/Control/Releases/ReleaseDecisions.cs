@@ -1,0 +1,29 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Releases;
+
+/// <summary>Gives <see cref="ReleaseJudge"/> its input from a view. Pure.</summary>
+public static class ReleaseDecisions
+{
+    /// <summary>A running release as it is to be stored; null if it stays as it is.</summary>
+    public static Release? Next(StoreView view, Release release, IIdSource ids, DateTimeOffset now)
+    {
+        return ReleaseJudge.Decide(release, view.Find<ReleaseSpecs>(release.Id)!, InputOf, now);
+
+        ServiceInput InputOf(string serviceId) => new()
+        {
+            ServiceId = serviceId,
+            Service = view.Find<Service>(serviceId),
+            Progress = view.Find<ServiceProgress>(serviceId),
+            Cluster = view.Cluster,
+            Tasks = view.Tasks.OfService(serviceId),
+            FindNode = view.Find<Node>,
+            AllNodes = view.All<Node>,
+            FindNetwork = view.Find<Network>,
+            Now = now,
+            Ids = ids,
+        };
+    }
+}

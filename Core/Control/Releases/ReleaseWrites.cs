@@ -1,0 +1,172 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+
+namespace SwarmOrleans.Control.Releases;
+
+/// <summary>Adds a release to the transaction that changes a stack's services (REL-1). Pure.</summary>
+internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, StackPlan plan, Timestamp now)
+{
+    private const int MaxMessageLength = 1000;
+    private const int MaxCommitLength = 100;
+
+    private readonly IReadOnlyList<Release> _history = view.ReleasesOf(request.Name);
+
+    /// <exception cref="UseCaseException">The note is too long, or not one line.</exception>
+    public static void RequireValid(ReleaseNote? note)
+    {
+        RequireLine("message", note?.Message ?? "", MaxMessageLength);
+        RequireLine("git_commit", note?.GitCommit ?? "", MaxCommitLength);
+    }
+
+    /// <param name="transaction">It writes the services.</param>
+    /// <param name="id">For a new release.</param>
+    /// <param name="written">The new and changed services.</param>
+    /// <param name="hasChanges">Anything of the stack changes, even if it is no service.</param>
+    /// <returns>The release that the client waits for; null if there is none.</returns>
+    public Release? Add(StoreTransaction transaction, string id, IReadOnlyList<Service> written, bool hasChanges)
+    {
+        var last = _history.Count > 0 ? _history[^1] : null;
+        var entries = EntriesOf(written, last);
+        if (!hasChanges && last?.Outcome == Outcome.Running)
+        {
+            return plan.RollbackTo == 0 || plan.RollbackTo == last.RollbackTo ? last : null;
+        }
+
+        var isRetry = entries.Count > 0 && plan.RollbackTo == 0 && request.OneOffService is null;
+        if (!hasChanges && !isRetry)
+        {
+            return null;
+        }
+
+        AwaitStarts(entries);
+        var release = new Release
+        {
+            Id = id,
+            Stack = request.Name,
+            Number = (last?.Number ?? 0) + 1,
+            StartedAt = now,
+            User = UserCall.UserName,
+            Message = request.Note?.Message ?? "",
+            GitCommit = request.Note?.GitCommit ?? "",
+            RollbackTo = plan.RollbackTo,
+            Services = { entries.Values },
+        };
+        transaction.RequireKeyFree(ObjectKind.Release, StoreKeys.ReleaseNumber(release.Stack, release.Number));
+        transaction.Create(release).Create(SpecsOf(id, written));
+        if (last?.Outcome == Outcome.Running)
+        {
+            var reason = FormattableString.Invariant($"release {release.Number} has taken its place");
+            transaction.Update(ReleaseJudge.Supersede(last, reason, now.ToDateTimeOffset()));
+        }
+
+        ReleaseHistory.Remove(transaction, ReleaseHistory.ToDrop(_history));
+        return release;
+    }
+
+    private static void RequireLine(string field, string text, int maxLength)
+    {
+        if (text.Length > maxLength || text.Any(char.IsControl))
+        {
+            throw UseCaseException.Invalid(
+                $"{field}: must be one line of at most {maxLength} characters, without control characters");
+        }
+    }
+
+    private static ReleasedService EntryOf(Service service, Change change) =>
+        new() { Name = service.Spec.Annotations.Name, ServiceId = service.Id, Change = change };
+
+    private SortedDictionary<string, ReleasedService> EntriesOf(IReadOnlyList<Service> written, Release? last)
+    {
+        var entries = new SortedDictionary<string, ReleasedService>(StringComparer.Ordinal);
+        foreach (var entry in LeftOverFrom(last))
+        {
+            entries[entry.Name] = entry;
+        }
+
+        foreach (var service in written)
+        {
+            var entry = EntryOf(service, view.Find<Service>(service.Id) is null ? Change.Created : Change.Updated);
+            if (plan.RollbackTo > 0 && service.IsStopped())
+            {
+                entry.Outcome = Outcome.Succeeded;
+                entry.Warning = "it stays stopped";
+            }
+
+            entries[entry.Name] = entry;
+        }
+
+        foreach (var service in plan.Removed)
+        {
+            var entry = EntryOf(service, Change.Removed);
+            entry.Outcome = Outcome.Succeeded;
+            entries[entry.Name] = entry;
+        }
+
+        return entries;
+    }
+
+    // A release does not succeed on top of a rollout that has failed or is still under way.
+    private IEnumerable<ReleasedService> LeftOverFrom(Release? last)
+    {
+        if (last is null || view.Find<ReleaseSpecs>(last.Id) is not { } specs)
+        {
+            yield break;
+        }
+
+        var released = specs.Services.ToDictionary(spec => spec.ServiceId, StringComparer.Ordinal);
+        var requested = request.Services.Select(spec => spec.Annotations.Name).ToHashSet(StringComparer.Ordinal);
+        foreach (var entry in last.Services.Where(entry => entry.Outcome != Outcome.Succeeded))
+        {
+            var isUndecided = entry.Outcome is Outcome.Running or Outcome.Superseded;
+            var isConcerned = requested.Contains(entry.Name) || (isUndecided && plan.RollbackTo == 0);
+            if (isConcerned
+                && view.Find<Service>(entry.ServiceId) is { PendingDelete: false } service
+                && RolloutRules.HaveSameTasks(service.Spec, released[entry.ServiceId].Spec))
+            {
+                var isRolling = service.UpdateStatus?.State == UpdateStatus.Types.UpdateState.Updating;
+                yield return EntryOf(service, isUndecided && isRolling ? Change.Updated : Change.None);
+            }
+        }
+    }
+
+    private void AwaitStarts(SortedDictionary<string, ReleasedService> entries)
+    {
+        foreach (var name in request.StartingServices)
+        {
+            if (view.FindByName<Service>(name) is not { } service || !IsOfStack(service) || IsRemoved(service))
+            {
+                continue;
+            }
+
+            var entry = EntryOf(service, Change.None);
+            entries.TryAdd(entry.Name, entry);
+            entries[entry.Name].AwaitedCommand = (service.Command?.Sequence ?? 0) + 1;
+        }
+    }
+
+    private ReleaseSpecs SpecsOf(string id, IReadOnlyList<Service> written)
+    {
+        var staying = view.All<Service>().Where(service => IsOfStack(service) && !IsRemoved(service));
+        var specs = new ReleaseSpecs { Id = id };
+        foreach (var service in written.UnionBy(staying, s => s.Id).OrderBy(s => s.Id, StringComparer.Ordinal))
+        {
+            specs.Services.Add(new ReleasedSpec
+            {
+                ServiceId = service.Id,
+                Spec = service.Spec.Clone(),
+                SpecVersion = service.SpecVersion?.Clone(),
+            });
+        }
+
+        return specs;
+    }
+
+    private bool IsOfStack(Service service) =>
+        !service.PendingDelete && StackLabels.BelongsTo(request.Name, service.Spec.Annotations);
+
+    private bool IsRemoved(Service service) => plan.Removed.Any(removed => removed.Id == service.Id);
+}

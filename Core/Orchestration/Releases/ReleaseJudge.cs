@@ -1,0 +1,190 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using Condition = SwarmOrleans.Contracts.ServiceDependency.Types.Condition;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>
+/// Decides a running release from the stored state alone, so that neither its client nor the leader matters (REL-1).
+/// A service's failure is final. Its success is not: all services must be well at one moment. Pure.
+/// </summary>
+public static class ReleaseJudge
+{
+    private const int MaxNamed = 3;
+
+    /// <summary>The release as it is to be stored; null if it stays as it is.</summary>
+    /// <param name="release">A running release.</param>
+    /// <param name="specs">Its specs.</param>
+    /// <param name="inputOf">The state of a service, by its id.</param>
+    /// <param name="now">The time.</param>
+    public static Release? Decide(
+        Release release, ReleaseSpecs specs, Func<string, ServiceInput> inputOf, DateTimeOffset now)
+    {
+        var next = release.Clone();
+        var verdicts = JudgeServices(next, specs, inputOf, now);
+        foreach (var entry in next.Services.Where(entry => entry.Outcome == Outcome.Running))
+        {
+            if (verdicts[entry.Name].Wait is { } wait)
+            {
+                var config = RolloutRules.ConfigOf(inputOf(entry.ServiceId).Service!);
+                var deadline = config.ProgressDeadline.Or(RolloutRules.DefaultDeadline);
+                var isOverdue = deadline > TimeSpan.Zero && now >= release.StartedAt.ToDateTimeOffset() + deadline;
+                verdicts[entry.Name] = OfWait(wait, verdicts.GetValueOrDefault(wait.Service), isOverdue);
+            }
+
+            if (verdicts[entry.Name].Outcome != Outcome.Succeeded)
+            {
+                Note(entry, verdicts[entry.Name]);
+            }
+        }
+
+        var outcomes = verdicts.Values.Select(verdict => verdict.Outcome).ToList();
+        if (outcomes.Contains(Outcome.Superseded))
+        {
+            var changed = next.Services.Where(entry => entry.Outcome == Outcome.Superseded);
+            return Supersede(next, ReasonOf(changed), now);
+        }
+
+        if (!outcomes.Contains(Outcome.Running))
+        {
+            End(next, verdicts, now);
+            next.CompletedServices.AddRange(next.Outcome == Outcome.Succeeded ? CompletedAmong(specs, inputOf) : []);
+        }
+
+        return next.Equals(release) ? null : next;
+    }
+
+    /// <summary>A running release that another change has overtaken. A failure that it has met counts.</summary>
+    public static Release Supersede(Release release, string reason, DateTimeOffset now)
+    {
+        var next = release.Clone();
+        var failed = next.Services.Where(HasFailed).ToList();
+        foreach (var entry in next.Services.Where(entry => entry.Outcome == Outcome.Running))
+        {
+            entry.Outcome = Outcome.Superseded;
+        }
+
+        next.Outcome = failed.Count > 0 ? Outcome.Failed : Outcome.Superseded;
+        next.Reason = failed.Count > 0 ? ReasonOf(failed) : reason;
+        next.EndedAt = Timestamp.FromDateTimeOffset(now);
+        return next;
+    }
+
+    /// <summary>The names of the services whose completion one of the specs waits for.</summary>
+    public static HashSet<string> MigrationsAmong(IEnumerable<ServiceSpec> specs)
+    {
+        var awaited = specs.SelectMany(spec => spec.DependsOn).Where(d => d.Condition == Condition.Completed);
+        return awaited.Select(dependency => dependency.Service).ToHashSet(StringComparer.OrdinalIgnoreCase);
+    }
+
+    private static Dictionary<string, ServiceVerdict> JudgeServices(
+        Release release, ReleaseSpecs specs, Func<string, ServiceInput> inputOf, DateTimeOffset now)
+    {
+        var released = specs.Services.ToDictionary(spec => spec.ServiceId, StringComparer.Ordinal);
+        var migrations = MigrationsAmong(specs.Services.Select(spec => spec.Spec));
+        var verdicts = new Dictionary<string, ServiceVerdict>(StringComparer.OrdinalIgnoreCase);
+        foreach (var entry in release.Services)
+        {
+            if (entry.Outcome != Outcome.Running)
+            {
+                verdicts[entry.Name] = new ServiceVerdict(entry.Outcome, entry.Reason, entry.FailedTaskId);
+                continue;
+            }
+
+            var input = inputOf(entry.ServiceId);
+            if (input.Service is { DependencyWait: null })
+            {
+                entry.UnblockedAt ??= Timestamp.FromDateTimeOffset(now);
+            }
+
+            if (input.Service?.Rollout is { Warning.Length: > 0 } rollout)
+            {
+                entry.Warning = rollout.Warning;
+            }
+
+            var spec = released[entry.ServiceId];
+            var canExit = spec.Spec.Task.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
+            var judge = new ServiceJudge(release, entry, spec, input)
+            {
+                IsMigration = canExit && migrations.Contains(entry.Name),
+            };
+            verdicts[entry.Name] = judge.Decide();
+        }
+
+        return verdicts;
+    }
+
+    // A dependency that is in the release has its own verdict, which may overrule a passing failure.
+    private static ServiceVerdict OfWait(DependencyWait wait, ServiceVerdict? dependency, bool isOverdue)
+    {
+        if (dependency?.Outcome is Outcome.Failed or Outcome.RolledBack)
+        {
+            return ServiceVerdict.Failed($"its dependency {wait.Service} has failed");
+        }
+
+        if (wait.Failed && dependency?.Outcome != Outcome.Running)
+        {
+            return new ServiceVerdict(Outcome.Failed, wait.Message, wait.FailedTaskId);
+        }
+
+        return dependency is null && isOverdue
+            ? ServiceVerdict.Failed($"it was still {wait.Message} at its progress deadline")
+            : ServiceVerdict.Pending;
+    }
+
+    private static void End(Release release, Dictionary<string, ServiceVerdict> verdicts, DateTimeOffset now)
+    {
+        foreach (var entry in release.Services)
+        {
+            Note(entry, verdicts[entry.Name]);
+        }
+
+        var failed = release.Services.Where(HasFailed).ToList();
+        release.EndedAt = Timestamp.FromDateTimeOffset(now);
+        if (failed.Count == 0)
+        {
+            release.Outcome = Outcome.Succeeded;
+            release.Reason = ReasonOf(release.Services.Where(entry => entry.Reason.Length > 0));
+            return;
+        }
+
+        var isRolledBack = failed.TrueForAll(entry => entry.Outcome == Outcome.RolledBack);
+        release.Outcome = isRolledBack ? Outcome.RolledBack : Outcome.Failed;
+        release.Reason = ReasonOf(failed);
+    }
+
+    private static IEnumerable<string> CompletedAmong(ReleaseSpecs specs, Func<string, ServiceInput> inputOf)
+    {
+        foreach (var released in specs.Services)
+        {
+            var input = inputOf(released.ServiceId);
+            if (input.Service is not null && SlotJudge.HasCompleted(new Workspace(input)))
+            {
+                yield return released.Spec.Annotations.Name;
+            }
+        }
+    }
+
+    private static void Note(ReleasedService entry, ServiceVerdict verdict)
+    {
+        entry.Outcome = verdict.Outcome;
+        entry.Reason = verdict.Reason;
+        entry.FailedTaskId = verdict.TaskId;
+    }
+
+    // One that is still rolling back has a reason.
+    private static bool HasFailed(ReleasedService entry) =>
+        entry.Outcome is Outcome.Failed or Outcome.RolledBack
+        || entry is { Outcome: Outcome.Running, Reason.Length: > 0 };
+
+    // Causes come before their consequences, which have no task.
+    private static string ReasonOf(IEnumerable<ReleasedService> entries)
+    {
+        var ordered = entries.OrderBy(entry => entry.FailedTaskId.Length == 0).ToList();
+        var named = string.Join("; ", ordered.Take(MaxNamed).Select(entry => $"{entry.Name}: {entry.Reason}"));
+        return ordered.Count > MaxNamed
+            ? FormattableString.Invariant($"{named}; and {ordered.Count - MaxNamed} more")
+            : named;
+    }
+}

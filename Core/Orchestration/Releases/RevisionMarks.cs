@@ -1,0 +1,40 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>Tells the revisions that have run from those whose rollout failed or was overtaken (REL-6).</summary>
+internal static class RevisionMarks
+{
+    /// <summary>The mark of a revision that is about to be noted.</summary>
+    public static bool IsUnfinished(Workspace work, ServiceSpec spec, ulong version)
+    {
+        var revisions = work.Progress.Revisions;
+        if (revisions.FirstOrDefault(revision => revision.SpecVersion.Index == version) is { } earlier)
+        {
+            return earlier.IsUnfinished;
+        }
+
+        if (revisions.Count == 0 || work.Service.IsJob())
+        {
+            return false;
+        }
+
+        return revisions[^1].IsUnfinished || !RolloutRules.HaveSameTasks(revisions[^1].Spec, spec);
+    }
+
+    /// <summary>The rollout of the current spec has ended well.</summary>
+    public static void Finish(Workspace work)
+    {
+        if (work.Progress.Revisions is [.., var last] && last.SpecVersion.Index == work.SpecVersion)
+        {
+            last.IsUnfinished = false;
+        }
+    }
+
+    /// <summary>The index of the revision that a full history drops: never the last one that has run.</summary>
+    public static int IndexToDrop(IList<Revision> revisions)
+    {
+        var isLastFinished = !revisions[0].IsUnfinished && revisions.Skip(1).All(revision => revision.IsUnfinished);
+        return isLastFinished && revisions.Count > 2 ? 1 : 0;
+    }
+}

@@ -1,0 +1,141 @@
+using SwarmOrleans.Contracts;
+using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
+using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>Judges one service of a release by its update status, and then by its tasks (REL-2). Pure.</summary>
+internal sealed class ServiceJudge(Release release, ReleasedService entry, ReleasedSpec released, ServiceInput input)
+{
+    // An agent needs this long to report that a changed route leads to a closed port.
+    private static readonly TimeSpan PortCheckTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>Another service waits for its completion.</summary>
+    public bool IsMigration { get; init; }
+
+    public ServiceVerdict Decide()
+    {
+        if (input.Service is not { PendingDelete: false } service)
+        {
+            return new ServiceVerdict(Outcome.Superseded, "another command has removed it");
+        }
+
+        if (!RolloutRules.HaveSameTasks(service.Spec, released.Spec))
+        {
+            return OfReplacedSpec(service);
+        }
+
+        if (service.Spec.Schedule is not null)
+        {
+            return ServiceVerdict.Succeeded;
+        }
+
+        if (service.DependencyWait is { } wait)
+        {
+            return ServiceVerdict.Pending with { Wait = wait };
+        }
+
+        var state = service.UpdateStatus?.State;
+        var isRolling = state is State.Updating or State.RollbackStarted && !service.IsStopped();
+        if (isRolling && service.Canary is null)
+        {
+            return ServiceVerdict.Pending;
+        }
+
+        var work = new Workspace(input);
+        var isPaused = state is State.Paused or State.RollbackPaused;
+        if (isPaused && (entry.Change == Change.Updated || work.Tasks.Any(t => t.IsWanted() && work.IsDirty(t))))
+        {
+            return OfPause(service);
+        }
+
+        return OfTasks(work);
+    }
+
+    private static ServiceVerdict OfReplacedSpec(Service service)
+    {
+        if (service.Rollout is not { Failure.Length: > 0 } rollout)
+        {
+            return new ServiceVerdict(Outcome.Superseded, "another command has changed it");
+        }
+
+        var verdict = new ServiceVerdict(Outcome.Running, rollout.Failure, rollout.FailedTaskId);
+        return service.UpdateStatus?.State switch
+        {
+            State.RollbackStarted when !service.IsStopped() => verdict,
+            State.RollbackCompleted => verdict with { Outcome = Outcome.RolledBack },
+            _ => verdict with { Outcome = Outcome.Failed, Reason = $"{rollout.Failure}; its rollback has not ended" },
+        };
+    }
+
+    private static ServiceVerdict OfPause(Service service)
+    {
+        if (service.Rollout is { Failure.Length: > 0 } rollout)
+        {
+            return new ServiceVerdict(Outcome.Failed, $"{rollout.Failure}; the update is paused", rollout.FailedTaskId);
+        }
+
+        return ServiceVerdict.Failed(service.UpdateStatus.Message);
+    }
+
+    private ServiceVerdict OfTasks(Workspace work)
+    {
+        var service = work.Service;
+        var state = service.UpdateStatus?.State;
+        var config = state == State.RollbackCompleted && release.RollbackTo > 0
+            ? RolloutRules.RollbackOf(service.Spec)
+            : RolloutRules.UpdateOf(service.Spec);
+        var isRolledOut = entry.Change == Change.Updated && state is State.Completed or State.RollbackCompleted;
+        var isMonitored = isRolledOut && config.FailureAction != FailureAction.Continue;
+        if (isRolledOut && !IsMigration && OfRollout(work, config, isMonitored) is { } decided)
+        {
+            return decided;
+        }
+
+        var slots = new SlotJudge(work, entry, release.StartedAt.ToDateTimeOffset())
+        {
+            MustComplete = IsMigration || service.IsJob(),
+            Monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config),
+            Deadline = config.ProgressDeadline.Or(RolloutRules.DefaultDeadline),
+        };
+        var verdict = slots.Decide();
+        if (verdict.Outcome != Outcome.Succeeded)
+        {
+            return verdict;
+        }
+
+        if (service.Canary is not null)
+        {
+            return service.Spec.Update.Canary.HasMaxErrorPercent
+                ? ServiceVerdict.Pending
+                : verdict with { Reason = "its canary runs, and waits for \"service promote\"" };
+        }
+
+        var mayHaveClosedPort = service.Spec.Routes.Count > 0
+            && work.Now < release.StartedAt.ToDateTimeOffset() + PortCheckTime;
+        return mayHaveClosedPort ? ServiceVerdict.Pending : verdict;
+    }
+
+    // Null if the state of the tasks decides.
+    private ServiceVerdict? OfRollout(Workspace work, UpdateConfig config, bool isMonitored)
+    {
+        var isTolerant = config.MaxFailureRatio > 0 || !RolloutRules.CountsUntilEnd(work.Service, config);
+        var own = work.Tasks.Where(task => task.SpecVersion?.Index >= released.SpecVersion?.Index).ToList();
+        var failed = own.FindAll(task => task.FailsRollout());
+        if (failed.Count == 0)
+        {
+            return null;
+        }
+
+        var ratio = failed.DistinctBy(work.KeyOf).Count() / (float)own.DistinctBy(work.KeyOf).Count();
+        if ((isTolerant && isMonitored) || ratio <= config.MaxFailureRatio)
+        {
+            return ServiceVerdict.Succeeded with { Reason = "a new task has failed, which its update settings allow" };
+        }
+
+        var first = failed.InTime().First();
+        return ServiceVerdict.Failed(TaskFailures.Describe(first), first);
+    }
+}

@@ -1,0 +1,21 @@
+using SwarmOrleans.Contracts;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>How one service of a release stands now.</summary>
+/// <param name="Outcome">Running while there is something to wait for.</param>
+/// <param name="Reason">It never quotes a task's error, which may hold its command line.</param>
+/// <param name="TaskId">The task that a failure is about.</param>
+internal sealed record ServiceVerdict(Outcome Outcome, string Reason = "", string TaskId = "")
+{
+    public static ServiceVerdict Pending { get; } = new(Outcome.Running);
+
+    public static ServiceVerdict Succeeded { get; } = new(Outcome.Succeeded);
+
+    /// <summary>Set while its rollout has not started.</summary>
+    public DependencyWait? Wait { get; init; }
+
+    public static ServiceVerdict Failed(string reason, SwarmTask? task = null) =>
+        new(Outcome.Failed, reason, task?.Id ?? "");
+}

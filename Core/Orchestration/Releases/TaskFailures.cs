@@ -1,0 +1,43 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>Says what is wrong with a new task, without its error, which may quote its command line.</summary>
+internal static class TaskFailures
+{
+    public static string Describe(SwarmTask task)
+    {
+        if (task.Observed() == TaskState.Rejected)
+        {
+            return "a new task could not start";
+        }
+
+        if (task.IsUnhealthy())
+        {
+            return "a new task is unhealthy";
+        }
+
+        if (task.Lifecycle()?.LastExit is { } exit)
+        {
+            return $"a new task has failed with {exit.Describe()}";
+        }
+
+        var code = task.Status?.Container?.ExitCode ?? 0;
+        var hasExited = code != 0 || task.Observed() == TaskState.Complete;
+        return hasExited
+            ? FormattableString.Invariant($"a new task has failed with exit status {code}")
+            : "a new task has failed";
+    }
+
+    public static string DescribeOverdue(SwarmTask? task, TimeSpan deadline)
+    {
+        var limit = FormattableString.Invariant($"the progress deadline of {deadline.TotalSeconds} s");
+        if (task?.Status?.ClosedPorts is { } closed)
+        {
+            return $"a task was not ready within {limit}: {closed.Describe()}";
+        }
+
+        var hasNode = task?.Observed() >= TaskState.Assigned;
+        return hasNode ? $"a task was not ready within {limit}" : $"a task got no node within {limit}";
+    }
+}

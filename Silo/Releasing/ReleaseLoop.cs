@@ -1,0 +1,79 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Releasing;
+
+/// <summary>Applies <see cref="ReleaseJudge"/> to the running releases. It sleeps while there is none.</summary>
+public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider time) : ILeaderLoop
+{
+    // Large releases are judged less often, so that they take a fifth of a core at most.
+    private const int PausePerWork = 4;
+
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
+
+    /// <inheritdoc />
+    public Task RunAsync(long term, CancellationToken cancellationToken)
+    {
+        var changed = new AsyncSignal();
+        return LoopGroup.RunAsync(
+            cancellationToken,
+            stop => store.FollowAsync(_ => changed.Set(), batch => Notice(batch, changed), stop),
+            stop => DecideAsync(changed, term, stop));
+    }
+
+    private static void Notice(ChangeBatch batch, AsyncSignal changed)
+    {
+        if (batch.Changes.Any(change => change.Kind == ObjectKind.Release))
+        {
+            changed.Set();
+        }
+    }
+
+    private async Task DecideAsync(AsyncSignal changed, long term, CancellationToken cancellationToken)
+    {
+        var sweptAt = time.GetTimestamp();
+        while (true)
+        {
+            var view = store.Current;
+            var begin = time.GetTimestamp();
+            var transactions = Decide(view);
+            if (time.GetElapsedTime(sweptAt) >= SweepInterval)
+            {
+                transactions.AddRange(Sweep(view));
+                sweptAt = begin;
+            }
+
+            var pause = time.GetElapsedTime(begin) * PausePerWork;
+            if (transactions.Count > 0)
+            {
+                await store.CommitAllAsync(transactions.ConvertAll(t => t.UnderTerm(term)), cancellationToken);
+            }
+
+            await (view.RunningReleases().Count > 0
+                ? time.DelayAsync(pause > MinPause ? pause : MinPause, cancellationToken)
+                : changed.WaitAsync(SweepInterval, time, cancellationToken));
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static IEnumerable<StoreTransaction> Sweep(StoreView view) =>
+        ReleaseHistory.Abandoned(view).Select(release => ReleaseHistory.Remove(new StoreTransaction(), [release]));
+
+    private List<StoreTransaction> Decide(StoreView view)
+    {
+        var transactions = new List<StoreTransaction>();
+        foreach (var release in view.RunningReleases().OrderBy(release => release.Id, StringComparer.Ordinal))
+        {
+            if (ReleaseDecisions.Next(view, release, ids, time.GetUtcNow()) is { } next)
+            {
+                transactions.Add(new StoreTransaction().Update(next));
+            }
+        }
+
+        return transactions;
+    }
+}

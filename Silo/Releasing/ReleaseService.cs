@@ -1,0 +1,60 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Silo.Planning;
+using SwarmOrleans.Silo.Rpc;
+
+namespace SwarmOrleans.Silo.Releasing;
+
+/// <summary>Releases over gRPC.</summary>
+public sealed class ReleaseService(StackReleases releases, StackDeployments stacks, ServicePlanner planner)
+    : ReleaseControl.ReleaseControlBase
+{
+    /// <inheritdoc />
+    public override Task<ListReleasesResponse> ListReleases(ListReleasesRequest request, ServerCallContext context)
+    {
+        return UseCaseErrors.AnswerAsync(async () => new ListReleasesResponse
+        {
+            Releases = { await releases.ListAsync(request.Stack, context.CancellationToken) },
+        });
+    }
+
+    /// <inheritdoc />
+    public override Task<GetReleaseResponse> GetRelease(GetReleaseRequest request, ServerCallContext context)
+    {
+        return UseCaseErrors.AnswerAsync(async () => new GetReleaseResponse
+        {
+            Release = await releases.GetAsync(request.ReleaseId, context.CancellationToken),
+        });
+    }
+
+    /// <inheritdoc />
+    public override Task<DeployStackResponse> RollBackStack(RollBackStackRequest request, ServerCallContext context) =>
+        UseCaseErrors.AnswerAsync(() => RollBackAsync(request, context.CancellationToken));
+
+    private async Task<DeployStackResponse> RollBackAsync(
+        RollBackStackRequest request, CancellationToken cancellationToken)
+    {
+        var rollback = await releases.PrepareAsync(request, cancellationToken);
+        var result = request.DryRun
+            ? new DeployedStack(await PlanAsync(rollback, cancellationToken), Release: null)
+            : await releases.RollBackAsync(rollback, cancellationToken);
+        var response = new DeployStackResponse
+        {
+            Changes = { result.Changes },
+            Release = result.Release,
+            RollbackTo = rollback.Target.Number,
+            Warnings = { VolumeWarnings.OfStack(rollback.View, result.Changes), stacks.WarningsOf(result.Changes) },
+        };
+        if (rollback.Target.Outcome != Release.Types.Outcome.Succeeded)
+        {
+            response.Warnings.Add($"release {rollback.Target.Number} has not succeeded");
+        }
+
+        return response;
+    }
+
+    private Task<IReadOnlyList<StackChange>> PlanAsync(StackRollback rollback, CancellationToken cancellationToken) =>
+        planner.PlanAsync(rollback.View, t => releases.TryAsync(t, rollback, cancellationToken), cancellationToken);
+}

@@ -1,0 +1,17 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Control.Validation;
+using SwarmOrleans.Silo.Features;
+
+namespace SwarmOrleans.Silo.Releasing;
+
+/// <summary>Registers the history of releases, rollbacks, and the loop that decides outcomes.</summary>
+internal static class ReleaseServices
+{
+    public static void AddReleases(this IServiceCollection services)
+    {
+        services.AddSingleton(s => new StackReleases(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require));
+        services.AddRpc<ReleaseService>();
+        services.AddLeaderLoop((store, s) => new ReleaseLoop(store, s.Ids(), s.Time()));
+    }
+}
