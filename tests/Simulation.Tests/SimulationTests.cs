@@ -25,5 +25,9 @@ public sealed class SimulationTests
     public void Dependencies_ThroughLeaderChanges_MigrateFirst() => new Campaign("dependencies", seed => new Migration().Run(seed)).Run("1-10");
 
     [Fact]
+    public void Releases_ThroughLeaderChanges_HaveTheSameOutcomes() =>
+        new Campaign("releases", seed => new ReleaseSeries(seed).Run(seed)).Run("1-10");
+
+    [Fact]
     public void OneSeed_IsOneRun() => Assert.Equal(new Scenario(Plot.Modes, 7).Run(), new Scenario(Plot.Modes, 7).Run());
 }

@@ -7,7 +7,7 @@ using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Control.Releases;
 
-/// <summary>Adds a release to the transaction that changes a stack's services (REL-1). Pure.</summary>
+/// <summary>Adds a release to the transaction that changes a stack's services (REL-1).</summary>
 internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, StackPlan plan, Timestamp now)
 {
     private const int MaxMessageLength = 1000;

@@ -6,7 +6,7 @@ using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 
 namespace SwarmOrleans.Control.Releases;
 
-/// <summary>Decides what a rollback to a release changes (REL-5). Pure.</summary>
+/// <summary>Decides what a rollback to a release changes (REL-5).</summary>
 internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpecs specs)
 {
     private const string MigrationNote = "a rollback does not run it again";
@@ -81,6 +81,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             spec = KeepingStateOf(stored, spec);
         }
 
+        DeployerSpecs.KeepOffProcessNodes(UserCall.Deployer, spec.Task);
         ManagerCapabilities.Require(view, stored?.Spec, spec);
 
         // A service that comes back has its id again, and so its anonymous volumes.

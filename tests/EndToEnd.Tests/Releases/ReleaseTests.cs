@@ -1,0 +1,58 @@
+namespace SwarmOrleans.Tests.EndToEnd;
+
+/// <summary>One replica without a health check, with a short monitor period and progress deadline.</summary>
+public sealed class ReleaseTests(SharedLab shared) : SharedLabTest(shared)
+{
+    // The server exits on SIGTERM, whatever it is serving.
+    private const string Project = """
+        services:
+          web:
+            image: tiny
+            command:
+              - sh
+              - -c
+              - |
+                printf '#!/bin/sh\ncat >/dev/null; sleep 2; echo; echo $VERSION' >/www/cgi-bin/slow
+                chmod +x /www/cgi-bin/slow
+                $START
+                trap exit TERM; httpd -f -p ${PORT:-80} -h /www & wait
+            restart: always
+            deploy:
+              update_config: {monitor: 1s}
+              labels:
+                swarmorleans.route: store.test:80,plain-http
+                swarmorleans.update-progress-deadline: ${DEADLINE:-2m}
+        """;
+
+    [Fact]
+    public async Task GoodAndBadReleases_LoseNoRequest_AndReportTheirOutcomes()
+    {
+        await StartAsync("curl");
+        await Hosts[0].ShellAsync("swarmctl ingress enable");
+        await Client.WriteAsync("store/compose.yaml", Project);
+        var first = await Client.ShellAsync(Up("VERSION=1 START=true"));
+        Assert.Contains("http://store.test", first, StringComparison.Ordinal);
+        foreach (var host in Hosts)
+        {
+            await Client.UntilPrintsAsync($"curl -s -H 'Host: store.test' {host.Address}/cgi-bin/who", "store-web-1");
+        }
+
+        await using var load = new SteadyLoad(Client, Hosts, "store.test", "/cgi-bin/slow");
+        await Client.ShellAsync(Up("VERSION=2 START='sleep 2'"));
+        var crash = await Client.ShellFailsAsync(Up("VERSION=3 START='echo no config; exit 1'"));
+        Assert.Contains("| no config", crash, StringComparison.Ordinal);
+        var deaf = await Client.ShellFailsAsync(Up("VERSION=4 START=true PORT=3000 DEADLINE=10s"));
+        Assert.Matches("routed port 80 is closed; the task listens on .*:3000", deaf);
+        await Client.ShellAsync("swarmctl compose -p store rollback 1");
+        await load.StopAsync();
+
+        Assert.Empty(load.Failures);
+        Assert.Equal(["1", "2"], load.Bodies.Keys.Order(StringComparer.Ordinal));
+        var history = await CtlAsync("compose -p store history");
+        Assert.Matches("(?s)team +succeeded.*succeeded.*rolled back.*rolled back.*succeeded", history);
+        await CtlAsync("compose -p store down");
+        await Swarm.CtlAsync("ingress", "disable");
+    }
+
+    private static string Up(string variables) => $"cd store; {variables} swarmctl compose up --no-push-local";
+}

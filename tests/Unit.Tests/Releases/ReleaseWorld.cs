@@ -1,0 +1,273 @@
+using Google.Protobuf.WellKnownTypes;
+using Microsoft.Extensions.Time.Testing;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Scheduling;
+using SwarmOrleans.Store;
+using SwarmOrleans.Store.Tables;
+using SwarmOrleans.Store.Trying;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+
+namespace SwarmOrleans.Tests.Unit.Releases;
+
+/// <summary>
+/// Project shop on one node, with the real reconciler, scheduler and judge, a second at a time. An image's name says
+/// what its tasks do: "good", "deaf" (never ready), "done" (exits with 0), "missing", or "crash" after a number of
+/// seconds, such as "crash12". Its tag is free.
+/// </summary>
+internal sealed class ReleaseWorld
+{
+    public const string Stack = "shop";
+
+    private const long Memory = 1 << 30;
+
+    private readonly RandomIdSource _ids = new(new Random(1));
+
+    public ReleaseWorld()
+    {
+        Store = new TrialStore(new StoreView(1, TableSet.Empty), Time);
+        var cluster = new ClusterSpec
+        {
+            Annotations = new Annotations { Name = "default" },
+            Orchestration = new OrchestrationConfig { TaskHistoryRetentionLimit = 5 },
+        };
+        var ingress = new NetworkSpec { Annotations = new Annotations { Name = "ingress" }, Ingress = true };
+        Commit(new StoreTransaction().Create(NewNode()).Create(new Cluster { Id = "cluster", Spec = cluster }));
+        new Networks(Store, _ids).CreateAsync(ingress, default).GetAwaiter().GetResult();
+    }
+
+    public FakeTimeProvider Time { get; } = new();
+
+    public TrialStore Store { get; }
+
+    public StoreView View => Store.Current;
+
+    public Services Services => new(Store, _ids, Time);
+
+    public StackDeployments Deployments => new(Store, _ids, Time);
+
+    public StackReleases Releases => new(new DeployerStore(Store), _ids, Time);
+
+    public IReadOnlyList<Release> History => View.ReleasesOf(Stack);
+
+    /// <summary>The fewest tasks of "web" that have served at one moment since it was last set.</summary>
+    public int FewestServing { get; set; } = int.MaxValue;
+
+    public static ServiceSpec Spec(string name, string image, ulong replicas = 1) => new()
+    {
+        Annotations = new Annotations { Name = $"{Stack}_{name}", Labels = { ["com.docker.stack.namespace"] = Stack } },
+        Replicated = new ReplicatedService { Replicas = replicas },
+        Task = new TaskSpec
+        {
+            Container = new ContainerSpec { Image = image },
+            Project = new ProjectService { Project = Stack, Service = name },
+        },
+    };
+
+    public static ServiceSpec Routed(string image, ulong replicas = 1)
+    {
+        var spec = Spec("web", image, replicas);
+        spec.Annotations.Labels["swarmorleans.route"] = "shop.internal:80";
+        return spec;
+    }
+
+    /// <summary>A migration, and a routed service that waits for it.</summary>
+    public static ServiceSpec[] Migrated(string migration, string image)
+    {
+        var migrate = Spec("migrate", migration);
+        migrate.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        var web = Routed(image);
+        web.DependsOn.Add(new ServiceDependency
+        {
+            Service = migrate.Annotations.Name,
+            Condition = ServiceDependency.Types.Condition.Completed,
+        });
+        return [migrate, web];
+    }
+
+    /// <summary>As <c>compose up</c> sends it. A spec with update settings sets its order and failure action.</summary>
+    public static DeployStackRequest Request(params ServiceSpec[] specs)
+    {
+        var request = new DeployStackRequest { Name = Stack, Services = { specs }, Prune = true };
+        foreach (var spec in specs)
+        {
+            request.UpdateDefaults[spec.Annotations.Name] = new UpdateDefaults
+            {
+                Order = spec.Update is null,
+                FailureAction = spec.Update is null,
+                Monitor = spec.Update?.Monitor is null,
+            };
+        }
+
+        return request;
+    }
+
+    public Service Service(string name) => View.FindByName<Service>($"{Stack}_{name}")!;
+
+    public List<SwarmTask> Serving(string name) =>
+        [.. View.Tasks.OfService(Service(name).Id).Where(task => task.IsWanted() && task.IsServing())];
+
+    public string Images(string name) => string.Join(' ', Serving(name).Select(task => task.Spec.Container.Image));
+
+    public Task<DeployedStack> StartAsync(params ServiceSpec[] specs) =>
+        Deployments.ReleaseAsync(Request(specs), default);
+
+    public async Task<Release> DeployAsync(params ServiceSpec[] specs) => await EndAsync(await StartAsync(specs));
+
+    public async Task<DeployedStack> StartRollbackAsync(ulong number = 0)
+    {
+        var request = new RollBackStackRequest { Name = Stack, Number = number };
+        return await Releases.RollBackAsync(await Releases.PrepareAsync(request, default), default);
+    }
+
+    public async Task<Release> RollBackAsync(ulong number = 0) => await EndAsync(await StartRollbackAsync(number));
+
+    public async Task<Release> EndAsync(DeployedStack deployed)
+    {
+        for (var second = 0; View.Find<Release>(deployed.Release!.Id)!.Outcome == Outcome.Running; second++)
+        {
+            Assert.True(second < 1000, "the release does not end");
+            await StepAsync();
+        }
+
+        return View.Find<Release>(deployed.Release.Id)!;
+    }
+
+    public Task UpdateAsync(string name, Action<ServiceSpec> change, bool isDockerApi = false)
+    {
+        var service = Service(name).Clone();
+        change(service.Spec);
+        var request = new UpdateServiceRequest
+        {
+            ServiceId = service.Id,
+            ServiceVersion = service.Meta.Version,
+            Spec = service.Spec,
+            KeepSettings = isDockerApi,
+            MonitorsWholeRollout = !isDockerApi,
+        };
+        return Services.UpdateAsync(request, default);
+    }
+
+    public async Task PassAsync(int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
+        {
+            await StepAsync();
+        }
+    }
+
+    public void Commit(StoreTransaction transaction) =>
+        Assert.True(Store.CommitAsync(transaction, default).AsTask().Result.IsCommitted);
+
+    private static Node NewNode() => new()
+    {
+        Id = "a",
+        Role = NodeRole.Manager,
+        Spec = new NodeSpec { Membership = NodeSpec.Types.Membership.Accepted },
+        Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
+        Description = new NodeDescription
+        {
+            Hostname = "a",
+            Engine = new EngineDescription
+            {
+                EngineVersion = "28",
+                Plugins = { new PluginDescription { Type = "Network", Name = "overlay" } },
+            },
+            NetworkOffer = new(),
+            Resources = new Resources { MemoryBytes = Memory },
+            Capabilities = { NodeCapabilities.All.Except([NodeCapabilities.ImagePrefetch]).Select(c => c.Name) },
+        },
+    };
+
+    // Every step has a new scheduler and reconciler, as after a change of the leader.
+    private async Task StepAsync()
+    {
+        foreach (var id in View.All<Service>().Select(s => s.Id).Union(View.All<ServiceProgress>().Select(p => p.Id)))
+        {
+            await new ServiceRunner(Store, _ids, Time).ReconcileAsync(id, default);
+        }
+
+        var allocation = new AllocationWork(Store, TrialStore.Term);
+        allocation.Feed(View);
+        await allocation.AllocateAsync(default);
+        var placement = new PlacementWork(Store, Time, TrialStore.Term);
+        placement.Feed(View);
+        await placement.PlaceAsync(default);
+        foreach (var task in View.All<SwarmTask>().ToList())
+        {
+            Obey(task);
+        }
+
+        foreach (var release in View.RunningReleases())
+        {
+            if (ReleaseDecisions.Next(View, release, _ids, Time.GetUtcNow()) is { } next)
+            {
+                Commit(new StoreTransaction().Update(next));
+            }
+        }
+
+        if (Service("web") is not null)
+        {
+            FewestServing = Math.Min(FewestServing, Serving("web").Count);
+        }
+
+        Time.Advance(TimeSpan.FromSeconds(1));
+    }
+
+    private void Obey(SwarmTask task)
+    {
+        if (task.Observed() is < TaskState.Assigned or > TaskState.Running)
+        {
+            return;
+        }
+
+        var state = NextState(task);
+        if (state > task.Observed())
+        {
+            var now = Timestamp.FromDateTimeOffset(Time.GetUtcNow());
+            var status = new SwarmTaskStatus { State = state, Timestamp = now };
+            status.Container = new ContainerStatus { ExitCode = state == TaskState.Failed ? 1 : 0 };
+            if (state == TaskState.Starting && task.Spec.Container.Image.StartsWith("deaf", StringComparison.Ordinal))
+            {
+                status.ClosedPorts = new ClosedPorts { Ports = { 80 }, Listeners = { "0.0.0.0:3000" } };
+            }
+
+            Commit(new StoreTransaction().Update(new SwarmTask(task) { Status = status }));
+        }
+    }
+
+    private TaskState NextState(SwarmTask task)
+    {
+        if (!task.IsWanted())
+        {
+            return TaskState.Shutdown;
+        }
+
+        if (task.DesiredState == TaskState.Ready)
+        {
+            return TaskState.Ready;
+        }
+
+        var behaviour = task.Spec.Container.Image.Split(':')[0];
+        if (task.Observed() < TaskState.Starting)
+        {
+            return behaviour == "missing" ? TaskState.Rejected : TaskState.Starting;
+        }
+
+        if (task.Observed() == TaskState.Running && behaviour.StartsWith("crash", StringComparison.Ordinal))
+        {
+            var life = TimeSpan.FromSeconds(int.Parse(behaviour["crash".Length..], provider: null));
+            return Time.GetUtcNow() - task.StateTime() >= life ? TaskState.Failed : TaskState.Running;
+        }
+
+        return behaviour switch
+        {
+            "deaf" => TaskState.Starting,
+            "done" when task.Observed() == TaskState.Running => TaskState.Complete,
+            _ => TaskState.Running,
+        };
+    }
+}
