@@ -69,6 +69,16 @@ internal static class NodeCommand
         });
         var cleanup = ImageCleanupThreshold();
         root.Add(cleanup);
+        var noPortChecks = new Option<bool>("--disable-port-checks")
+        {
+            Description = "count routed tasks as ready whether or not they listen on their routed ports",
+        };
+        var noDraining = new Option<bool>("--disable-request-draining")
+        {
+            Description = "give a routed task's requests one second before its stop signal, not its stop grace period",
+        };
+        root.Add(noPortChecks);
+        root.Add(noDraining);
         root.Add(Joining.JoinCommand.Create(Console.Out, stateDirectory, TimeProvider.System));
         var csi = new ClusterVolumes.CsiFlags(root);
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
@@ -107,6 +117,8 @@ internal static class NodeCommand
                 DataPathPort = result.GetValue(dataPort),
                 ImageCleanupThreshold = result.GetValue(cleanup),
                 StopTasksOnExit = result.GetValue(stopTasks),
+                DisablesPortChecks = result.GetValue(noPortChecks),
+                DisablesRequestDraining = result.GetValue(noDraining),
                 ListenMetrics = result.GetValue(metrics) is { Length: > 0 } served ? Addresses.Parse("--listen-metrics", served) : null,
                 CsiPlugins = csi.Read(result, state),
                 Standby = result.GetValue(standby),

@@ -120,6 +120,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TimeProvider.System,
             _logger,
             cancellationToken);
+        executor.Routing?.ChecksPorts = !options.DisablesPortChecks;
+        executor.Routing?.DrainsRequests = !options.DisablesRequestDraining;
         await using var ingress = new IngressAgent(state.Path, TimeProvider.System, loggers.CreateLogger<IngressAgent>());
         await using var docker = new DockerFeatures(options, state, security, loggers);
         docker.Attach(executor, managers, plugins, ingress);

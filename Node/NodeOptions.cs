@@ -78,6 +78,12 @@ internal sealed record NodeOptions
 
     public bool StopTasksOnExit { get; init; }
 
+    /// <summary>Routed tasks are ready whether or not they listen.</summary>
+    public bool DisablesPortChecks { get; init; }
+
+    /// <summary>The stop signal of a routed task does not wait for its requests.</summary>
+    public bool DisablesRequestDraining { get; init; }
+
     /// <summary>Where Prometheus reads metrics; null for nowhere.</summary>
     public IPEndPoint? ListenMetrics { get; init; }
 

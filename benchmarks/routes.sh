@@ -27,7 +27,7 @@ nginx_config() { # NAME DIRECTIVES
 # The measured service's task only stands for the backend, which all proxies share.
 start_swarm() { # NAME PORT SERVICES ROUTES-EACH
   local i ctl=(swarmctl --socket "$work/$1/swarmd.sock")
-  start "$1" "$2" swarmd -d "$work/$1" --executor process --listen-remote-api "127.0.0.1:$(($2 + 100))"
+  start "$1" "$2" swarmd -d "$work/$1" --executor process --disable-port-checks --listen-remote-api "127.0.0.1:$(($2 + 100))"
   await "$1" prints 1 ' READY ' "${ctl[@]}" node ls
   cat cert.pem key.pem | "${ctl[@]}" secret create tls
   "${ctl[@]}" ingress enable --http-port $(($2 + 200)) --https-port "$2" --certificate tls

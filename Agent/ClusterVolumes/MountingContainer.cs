@@ -27,6 +27,9 @@ internal sealed class MountingContainer(IRestartableContainer inner, Func<Cancel
 
     public void Readmit() => inner.Readmit();
 
+    public Task DrainAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        inner.DrainAsync(timeout, cancellationToken);
+
     public Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
         inner.StopAsync(timeout, cancellationToken);
 

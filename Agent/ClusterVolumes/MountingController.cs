@@ -16,6 +16,10 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public IReadOnlyList<string> Warnings => inner.Warnings;
 
+    public Readiness.IPortScanner? PortScanner => inner.PortScanner;
+
+    public string HealthOutput => inner.HealthOutput;
+
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => inner.UpdateAsync(task, cancellationToken);
 
     public async Task PrepareAsync(CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker.Exec;
 using SwarmOrleans.Agent.Exec;
-using SwarmOrleans.Agent.Ingress;
+using SwarmOrleans.Agent.Readiness;
 using SwarmOrleans.Contracts;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
 using ContainerStatus = SwarmOrleans.Contracts.ContainerStatus;
@@ -33,6 +33,12 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     private List<string> _warnings = [];
 
     public IReadOnlyList<string> Warnings => _names.Warning is { } warning ? [.. _warnings, warning] : _warnings;
+
+    public IPortScanner? PortScanner => engine.Routing.ChecksPorts
+        ? new ContainerPortScanner(InspectAsync, engine.Routing, container => overlay?.ProxyTargetOf(container))
+        : null;
+
+    public string HealthOutput { get; private set; } = "";
 
     public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken)
     {
@@ -151,12 +157,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
     public async Task ShutdownAsync(CancellationToken cancellationToken)
     {
-        if ((overlay is not null || HostBackends.Includes(task)) && await InspectAsync(cancellationToken) is { State: { Running: true } state })
-        {
-            await HostBackends.DrainAsync(task, TimeProvider.System, cancellationToken);
-            await (overlay?.DrainAsync(state.Pid, cancellationToken) ?? Task.CompletedTask);
-        }
-
+        await DrainAsync(_stopTimeout, cancellationToken);
         await StopAsync(cancellationToken);
     }
 
@@ -171,7 +172,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     {
         await RequestEndedAsync(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);
-        var grace = timeout ?? _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
+        var grace = GraceOf(timeout);
         await EndAsync(() => _containers.StopContainerAsync(
             id, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
     }
@@ -285,6 +286,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     {
         while (await RequireAsync(cancellationToken) is { State.Running: true } container)
         {
+            NoteHealth(container);
             if (container.State.Health?.Status == "healthy")
             {
                 return;
@@ -315,9 +317,23 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         // A load balancer backend must not wait for the next poll.
         using var events = overlay is null ? null : new EngineEventSignal(engine.Client, overlay.Time, ("container", first.ID), ("event", "health_status"));
         var period = ContainerHealth.PeriodOf(first);
-        for (var container = first; container is null || !ContainerHealth.IsUnhealthy(container); container = await InspectAsync(cancellationToken))
+        var container = first;
+        while (container is null || !ContainerHealth.IsUnhealthy(container))
         {
+            NoteHealth(container);
             await (events?.WaitAsync(period, cancellationToken) ?? Task.Delay(period, cancellationToken));
+            container = await InspectAsync(cancellationToken);
+        }
+
+        NoteHealth(container);
+    }
+
+    // A check that runs while the container stops fails for that reason.
+    private void NoteHealth(ContainerInspectResponse? container)
+    {
+        if (container?.State?.Running == true)
+        {
+            HealthOutput = HealthCheckOutput.Of(container);
         }
     }
 

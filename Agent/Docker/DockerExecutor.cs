@@ -25,6 +25,9 @@ public sealed partial class DockerExecutor : IExecutor
     /// <inheritdoc />
     public Guarding.IGuardedEngine GuardedEngine { get; }
 
+    /// <inheritdoc />
+    public Readiness.NodeRouting Routing => _engine.Routing;
+
     /// <summary>Connects mounts of <c>docker.sock</c> to the node's Docker API.</summary>
     public ApiSockets.ApiSocketMounts ApiMounts => _engine.ApiMounts;
 

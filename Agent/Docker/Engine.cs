@@ -20,6 +20,8 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
     /// <summary>The host access that tasks may have.</summary>
     public Contracts.HostAccessOffer? Allowed { get; set; }
 
+    public Readiness.NodeRouting Routing { get; } = new();
+
     public ImagePull Images { get; } = new(client, logger);
 
     public VolumeSeeder Seeder { get; } = new(client);

@@ -8,6 +8,9 @@ public interface IExecutor : IAsyncDisposable
     /// <summary>The engine whose volumes the agent guards; null for an executor without volumes.</summary>
     Guarding.IGuardedEngine? GuardedEngine => null;
 
+    /// <summary>How it treats routed tasks; null for an executor that cannot see their sockets.</summary>
+    Readiness.NodeRouting? Routing => null;
+
     /// <summary>The machine: platform, resources, engine.</summary>
     Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken);
 
@@ -33,6 +36,12 @@ public interface ITaskController : IAsyncDisposable
 
     /// <summary>Settings of the task that could not be applied.</summary>
     IReadOnlyList<string> Warnings => [];
+
+    /// <summary>Null if the task is ready whatever its routed ports do.</summary>
+    Readiness.IPortScanner? PortScanner => null;
+
+    /// <summary>The end of the output of its last health check, if that has failed.</summary>
+    string HealthOutput => "";
 
     /// <summary>The task's assignment has changed.</summary>
     Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken);

@@ -8,6 +8,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1), SyncTimeout = TimeSpan.FromSeconds(1), StatusTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(16);
+    private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ProxyConfig _config = new();
     private readonly AsyncSignal _changed = new();
@@ -45,6 +46,9 @@ public sealed partial class IngressAgent : IAsyncDisposable
     /// <summary>Waits until the proxy sends requests to no overlay task but these, or until a timeout.</summary>
     public Task SetOpenTasksAsync(IReadOnlySet<string> open, CancellationToken cancellationToken) =>
         _config.SetOpen(open) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
+
+    /// <summary>Whether the proxy may have requests in flight to a task that was dropped.</summary>
+    public bool HasRequests(string taskId) => _proxy is not null && _config.HasRequests(taskId);
 
     /// <summary>Serves <see cref="ProxyProtocol.StatusStream"/>.</summary>
     public async Task ServeStatusAsync(NodeStream stream, CancellationToken cancellationToken)
@@ -85,7 +89,8 @@ public sealed partial class IngressAgent : IAsyncDisposable
     {
         for (var backoff = TimeSpan.Zero; ;)
         {
-            await _changed.WaitAsync(_proxy is null ? Timeout.InfiniteTimeSpan : PollInterval, _time, cancellationToken);
+            var interval = _proxy?.Status.DrainingTaskIds.Count > 0 ? DrainPollInterval : PollInterval;
+            await _changed.WaitAsync(_proxy is null ? Timeout.InfiniteTimeSpan : interval, _time, cancellationToken);
             var round = Interlocked.Exchange(ref _nextRound, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
             try
             {
@@ -125,6 +130,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         }
 
         var status = await _proxy.CallAsync(_config.TakeRequest(isNew), cancellationToken);
+        _config.Confirm(status.DrainingTaskIds);
         _metrics.Add(status.Requests);
         OnRequests?.Invoke(status.Requests);
         SetStatus(new ProxyStatus { Problem = status.Problem, Settings = status.Settings, Build = status.Build });

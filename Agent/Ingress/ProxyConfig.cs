@@ -10,6 +10,7 @@ internal sealed class ProxyConfig
     private readonly HashSet<string> _unsent = [];
     private readonly Lock _lock = new();
     private HashSet<string> _open = [];
+    private HashSet<string> _busy = [];
     private bool _hasRouter;
 
     /// <summary>False until a manager has sent the state. A running proxy keeps its own until then.</summary>
@@ -71,8 +72,27 @@ internal sealed class ProxyConfig
         lock (_lock)
         {
             var request = new ProxyRequest { IsComplete = isComplete, Items = { (isComplete ? _items.Keys : _unsent.AsEnumerable()).Select(Resolve) } };
+            _busy.UnionWith(_unsent);
             _unsent.Clear();
             return request;
+        }
+    }
+
+    /// <summary>The proxy has applied the last request, and has requests in flight to these dropped tasks.</summary>
+    public void Confirm(IEnumerable<string> draining)
+    {
+        lock (_lock)
+        {
+            _busy = [.. draining];
+        }
+    }
+
+    /// <summary>False once the proxy has confirmed that a dropped task has no requests in flight.</summary>
+    public bool HasRequests(string taskId)
+    {
+        lock (_lock)
+        {
+            return _unsent.Contains(taskId) || _busy.Contains(taskId);
         }
     }
 

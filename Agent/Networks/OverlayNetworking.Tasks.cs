@@ -7,7 +7,7 @@ namespace SwarmOrleans.Agent.Networks;
 /// <content>The steps in the life of a local task.</content>
 public sealed partial class OverlayNetworking
 {
-    // The first covers a manager that lags behind the one that stopped the task; the second, requests in flight.
+    // The first covers a manager that lags behind the one that stopped the task; the second, connections of load balancers.
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(2), DrainTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, bool> _checkedNetworks = [];
@@ -129,17 +129,20 @@ public sealed partial class OverlayNetworking
         _state.Leave(taskId);
     }
 
-    /// <summary>Waits until no load balancer has the stopping task as a backend, then briefly for its open connections.</summary>
-    internal async Task DrainAsync(string taskId, long processId, CancellationToken cancellationToken)
+    /// <summary>
+    /// Waits until no load balancer has the stopping task as a backend, then for the requests of proxies, at most for
+    /// <paramref name="requestLimit"/>, and then briefly for its other connections.
+    /// </summary>
+    internal async Task DrainAsync(
+        string taskId, long processId, TimeSpan requestLimit, CancellationToken cancellationToken)
     {
         // The managers' order matters here: each node learns of the replacement before it drops this task.
         await UntilAsync(() => !_state.IsOpen(taskId), RemovalTimeout, cancellationToken);
         await AppliedAsync(cancellationToken).WithinAsync(RemovalTimeout, Time, cancellationToken);
-        if (_router.Peers is { } peers)
-        {
-            await peers.Removal.WaitAsync(taskId, _state.LoadBalancersOf(taskId), cancellationToken);
-        }
-
+        var nodes = _state.LoadBalancersOf(taskId);
+        await Task.WhenAll(
+            _router.Peers?.Removal.WaitAsync(taskId, nodes, requestLimit, cancellationToken) ?? Task.CompletedTask,
+            UntilAsync(() => HasRequests?.Invoke(taskId) != true, requestLimit, cancellationToken));
         await UntilAsync(() => Connections.CountIncoming(processId) == 0, DrainTimeout, cancellationToken);
     }
 

@@ -45,6 +45,9 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     /// <summary>Gets the ids of the tasks that accept connections. Other nodes learn that this one has dropped a task only after it returns.</summary>
     public Func<IReadOnlySet<string>, CancellationToken, Task>? OnBackends { get; set; }
 
+    /// <summary>Whether this node's proxy may have requests in flight to a task that it has dropped.</summary>
+    public Func<string, bool>? HasRequests { get; set; }
+
     internal TimeProvider Time => _options.TimeProvider;
 
     internal CancellationToken Stopping => _life.Token;
@@ -209,6 +212,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         _storage.Save(plan);
         Macvlan?.Save(_router.Applied);
         await (OnBackends?.Invoke(plan.Open, cancellationToken) ?? Task.CompletedTask);
+        _router.Peers?.Removal.HasRequests = HasRequests;
         _router.Peers?.Removal.Open = plan.Open;
         Publish(new Attempt(plan.Version, ""));
     }

@@ -3,13 +3,20 @@ using System.Globalization;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Processes.Exec;
+using SwarmOrleans.Agent.Readiness;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Processes;
 
 /// <summary>One task as a process. All it knows is in the task's directory, so that it works the same after a restart of the agent.</summary>
 internal sealed class ProcessController(
-    SwarmTask task, TaskFiles files, string directory, OutputLimit limit, SemaphoreSlim starting, TimeProvider time) : ITaskController
+    SwarmTask task,
+    TaskFiles files,
+    string directory,
+    OutputLimit limit,
+    SemaphoreSlim starting,
+    NodeRouting routing,
+    TimeProvider time) : ITaskController
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
@@ -23,11 +30,18 @@ internal sealed class ProcessController(
     private readonly OutputMarks _marks = new(directory, time);
     private readonly ExecRecords _sessions = new(directory);
     private IReadOnlyList<string> _secretVariables = [];
+    private TimeSpan? _stopTimeout;
+
+    public IPortScanner? PortScanner => routing.ChecksPorts ? new ProcessPortScanner(_files, routing, time) : null;
 
     // Null for the agent's own. Asked for when it is needed: a process goes on although its user has been deleted.
     private UnixUser? User => UserOf(_spec);
 
-    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken)
+    {
+        _stopTimeout = task.StopTimeout?.ToTimeSpan();
+        return Task.CompletedTask;
+    }
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
@@ -115,8 +129,16 @@ internal sealed class ProcessController(
             return;
         }
 
-        await HostBackends.DrainAsync(task, time, cancellationToken);
-        var grace = _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
+        var grace = _stopTimeout ?? _spec.StopGracePeriod?.ToTimeSpan() ?? DefaultGrace;
+        if (HostBackends.Includes(task) && _files.ProcessId is { } processId)
+        {
+            await HostBackends.DrainAsync(
+                () => HostBackends.HasRequests(processId, isOnHost: true),
+                routing.DrainsRequests ? grace : TimeSpan.Zero,
+                time,
+                cancellationToken);
+        }
+
         Signal(UnixSignals.Parse(_spec.StopSignal) ?? UnixSignals.Terminate);
         if (!await EndsWithinAsync(grace, cancellationToken))
         {

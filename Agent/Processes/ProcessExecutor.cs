@@ -16,6 +16,9 @@ public sealed class ProcessExecutor(string directory, string hostname, TimeProvi
     private readonly SemaphoreSlim _starting = new(Environment.ProcessorCount);
 
     /// <inheritdoc />
+    public Readiness.NodeRouting Routing { get; } = new();
+
+    /// <inheritdoc />
     public Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken) => Task.FromResult(new NodeDescription
     {
         Hostname = hostname,
@@ -48,7 +51,8 @@ public sealed class ProcessExecutor(string directory, string hostname, TimeProvi
             throw new TaskException($"the process executor cannot restrict port {port.TargetPort} to {port.HostIp}: a process chooses its own listen address");
         }
 
-        return new ProcessController(task, files, Path.Combine(directory, task.Id), OutputLimit.Of(task), _starting, time);
+        return new ProcessController(
+            task, files, Path.Combine(directory, task.Id), OutputLimit.Of(task), _starting, Routing, time);
     }
 
     /// <inheritdoc />

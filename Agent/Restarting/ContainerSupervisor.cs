@@ -1,4 +1,5 @@
 using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.Readiness;
 using SwarmOrleans.Contracts;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 using Cause = SwarmOrleans.Contracts.ContainerExit.Types.Cause;
@@ -26,6 +27,7 @@ internal sealed class ContainerSupervisor(
     ITaskController controller,
     IRestartableContainer container,
     RestartGuard? guard,
+    PortMonitor? routedPorts,
     TimeProvider time)
 {
     private static readonly TimeSpan StartingPoll = TimeSpan.FromSeconds(1);
@@ -100,6 +102,7 @@ internal sealed class ContainerSupervisor(
     {
         _hasExited = true;
         container.Withdraw();
+        routedPorts?.Wake();
     }
 
     // Returns how long to wait for a change.
@@ -109,6 +112,7 @@ internal sealed class ContainerSupervisor(
         {
             _lifecycle = RestartRules.AfterStart(_lifecycle, observed);
             _refusal = null;
+            routedPorts?.Wake();
         }
 
         var command = task.Assigned.Command;
@@ -140,6 +144,7 @@ internal sealed class ContainerSupervisor(
         var isUp = observed.State is RunState.Running or RunState.Paused;
         if (isUp && command.Action is Action.Stop or Action.Restart)
         {
+            await container.DrainAsync(command.StopTimeout?.ToTimeSpan(), cancellationToken);
             await container.StopAsync(command.StopTimeout?.ToTimeSpan(), cancellationToken);
             observed = await container.ObserveAsync(cancellationToken);
             isUp = false;
@@ -179,7 +184,7 @@ internal sealed class ContainerSupervisor(
 
         var now = time.GetUtcNow();
         _decision = _decision with { WaitReason = "" };
-        _lifecycle = RestartRules.WhileUp(_lifecycle, observed, Policy, now);
+        _lifecycle = RestartRules.WhileUp(_lifecycle, observed, Policy, now, IsReady(observed));
 
         // Stored before the stop, so that a restarted agent does not take that stop for a tool's.
         Report(observed);
@@ -196,6 +201,11 @@ internal sealed class ContainerSupervisor(
         var isYoung = (now - observed.StartedAt).Duration() < SteadyPoll;
         return isYoung || _lifecycle.Phase == Phase.Starting ? StartingPoll : SteadyPoll;
     }
+
+    // A task that an earlier version has left RUNNING has no lifecycle yet, and does not go back.
+    private bool IsReady(ContainerObservation observed) =>
+        routedPorts?.IsReady(observed.Pid) != false
+        || task.Status is { State: TaskState.Running, Container.Lifecycle: null };
 
     private async Task NoteExitAsync(ContainerObservation observed, CancellationToken cancellationToken)
     {

@@ -31,6 +31,9 @@ public interface IRestartableContainer
     /// <summary>Undoes that, if it was done.</summary>
     void Readmit();
 
+    /// <summary>Waits for the requests of a routed container that a command stops, at most for the timeout.</summary>
+    Task DrainAsync(TimeSpan? timeout, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Stops the container and keeps it. Without a timeout, the task's grace period applies.</summary>
     Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken);
 

@@ -34,7 +34,11 @@ internal static class RestartRules
 
     /// <summary>The phase is RESTARTING if the agent is to stop the container as unhealthy.</summary>
     public static ContainerLifecycle WhileUp(
-        ContainerLifecycle lifecycle, ContainerObservation container, RestartPolicy? policy, DateTimeOffset now)
+        ContainerLifecycle lifecycle,
+        ContainerObservation container,
+        RestartPolicy? policy,
+        DateTimeOffset now,
+        bool arePortsReady = true)
     {
         var next = lifecycle.Clone();
         if (container.State == RunState.Paused)
@@ -48,7 +52,7 @@ internal static class RestartRules
         }
         else
         {
-            next.WasHealthy |= container.Health == HealthState.Healthy;
+            next.WasHealthy |= container.Health == HealthState.Healthy && arePortsReady;
             next.Phase = next.WasHealthy ? Phase.Running : Phase.Starting;
         }
 

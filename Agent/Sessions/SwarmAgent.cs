@@ -236,6 +236,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         options.Managers.Observe(message.Managers);
         options.OnSessionMessage?.Invoke(message);
         options.Diagnostics?.Observe(message);
+        options.Executor.Routing?.Observe(message);
         _streams.Accept(message, link);
         if (message.Node is null)
         {

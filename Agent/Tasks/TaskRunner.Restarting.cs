@@ -1,4 +1,3 @@
-using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
@@ -26,33 +25,29 @@ internal sealed partial class TaskRunner : ISupervisedTask
 
     void ISupervisedTask.Report(ContainerStatus container, PortStatus? ports, GuardDecision guard, string error)
     {
-        var isWaiting = guard.WaitReason.Length > 0;
-        var status = new SwarmTaskStatus(Status)
+        lock (_reporting)
         {
-            Container = container,
-            PortStatus = ports ?? Status.PortStatus,
-            Err = isWaiting ? guard.WaitReason : error,
-            WaitsForVolume = isWaiting && StartGuard.Guards(_expanded!),
-        };
-        foreach (var warning in guard.Warnings.Concat(_controller!.Warnings).Except(Status.Warnings))
-        {
-            // The task may live for years, and each start may find another container on its volume.
-            if (status.Warnings.Count == MaxWarnings)
+            var isWaiting = guard.WaitReason.Length > 0;
+            var status = new SwarmTaskStatus(Status)
             {
-                status.Warnings.RemoveAt(0);
+                Container = container,
+                PortStatus = ports ?? Status.PortStatus,
+                Err = isWaiting ? guard.WaitReason : error,
+                WaitsForVolume = isWaiting && StartGuard.Guards(_expanded!),
+            };
+            foreach (var warning in guard.Warnings.Concat(Warnings).Except(Status.Warnings))
+            {
+                // The task may live for years, and each start may find another container on its volume.
+                if (status.Warnings.Count == MaxWarnings)
+                {
+                    status.Warnings.RemoveAt(0);
+                }
+
+                status.Warnings.Add(warning);
             }
 
-            status.Warnings.Add(warning);
+            PublishChange(status);
         }
-
-        if (status.Equals(Status))
-        {
-            return;
-        }
-
-        status.Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow());
-        Volatile.Write(ref _status, status);
-        _report(_task.Id, status);
     }
 
     // Waits for a change, or until the container of a replaced task is due for removal.
@@ -94,6 +89,6 @@ internal sealed partial class TaskRunner : ISupervisedTask
             return null;
         }
 
-        return new ContainerSupervisor(this, controller, container, Guard?.ForRestarts(task), _time);
+        return new ContainerSupervisor(this, controller, container, Guard?.ForRestarts(task), _ports, _time);
     }
 }

@@ -91,7 +91,13 @@ internal sealed partial class TaskRunner
         }
 
         var isNew = task.DesiredState != _task.DesiredState;
-        Interlocked.Exchange(ref _task, task);
+        var previous = Interlocked.Exchange(ref _task, task);
+        if (!previous.RoutedPorts.Equals(task.RoutedPorts))
+        {
+            _ports?.Wake();
+            _portsChanged.Set();
+        }
+
         _supervisor?.Wake();
         _prefetcher.Request(task.Prefetch);
         if (!isNew)
@@ -197,6 +203,7 @@ internal sealed partial class TaskRunner
                 var task = isNeeded ? await _inputs.ExpandAsync(_task, _stop.Token) : _task;
                 _controller = _executor.CreateController(task, _inputs.FilesOf(_task));
                 _expanded = task;
+                _ports = CreatePortMonitor(_controller);
                 _supervisor = CreateSupervisor(task, _controller);
                 return true;
             }
@@ -278,9 +285,10 @@ internal sealed partial class TaskRunner
     private Task CallAsync(TaskStep step, SwarmTask task, CancellationToken cancellationToken) => step switch
     {
         TaskStep.Prepare => PrepareAsync(cancellationToken),
-        TaskStep.Start => _supervisor?.RunAsync(untilHealthy: true, cancellationToken) ?? StartAsync(cancellationToken),
-        TaskStep.Wait =>
-            _prefetcher.DuringAsync(WaitAsync(cancellationToken), () => _status.PrefetchedFor, ReportPrefetch),
+        TaskStep.Start => WatchingPortsAsync(
+            _supervisor?.RunAsync(untilHealthy: true, cancellationToken) ?? StartAsync(cancellationToken)),
+        TaskStep.Wait => WatchingPortsAsync(
+            _prefetcher.DuringAsync(WaitAsync(cancellationToken), () => _status.PrefetchedFor, ReportPrefetch)),
         TaskStep.Shutdown => ShutdownAsync(task, cancellationToken),
         _ => _controller!.UpdateAsync(task, cancellationToken),
     };
@@ -303,6 +311,7 @@ internal sealed partial class TaskRunner
         }
 
         await _controller!.StartAsync(cancellationToken);
+        await WaitUntilReadyAsync(cancellationToken);
     }
 
     private Task WaitAsync(CancellationToken cancellationToken)
@@ -340,56 +349,66 @@ internal sealed partial class TaskRunner
 
     private void Report(TaskState state, string message, string error, ContainerStatus? container, PortStatus? ports = null)
     {
-        if (container is { Lifecycle: null } && _status.Container?.Lifecycle is { } lifecycle)
+        lock (_reporting)
         {
-            container.Lifecycle = lifecycle;
+            if (container is { Lifecycle: null } && _status.Container?.Lifecycle is { } lifecycle)
+            {
+                container.Lifecycle = lifecycle;
+            }
+
+            var status = new SwarmTaskStatus
+            {
+                State = state,
+                Message = message,
+                Err = error,
+                Container = container ?? _status.Container,
+
+                // What has ended publishes nothing any more.
+                PortStatus = state > TaskState.Running ? null : ports ?? _status.PortStatus,
+                Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()),
+                PrefetchedFor = _status.PrefetchedFor,
+                PrefetchError = _status.PrefetchError,
+                Warnings = { _status.Warnings.Union(Warnings) },
+            };
+            AddNotes(status);
+            Volatile.Write(ref _status, status);
+            if (state > TaskState.Running)
+            {
+                // What has ended never begins again: its secrets need not outlive it.
+                _inputs.FilesOf(_task).Remove();
+            }
+
+            _report(_task.Id, status);
         }
-
-        var status = new SwarmTaskStatus
-        {
-            State = state,
-            Message = message,
-            Err = error,
-            Container = container ?? _status.Container,
-
-            // What has ended publishes nothing any more.
-            PortStatus = state > TaskState.Running ? null : ports ?? _status.PortStatus,
-            Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()),
-            PrefetchedFor = _status.PrefetchedFor,
-            PrefetchError = _status.PrefetchError,
-            Warnings = { _status.Warnings.Union(_controller?.Warnings ?? []) },
-        };
-        Volatile.Write(ref _status, status);
-        if (state > TaskState.Running)
-        {
-            // What has ended never begins again: its secrets need not outlive it.
-            _inputs.FilesOf(_task).Remove();
-        }
-
-        _report(_task.Id, status);
     }
 
     // Only news is reported, because a task can wait for days and each report is a write to the Raft log.
     private void ReportGuard(GuardDecision decision)
     {
-        var status = new SwarmTaskStatus(_status) { WaitsForVolume = decision.WaitReason.Length > 0 };
-        if (status.WaitsForVolume || _status.WaitsForVolume)
+        lock (_reporting)
         {
-            status.Err = decision.WaitReason;
-        }
+            var status = new SwarmTaskStatus(_status) { WaitsForVolume = decision.WaitReason.Length > 0 };
+            if (status.WaitsForVolume || _status.WaitsForVolume)
+            {
+                status.Err = decision.WaitReason;
+            }
 
-        status.Warnings.AddRange(decision.Warnings.Except(_status.Warnings));
-        if (!status.Equals(_status))
-        {
-            Volatile.Write(ref _status, status);
-            _report(_task.Id, status);
+            status.Warnings.AddRange(decision.Warnings.Except(_status.Warnings));
+            if (!status.Equals(_status))
+            {
+                Volatile.Write(ref _status, status);
+                _report(_task.Id, status);
+            }
         }
     }
 
     private void ReportPrefetch(ImagePrefetch request, string error)
     {
-        Volatile.Write(ref _status, new SwarmTaskStatus(_status) { PrefetchedFor = request.RequestedAt, PrefetchError = error });
-        _report(_task.Id, _status);
+        lock (_reporting)
+        {
+            Volatile.Write(ref _status, new SwarmTaskStatus(_status) { PrefetchedFor = request.RequestedAt, PrefetchError = error });
+            _report(_task.Id, _status);
+        }
     }
 
     private async Task ChangedAsync()

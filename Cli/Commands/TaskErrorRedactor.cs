@@ -24,6 +24,11 @@ internal sealed class TaskErrorRedactor : Interceptor
             {
                 status.Err = status.Container is { ExitCode: not 0 and var code } ? $"exit status {code} (error redacted)" : "(error redacted)";
             }
+
+            foreach (var status in list.Tasks.Select(t => t.Status).Where(s => s is { HealthOutput.Length: > 0 }))
+            {
+                status.HealthOutput = "(output redacted)";
+            }
         }
         else if (response is ServiceExplanation explanation)
         {
@@ -31,6 +36,11 @@ internal sealed class TaskErrorRedactor : Interceptor
             {
                 const string Redacted = "tasks keep failing and restarting (error redacted)";
                 (explanation.Summary, hold.Text) = (explanation.Summary.Replace(hold.Text, Redacted, StringComparison.Ordinal), Redacted);
+            }
+
+            foreach (var hold in explanation.Holds.Where(h => h.Kind == Hold.Types.Kind.HealthCheck))
+            {
+                hold.Text = "the health check has failed (output redacted)";
             }
         }
 

@@ -55,6 +55,7 @@ internal sealed class DockerFeatures(
         _localEngine = docker;
         Overlay = CreateOverlay();
         Overlay.OnBackends = ingress.SetOpenTasksAsync;
+        Overlay.HasRequests = ingress.HasRequests;
         plugins.ListManaged = docker.ListCsiPluginsAsync;
     }
 

@@ -13,17 +13,24 @@ namespace SwarmOrleans.Proxy;
 internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider time)
 {
     private const int TcpUserTimeout = 18;
+    private const int SourcePortAttempts = 16;
 
     private static readonly TimeSpan FailurePenalty = TimeSpan.FromSeconds(5);
+    private static readonly SourcePorts HostSourcePorts = new(Environment.ProcessId);
 
-    private readonly Lazy<HttpMessageInvoker> _client = new(() => CreateClient(time));
+    private readonly Lazy<HttpMessageInvoker> _client = new(() => CreateClient(spec.IsOverlay, time));
     private Origin? _origin;
     private long _failedAt;
 
     // The route table holds one reference, and each request in flight another.
     private int _references = 1;
 
+    public string TaskId => taskId;
+
     public ProxyBackend Spec => spec;
+
+    /// <summary>It has left the route table, and its last request has ended.</summary>
+    public bool IsClosed => Volatile.Read(ref _references) == 0;
 
     /// <summary>The value of a sticky cookie, the same on every node.</summary>
     public string Token { get; } = TokenOf(taskId);
@@ -63,7 +70,7 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
         }
     }
 
-    private static HttpMessageInvoker CreateClient(TimeProvider time) => new(new SocketsHttpHandler
+    private static HttpMessageInvoker CreateClient(bool isOverlay, TimeProvider time) => new(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
@@ -76,10 +83,31 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
         // The client's trace context passes unchanged.
         ActivityHeadersPropagator = null,
-        ConnectCallback = (context, cancellationToken) => ConnectAsync(context.DnsEndPoint, time, cancellationToken),
+        ConnectCallback = (context, cancellationToken) => isOverlay
+            ? ConnectAsync(context.DnsEndPoint, source: null, time, cancellationToken)
+            : ConnectToHostAsync(context.DnsEndPoint, time, cancellationToken),
     });
 
-    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, TimeProvider time, CancellationToken cancellationToken)
+    private static async ValueTask<Stream> ConnectToHostAsync(
+        DnsEndPoint endpoint, TimeProvider time, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < SourcePortAttempts; attempt++)
+        {
+            try
+            {
+                return await ConnectAsync(endpoint, HostSourcePorts, time, cancellationToken);
+            }
+            catch (SocketException e) when (SourcePorts.IsTaken(e))
+            {
+                // The next one may be free.
+            }
+        }
+
+        return await ConnectAsync(endpoint, source: null, time, cancellationToken);
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(
+        DnsEndPoint endpoint, SourcePorts? source, TimeProvider time, CancellationToken cancellationToken)
     {
         var address = IPAddress.Parse(endpoint.Host);
         var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -92,6 +120,7 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, ProxyLimits.DeadPeerSeconds / 3);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, ProxyLimits.DeadPeerSeconds / 3);
             socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpUserTimeout, BitConverter.GetBytes(ProxyLimits.DeadPeerSeconds * 1000));
+            source?.Bind(socket);
             await socket.ConnectAsync(address, endpoint.Port, timeout.Token);
             return new NetworkStream(socket, ownsSocket: true);
         }

@@ -126,7 +126,14 @@ public sealed class ProxyDaemon
         // The agent replaces a process that listens on other ports than it should.
         var served = _bound is null || _state.Settings is null ? null
             : new ProxySettings(_state.Settings) { HttpPort = _bound.HttpPort, HttpsPort = _bound.HttpsPort, ListenAddress = _bound.ListenAddress };
-        return new ProxyStatus { Build = ProxyProtocol.Build, Problem = _problem, Settings = served, Requests = { _state.Routes.TakeCounts() } };
+        return new ProxyStatus
+        {
+            Build = ProxyProtocol.Build,
+            Problem = _problem,
+            Settings = served,
+            Requests = { _state.Routes.TakeCounts() },
+            DrainingTaskIds = { _state.Routes.DrainingTasks() },
+        };
     }
 
     // The first attempt waits for a predecessor to close the ports.

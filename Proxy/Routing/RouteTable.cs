@@ -10,6 +10,7 @@ internal sealed class RouteTable(TimeProvider time)
     private readonly ConcurrentQueue<RequestCounter> _unreported = new();
     private readonly Dictionary<string, Entry> _services = [];
     private readonly Dictionary<string, Backend> _backends = [];
+    private readonly List<Backend> _draining = [];
 
     /// <summary>The host's routes, longest path first.</summary>
     public Route[] Of(string host) => _hosts.TryGetValue(host, out var routes) ? routes : [];
@@ -52,12 +53,20 @@ internal sealed class RouteTable(TimeProvider time)
 
         Publish(changed, hosts);
         closed.ForEach(b => b.Release());
+        _draining.AddRange(closed.Where(b => !b.IsClosed));
 
         Entry Change(string serviceId)
         {
             changed.Add(serviceId);
             return _services.GetValueOrDefault(serviceId) ?? (_services[serviceId] = new Entry());
         }
+    }
+
+    /// <summary>The tasks that were dropped, and that have requests in flight.</summary>
+    public IEnumerable<string> DrainingTasks()
+    {
+        _draining.RemoveAll(backend => backend.IsClosed);
+        return [.. _draining.Select(backend => backend.TaskId).Distinct()];
     }
 
     /// <summary>The requests since the last call.</summary>

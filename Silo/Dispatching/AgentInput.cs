@@ -47,6 +47,7 @@ internal static class AgentInput
             status.Message = Cut(status.Message);
             status.Err = Cut(status.Err);
             status.PrefetchError = Cut(status.PrefetchError);
+            status.HealthOutput = Cut(status.HealthOutput);
             status.PrefetchedFor = IsTime(status.PrefetchedFor) ? status.PrefetchedFor : null;
             status.Timestamp = IsTime(status.Timestamp) ? status.Timestamp : null;
             CheckSize("updates.status", status, LargestStatus);

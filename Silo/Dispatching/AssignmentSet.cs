@@ -95,6 +95,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         || !Equals(sent.ServiceAnnotations, task.ServiceAnnotations)
         || !Equals(sent.Endpoint, task.Endpoint)
         || !sent.Networks.Equals(task.Networks)
+        || !sent.RoutedPorts.Equals(task.RoutedPorts)
         || !sent.Volumes.Equals(task.Volumes)
         || !sent.AssignedGenericResources.Equals(task.AssignedGenericResources);
 

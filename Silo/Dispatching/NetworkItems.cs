@@ -134,7 +134,7 @@ internal static class NetworkItems
             Id = task.Id,
             ServiceId = task.ServiceId,
             NodeId = task.NodeId,
-            IsOpen = task.IsServing() && task.IsWanted(),
+            IsOpen = task.IsServing() && task.IsWanted() && !task.DrainsForCommand(),
             Starts = task.Lifecycle()?.Starts ?? 0,
             IsRouted = task.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay,
             Addresses =

@@ -1,3 +1,4 @@
+using System.Net;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
@@ -40,8 +41,7 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
 
         try
         {
-            var own = ContainerNetworks.OwnAddress(ReadHosts(container.HostsPath), [.. settings.Networks.Values.Select(n => n.IPAddress)]);
-            await overlay.AttachAsync(task, state.Pid, settings.SandboxKey, own, cancellationToken);
+            await overlay.AttachAsync(task, state.Pid, settings.SandboxKey, OwnAddress(container), cancellationToken);
         }
         catch (TaskException)
         {
@@ -54,13 +54,24 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
 
     public void SetRunning(long processId) => overlay.SetRunning(task.Id, processId);
 
-    public Task DrainAsync(long processId, CancellationToken cancellationToken) => overlay.DrainAsync(task.Id, processId, cancellationToken);
+    /// <summary>Where the ingress interface delivers the connections of proxies; null if they do not use it.</summary>
+    public IPAddress? ProxyTargetOf(ContainerInspectResponse container)
+    {
+        var usesInterface = !IsMacvlan && task.Source.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay;
+        return usesInterface && OwnAddress(container) is { } own ? IPAddress.Parse(Subnet.Format(own)) : null;
+    }
+
+    public Task DrainAsync(long processId, TimeSpan requestLimit, CancellationToken cancellationToken) =>
+        overlay.DrainAsync(task.Id, processId, requestLimit, cancellationToken);
 
     public void Withdraw() => overlay.Withdraw(task.Id);
 
     public void Readmit() => overlay.Readmit(task.Id);
 
     public void Leave() => overlay.Leave(task.Id);
+
+    private static uint? OwnAddress(ContainerInspectResponse container) => ContainerNetworks.OwnAddress(
+        ReadHosts(container.HostsPath), [.. container.NetworkSettings?.Networks.Values.Select(n => n.IPAddress) ?? []]);
 
     // An agent in a container sees the engine's files through the host's first process.
     private static string ReadHosts(string path)

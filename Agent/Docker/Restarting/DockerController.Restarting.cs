@@ -16,7 +16,9 @@ internal sealed partial class DockerController : IRestartableContainer
     async Task<ContainerObservation> IRestartableContainer.ObserveAsync(CancellationToken cancellationToken)
     {
         await RequestEndedAsync(cancellationToken);
-        return ContainerObservations.Of(await RequireAsync(cancellationToken));
+        var container = await RequireAsync(cancellationToken);
+        NoteHealth(container);
+        return ContainerObservations.Of(container);
     }
 
     IDisposable IRestartableContainer.Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time)
@@ -67,6 +69,9 @@ internal sealed partial class DockerController : IRestartableContainer
     void IRestartableContainer.Withdraw() => overlay?.Withdraw();
 
     void IRestartableContainer.Readmit() => overlay?.Readmit();
+
+    Task IRestartableContainer.DrainAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        task.IsRouted() ? DrainAsync(timeout, cancellationToken) : Task.CompletedTask;
 
     async Task IRestartableContainer.StopAsync(TimeSpan? timeout, CancellationToken cancellationToken)
     {

@@ -16,8 +16,12 @@ internal sealed class BackendRemoval : IDisposable
     private const byte Query = (byte)'?', Failed = (byte)'!', Removed = (byte)'=';
     private const byte Restarted = (byte)'+';
     private const byte Readmitted = (byte)'#';
+    private const byte Busy = (byte)'~';
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2), RetryInterval = TimeSpan.FromMilliseconds(50);
+
+    // A node with requests in flight gets longer, so that a pause of its agent does not cut them.
+    private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly IPeerSocket _socket;
     private readonly TimeProvider _time;
@@ -37,6 +41,9 @@ internal sealed class BackendRemoval : IDisposable
     /// <summary>Called with the id of a task that runs again, and the address of the router that reports it.</summary>
     public Action<string, string>? Readmit { get; init; }
 
+    /// <summary>Whether this node's proxy has requests in flight to a task.</summary>
+    public Func<string, bool>? HasRequests { get; set; }
+
     /// <summary>The tasks that are backends in this node's router.</summary>
     public IReadOnlySet<string> Open
     {
@@ -44,18 +51,26 @@ internal sealed class BackendRemoval : IDisposable
     }
 
     /// <summary>Waits until the nodes, given by number, have dropped a task that the managers are stopping, or until the timeout.</summary>
-    public Task WaitAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) => RepeatAsync(Query, taskId, nodes, cancellationToken);
+    public Task WaitAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
+        WaitAsync(taskId, nodes, TimeSpan.Zero, cancellationToken);
+
+    /// <summary>The same, but nodes that report requests in flight get up to <paramref name="requestLimit"/>.</summary>
+    public Task WaitAsync(
+        string taskId, IEnumerable<uint> nodes, TimeSpan requestLimit, CancellationToken cancellationToken) =>
+        RepeatAsync(Query, taskId, nodes, requestLimit, cancellationToken);
 
     /// <summary>Tells the nodes to drop a task that has failed, until they confirm or until the timeout.</summary>
-    public Task AnnounceAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) => RepeatAsync(Failed, taskId, nodes, cancellationToken);
+    public Task AnnounceAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
+        RepeatAsync(Failed, taskId, nodes, TimeSpan.Zero, cancellationToken);
 
     /// <summary>Tells the nodes that a task which they have dropped runs again.</summary>
     public Task AnnounceRestartAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
-        RepeatAsync(Restarted, taskId, nodes, cancellationToken);
+        RepeatAsync(Restarted, taskId, nodes, TimeSpan.Zero, cancellationToken);
 
     public void Dispose() => _socket.Dispose();
 
-    private async Task RepeatAsync(byte kind, string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken)
+    private async Task RepeatAsync(
+        byte kind, string taskId, IEnumerable<uint> nodes, TimeSpan requestLimit, CancellationToken cancellationToken)
     {
         if (_exchanges.TryGetValue(taskId, out var earlier) && (earlier.Reply == Readmitted || kind == Restarted))
         {
@@ -69,9 +84,9 @@ internal sealed class BackendRemoval : IDisposable
         {
             byte[] message = [kind, .. Encoding.ASCII.GetBytes(taskId)];
             var begin = _time.GetTimestamp();
-            while (!exchange.Waiting.IsEmpty && _time.GetElapsedTime(begin) < ResponseTimeout)
+            while (Awaited(exchange, _time.GetElapsedTime(begin), requestLimit) is { Count: > 0 } awaited)
             {
-                foreach (var node in exchange.Waiting.Keys)
+                foreach (var node in awaited)
                 {
                     await _socket.SendAsync(message, node);
                 }
@@ -83,6 +98,15 @@ internal sealed class BackendRemoval : IDisposable
         {
             _exchanges.TryRemove(KeyValuePair.Create(taskId, exchange));
         }
+    }
+
+    private List<string> Awaited(Exchange exchange, TimeSpan waited, TimeSpan requestLimit)
+    {
+        return [.. exchange.Waiting.Keys.Where(IsAwaited)];
+
+        bool IsAwaited(string node) => exchange.BusyAt.TryGetValue(node, out var heard)
+            ? waited < requestLimit && _time.GetElapsedTime(heard) < BusyTimeout
+            : waited < ResponseTimeout;
     }
 
     private async Task ReceiveAsync()
@@ -105,12 +129,17 @@ internal sealed class BackendRemoval : IDisposable
 
         if (kind is Query or Failed && !Volatile.Read(ref _open).Contains(taskId))
         {
-            await _socket.SendAsync([Removed, .. Encoding.ASCII.GetBytes(taskId)], from);
+            var reply = kind == Query && HasRequests?.Invoke(taskId) == true ? Busy : Removed;
+            await _socket.SendAsync([reply, .. Encoding.ASCII.GetBytes(taskId)], from);
         }
         else if (kind == Restarted)
         {
             Readmit?.Invoke(taskId, from);
             await _socket.SendAsync([Readmitted, .. Encoding.ASCII.GetBytes(taskId)], from);
+        }
+        else if (kind == Busy)
+        {
+            _exchanges.GetValueOrDefault(taskId)?.BusyAt[from] = _time.GetTimestamp();
         }
         else if (_exchanges.TryGetValue(taskId, out var exchange) && kind == exchange.Reply)
         {
@@ -127,6 +156,9 @@ internal sealed class BackendRemoval : IDisposable
         public required byte Reply { get; init; }
 
         public ConcurrentDictionary<string, bool> Waiting { get; } = new(nodes.Select(n => KeyValuePair.Create(n, true)));
+
+        /// <summary>When each node last reported requests in flight.</summary>
+        public ConcurrentDictionary<string, long> BusyAt { get; } = [];
 
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -26,7 +26,7 @@ internal static class RouteCommands
             return list.Routes;
         },
         r => r.Route.Name,
-        r => [Routes.Format(r.Route), r.ServiceName, BackendsOf(r), SourceOf(r.Certificate), Text.Time(r.Certificate?.NotAfter), ErrorOf(r.Certificate)]);
+        r => [Routes.Format(r.Route), r.ServiceName, BackendsOf(r), SourceOf(r.Certificate), Text.Time(r.Certificate?.NotAfter), ErrorOf(r)]);
 
     private static Command Retry(GlobalOptions globals) =>
         BatchCommand.Command(globals, "retry", "Retry failed certificate orders as soon as rate limits allow", "HOST", async (result, host, cancellationToken) =>
@@ -48,6 +48,9 @@ internal static class RouteCommands
         { Source: Source.LocalCa } => "local CA",
         _ => "secret",
     };
+
+    private static string ErrorOf(RouteStatus route) =>
+        string.Join("; ", route.Problems.Append(ErrorOf(route.Certificate)).Where(text => text.Length > 0));
 
     private static string ErrorOf(RouteCertificate? certificate) => certificate?.LastError + (certificate?.RetryAt is { } retry ? $" (retry at {Text.Time(retry)})" : "");
 }

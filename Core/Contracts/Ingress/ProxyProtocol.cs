@@ -15,6 +15,12 @@ public static class ProxyProtocol
     /// <summary>Every proxy answers this path on its HTTP port with the ACME thumbprint, which identifies the swarm.</summary>
     public const string ProbePath = "/.well-known/swarmorleans-ingress";
 
+    /// <summary>
+    /// Proxies connect to a task at its node's address from this port and above. Linux gives those to no other client
+    /// by default, so the task's agent knows which connections to wait for.
+    /// </summary>
+    public const int FirstSourcePort = 61000;
+
     private const int MaxMessageBytes = 256 << 20;
 
     /// <summary>Differs for each version and commit. An agent replaces a proxy of another build.</summary>

@@ -72,11 +72,18 @@ public static class ProxyItems
             ServiceId = service.Id,
             Address = endpoint.Address.ToString(),
             IsOverlay = isOverlay,
-            IsOpen = task.DesiredState <= TaskState.Running && !task.Lost,
+            IsOpen = task.DesiredState <= TaskState.Running && !task.Lost && !task.DrainsForCommand(),
             CanaryId = task.CanaryId(),
             Ports = { ports },
         };
     }
+
+    /// <summary>The port of the task itself to which the route leads.</summary>
+    internal static uint TargetPortOf(StoreView view, Service service, SwarmTask task, ServiceRoute route) =>
+        TargetPortIn(SpecOf(view, service, task), route);
+
+    private static uint TargetPortIn(ServiceSpec spec, ServiceRoute route) =>
+        (spec.Routes.FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
 
     // An update may change the image and its port together: each task keeps the port of its own version.
     private static ServiceSpec SpecOf(StoreView view, Service service, SwarmTask task) =>
@@ -92,7 +99,7 @@ public static class ProxyItems
         var (own, ports) = (SpecOf(view, service, task), new Dictionary<uint, uint>());
         foreach (var route in RoutesOf(service).DistinctBy(r => r.TargetPort))
         {
-            var target = (own.Routes.FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
+            var target = TargetPortIn(own, route);
             ports[route.TargetPort] = isMapped ? task.Status.PortStatus?.Ports.FirstOrDefault(p => RouteSettings.IsOnHost(p) && p.TargetPort == target)?.PublishedPort ?? 0 : target;
         }
 

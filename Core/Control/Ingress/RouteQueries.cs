@@ -1,5 +1,6 @@
 using System.Net;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Source = SwarmOrleans.Contracts.RouteCertificate.Types.Source;
 
@@ -8,6 +9,8 @@ namespace SwarmOrleans.Control;
 /// <summary>Routes with their backends and certificates, without keys. Pure.</summary>
 public static class RouteQueries
 {
+    private const int MaxProblems = 5;
+
     /// <summary>All routes, by host and path.</summary>
     public static ListRoutesResponse List(StoreView view)
     {
@@ -55,6 +58,17 @@ public static class RouteQueries
                 .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 
+    // A task that is not ready serves none of its routes, whichever port it waits for.
+    private static IEnumerable<string> ProblemsOf(StoreView view, Service service, ServiceRoute route) => view.Tasks
+        .OfService(service.Id)
+        .Where(task => task.Status?.ClosedPorts is not null && task.IsWanted() && !task.HasEnded())
+        .Where(task => !task.IsServing()
+            || task.Status.ClosedPorts.Ports.Contains(ProxyItems.TargetPortOf(view, service, task, route)))
+        .Select(task => task.Status.ClosedPorts.Describe())
+        .Distinct()
+        .Order(StringComparer.Ordinal)
+        .Take(MaxProblems);
+
     private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service)
     {
         var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true }).ToList();
@@ -64,6 +78,7 @@ public static class RouteQueries
             ServiceId = service.Id,
             ServiceName = service.Spec.Annotations.Name,
             Certificate = route.PlainHttp ? null : CertificateOf(view, route.Host),
+            Problems = { ProblemsOf(view, service, route) },
             Backends =
             {
                 backends.Select(b => new RouteBackend

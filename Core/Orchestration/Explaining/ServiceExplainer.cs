@@ -85,6 +85,7 @@ public static class ServiceExplainer
     {
         Hold.Types.Kind.EndlessRestarts => hold.Count == 0,
         Hold.Types.Kind.UnequippedNodes => !isPerNode,
+        Hold.Types.Kind.HealthCheck => true,
         _ => false,
     };
 

@@ -28,6 +28,7 @@ internal static class ServiceHolds
         AddStarts(holds, work);
         AddRestartsExhausted(holds, work);
         AddCrashLoops(holds, work);
+        holds.AddRange(ReadinessHolds.Of(work));
         AddRebalance(holds, work);
         AddNodes(holds, work);
         holds.AddRange(VolumeHolds.Of(work));
@@ -141,7 +142,9 @@ internal static class ServiceHolds
     private static void AddCrashLoops(List<Hold?> holds, Workspace work)
     {
         var policy = work.Service.Spec.Task.Restart;
-        var failures = work.Slots.Where(k => SlotHealth.IsFailing(work, k)).Select(k => Array.FindAll(work.InSlot(k), t => t.HasFailed())).Where(f => f.Length > 0).ToList();
+        var failures = work.Slots.Where(k => SlotHealth.IsFailing(work, k))
+            .Select(k => Array.FindAll(work.InSlot(k), t => t.HasFailed() && !work.IsDirty(t)))
+            .Where(f => f.Length > 0).ToList();
         var last = failures.SelectMany(f => f).InTime().LastOrDefault();
         var error = last?.Status.Err is { Length: > 0 } text ? $"; the last failure: {text}" : "";
         if (SpecWarnings.EndlessRestarts(policy) is { } warning)

@@ -39,7 +39,7 @@ public static class TaskExplainer
             explanation.Placement = new NodeEvaluator(task, input).Explain(limit);
         }
 
-        explanation.Summary = Summarize(task, explanation, input);
+        explanation.Summary = Summarize(task, explanation, input) + ReadinessNotes(task);
         return explanation;
     }
 
@@ -129,6 +129,23 @@ public static class TaskExplainer
         return isDelayed
             ? $"it is ready, and starts after the restart delay, at {Time(explanation.Until)}"
             : $"it is ready, and starts when the previous task has stopped, at {Time(explanation.Until)} at the latest";
+    }
+
+    // The error of a task that is not ready names its closed ports already.
+    private static string ReadinessNotes(SwarmTask task)
+    {
+        var notes = "";
+        if (!task.HasEnded() && task.Status?.ClosedPorts?.Describe() is { } closed && closed != task.Status.Err)
+        {
+            notes += $"; {closed}";
+        }
+
+        if (task.Status?.HealthOutput is { Length: > 0 } output)
+        {
+            notes += $"; its health check printed: {output}";
+        }
+
+        return notes;
     }
 
     private static string Restarts(SwarmTask task) => task.Lifecycle() is { Restarts: > 0 } lifecycle

@@ -22,6 +22,8 @@ internal static class LifecycleHolds
             yield return HoldOf(Kind.Stopped, all, $"a container is {stopped.Status.Err}; {start}");
         }
 
+        // The failures of an outdated task say nothing about the current spec.
+        tasks.RemoveAll(work.IsDirty);
         if (tasks.FindAll(task => task.IsUnhealthy()) is { Count: > 0 } unhealthy)
         {
             yield return HoldOf(Kind.Unhealthy, unhealthy, "containers are unhealthy, and are left running");

@@ -34,6 +34,7 @@ internal static class TaskCopy
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);
         copy.Volumes.AddRange(task.Volumes);
+        copy.RoutedPorts.AddRange(task.RoutedPorts);
         return copy;
     }
 }

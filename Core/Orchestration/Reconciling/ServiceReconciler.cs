@@ -59,6 +59,7 @@ public static class ServiceReconciler
             StartStep.Run(work);
         }
 
+        RoutedPortsStep.Run(work);
         HistoryStep.Run(work);
         return work.Finish();
     }

@@ -100,7 +100,10 @@ internal static class StartStep
         foreach (var task in Stopping(work, key))
         {
             var grace = (task.StopTimeout ?? task.Spec?.Container?.StopGracePeriod).Or(TaskFacts.DefaultStopGrace);
-            timeout = grace + BeyondGrace > timeout ? grace + BeyondGrace : timeout;
+
+            // A routed task gets that long for its requests, and again after its stop signal.
+            var promised = (task.IsRouted() ? 2 * grace : grace) + BeyondGrace;
+            timeout = promised > timeout ? promised : timeout;
         }
 
         return timeout;

@@ -21,5 +21,6 @@ internal static class TaskFactory
         Command = service.Command is { } command ? new ServiceCommand { Sequence = command.Sequence } : null,
         LogDriver = service.Spec.Task.LogDriver ?? cluster?.Spec?.TaskDefaults?.LogDriver,
         JobIteration = service.IsJob() ? new ObjectVersion { Index = service.Iteration() } : null,
+        RoutedPorts = { RoutedPortsStep.PortsOf(service.Spec) },
     };
 }
