@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Readiness;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Tests.Unit.Agent;
@@ -32,6 +33,10 @@ internal sealed class FakeExecutor : IExecutor
 
     /// <summary>Ports that the runtime publishes.</summary>
     public PortStatus? Ports { get; set; }
+
+    public IPortScanner? PortScanner { get; set; }
+
+    public string HealthOutput { get; set; } = "";
 
     /// <summary>What each task has written.</summary>
     public Dictionary<string, string[]> Logs { get; } = [];
@@ -110,6 +115,10 @@ internal sealed class FakeExecutor : IExecutor
 
     private sealed class Controller(FakeExecutor executor, string taskId) : ITaskController
     {
+        public IPortScanner? PortScanner => executor.PortScanner;
+
+        public string HealthOutput => executor.HealthOutput;
+
         public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task PrepareAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "prepare", cancellationToken);

@@ -47,6 +47,20 @@ public sealed class AssignedRoutesTests
         }
     }
 
+    [Fact]
+    public void ChangedRoutedPorts_AreSentToTheTasksAgent()
+    {
+        using var world = new DispatcherWorld();
+        var stream = world.Assignments(world.Register().Messages[0].SessionId);
+        var service = new Service { Id = "s", Spec = ControlWorld.Spec() };
+        world.Create(service, ControlWorld.TaskOf(service, "t", TaskState.Running, nodeId: DispatcherWorld.NodeId));
+        stream.Take();
+
+        world.Change<SwarmTask>("t", t => t.RoutedPorts.Add(80));
+
+        Assert.Equal([80U], stream.Take().Single().Changes.Single().Assignment.Task.RoutedPorts);
+    }
+
     [Theory]
     [InlineData(NodeStatus.Types.State.Unknown, "192.0.2.1", false)]
     [InlineData(NodeStatus.Types.State.Down, "192.0.2.1", true)]

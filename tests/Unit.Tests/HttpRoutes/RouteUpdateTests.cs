@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.ServiceSettings;
 
@@ -18,6 +19,54 @@ public sealed class RouteUpdateTests : ReconciledTest
         var view = World.Store.Current;
         Assert.Equal([8080, 8080], Live("app").Where(t => t.Spec.Container.Image == "v1").Select(t => ProxyItems.Of(view, t)!.Backend.PortFor(9090)));
         Assert.Equal([9090U, 8080U], ProxyItems.TargetPortsOf(view, Named("app")));
+    }
+
+    [Fact]
+    public async Task RoutedPorts_FollowTheRoutes_OnUpToDateTasksOnly()
+    {
+        await StartAsync();
+        var tasks = Live("app").Select(t => t.Id).ToHashSet();
+        Assert.All(Live("app"), task => Assert.Equal([8080U], TaskCopy.Of(task).RoutedPorts));
+
+        await ServiceAsync("update app --route a.localhost:3000 --route-add b.localhost:80");
+        Assert.Equal(tasks, Live("app").Select(t => t.Id).ToHashSet());
+        Assert.All(Live("app"), task => Assert.Equal([80U, 3000U], task.RoutedPorts));
+
+        await ServiceAsync("update app --image v2 --route a.localhost:9090 --update-order start-first");
+        Assert.All(Live("app"), task => Assert.Equal(tasks.Contains(task.Id) ? "80 3000" : "9090", PortsOf(task)));
+
+        static string PortsOf(SwarmTask task) => string.Join(' ', task.RoutedPorts);
+    }
+
+    [Fact]
+    public async Task ClosedPort_IsListedOnce_ForItsRoute()
+    {
+        await StartAsync();
+        await ServiceAsync("update app --route-add b.localhost:3000");
+        var closed = new ClosedPorts { Ports = { 3000 }, Listeners = { "0.0.0.0:8080" } };
+        foreach (var task in Live("app").Select(t => t.Clone()))
+        {
+            task.Status.ClosedPorts = closed;
+            await World.CommitAsync(new StoreTransaction().Update(task));
+        }
+
+        var routes = RouteQueries.List(World.Store.Current).Routes;
+        Assert.Empty(routes[0].Problems);
+        Assert.Equal([closed.Describe()], routes[1].Problems);
+        Assert.Contains(closed.Describe(), await DoAsync("route", "ls"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0UL, false)]
+    [InlineData(1UL, true)]
+    public async Task TaskThatACommandRestarts_GetsNoRequestsMeanwhile(ulong carriedOut, bool isOpen)
+    {
+        await StartAsync();
+        var task = Live("app")[0].Clone();
+        task.Command = new ServiceCommand { Action = ServiceCommand.Types.Action.Restart, Sequence = 1 };
+        task.Status.Container = new ContainerStatus { Lifecycle = new() { CommandSequence = carriedOut } };
+
+        Assert.Equal(isOpen, ProxyItems.Of(World.Store.Current, task)!.Backend.IsOpen);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Readiness;
 using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
 using Cause = SwarmOrleans.Contracts.ContainerExit.Types.Cause;
@@ -30,6 +31,13 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     public TimeSpan? LastStopTimeout { get; private set; }
 
     public IRestartableContainer Restartable => this;
+
+    public IPortScanner? PortScanner { get; set; }
+
+    public string HealthOutput { get; set; } = "";
+
+    /// <summary>Its state at each drain.</summary>
+    public List<RunState> Drains { get; } = [];
 
     public void Exit(int code, Cause cause = Cause.Exited)
     {
@@ -71,6 +79,12 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
         }
 
         Start();
+        return Task.CompletedTask;
+    }
+
+    public Task DrainAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        Drains.Add(Now.State);
         return Task.CompletedTask;
     }
 
