@@ -20,6 +20,12 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
 
     private readonly Option<OutputFormat> _format = new("--output") { Description = "output format: table or json", Recursive = true };
 
+    private readonly Option<bool> _fullDigests = new("--full-digests")
+    {
+        Description = "do not shorten image digests in tables and plans",
+        Recursive = true,
+    };
+
     public ManagerSelection Manager { get; } = new(connect);
 
     public EscapingWriter Output { get; } = new(output);
@@ -28,6 +34,9 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
 
     /// <summary>What of the process a person sees.</summary>
     public TerminalInfo Terminal { get; set; } = TerminalInfo.None;
+
+    /// <summary>Set during a wait: reads are never stale, and are repeated while the manager is unavailable.</summary>
+    public bool OutlastsOutages { get; set; }
 
     /// <summary>What comes through standard input.</summary>
     public Stream OpenInput() => input();
@@ -38,13 +47,18 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
         root.Add(Manager.Context);
         root.Add(_noResolve);
         root.Add(_format);
+        root.Add(_fullDigests);
     }
 
     /// <summary>Path of the control socket.</summary>
     public string SocketOf(ParseResult result) => result.GetValue(Manager.Socket)!;
 
     /// <summary>Calls to the manager, for other services than those below.</summary>
-    public CallInvoker Connect(ParseResult result) => Manager.Connect(result, Error).Intercept(new StaleReadNotice(Error), new WarningNotice(Error));
+    public CallInvoker Connect(ParseResult result)
+    {
+        Interceptor outages = OutlastsOutages ? new OutageRetry(TimeProvider.System) : new StaleReadNotice(Error);
+        return Manager.Connect(result, Error).Intercept(outages, new WarningNotice(Error));
+    }
 
     public ControlRpc.ControlClient Client(ParseResult result) => new(Connect(result));
 
@@ -55,6 +69,15 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
     public ClusterStatus.ClusterStatusClient StatusClient(ParseResult result) => new(Connect(result));
 
     public bool ShowsIds(ParseResult result) => result.GetValue(_noResolve);
+
+    public bool ShowsDigests(ParseResult result) => result.GetValue(_fullDigests);
+
+    /// <summary>A container's image as a table shows it.</summary>
+    public string ImageOf(ParseResult result, ContainerSpec? container)
+    {
+        var image = container?.Image ?? "";
+        return ShowsDigests(result) ? image : Digests.Shorten(image);
+    }
 
     public bool IsJson(ParseResult result) => result.GetValue(_format) == OutputFormat.Json;
 

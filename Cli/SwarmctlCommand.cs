@@ -93,6 +93,11 @@ public sealed class SwarmctlCommand
 
             return await parsed.InvokeAsync(configuration);
         }
+        catch (RpcException e) when (e is { StatusCode: StatusCode.Cancelled, Status.DebugException: OperationCanceledException })
+        {
+            await _globals.Error.WriteLineAsync("Error: interrupted");
+            return Failure;
+        }
         catch (Exception e) when (e is RpcException or Contracts.NodeStreamException)
         {
             await _globals.Error.WriteLineAsync($"Error: {_globals.Manager.Describe(e)}");

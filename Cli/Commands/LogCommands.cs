@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.TaskLogs;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -16,6 +17,11 @@ internal sealed class LogCommands
     private readonly Option<bool> _timestamps = new("--timestamps", "-t") { Description = "show timestamps" };
     private readonly Option<bool> _details = new("--details") { Description = "show extra attributes from the log driver" };
     private readonly Option<bool> _noPrefix = new("--no-log-prefix") { Description = "do not print the task and node before each line" };
+    private readonly Option<bool> _noMerge = new("--no-merge")
+    {
+        Description = "print lines as they arrive, and give all tasks of a slot the same name",
+    };
+
     private readonly Argument<string[]> _names;
     private readonly GlobalOptions _globals;
 
@@ -59,52 +65,63 @@ internal sealed class LogCommands
 
     private Command Create(string description, Func<ParseResult, string[], CancellationToken, Task<LogSelector>> select)
     {
-        var command = new Command("logs", description) { _names, _follow, _tail, _since, _timestamps, _details };
+        var command = new Command("logs", description) { _names, _follow, _tail, _since, _timestamps, _details, _noMerge };
         command.Aliases.Add("log");
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = _globals.Client(result);
             var request = new SubscribeLogsRequest { Options = Options(result), Selector = await select(result, result.GetValue(_names)!, cancellationToken) };
             using var call = _globals.LogsClient(result).SubscribeLogs(request, cancellationToken: cancellationToken);
-            var writers = new LogSourceNames(client, _globals.ShowsIds(result));
-            while (await MoveNextAsync(call.ResponseStream, cancellationToken))
+            var merges = !result.GetValue(_noMerge);
+            var names = new LogSourceNames(client, _globals.ShowsIds(result)) { TellsTasksApart = merges };
+            var merge = new LogMerge(
+                () => ReadAsync(call.ResponseStream, cancellationToken),
+                messages => WriteAsync(result, messages, names, cancellationToken),
+                TimeProvider.System)
             {
-                foreach (var message in call.ResponseStream.Current.Messages)
-                {
-                    if (_globals.IsJson(result))
-                    {
-                        _globals.WriteJson(message);
-                        continue;
-                    }
-
-                    // Redirected logs stay exactly as the task wrote them.
-                    var (output, isTerminal) = message.Stream == LogStream.Stderr ? (_globals.Error, _globals.Terminal.HasError) : (_globals.Output, _globals.Terminal.HasOutput);
-                    var line = Line(result, message);
-                    if (!result.GetValue(_noPrefix))
-                    {
-                        line = $"{ControlCharacters.EscapeCell(await writers.NameAsync(message.Context, cancellationToken))}❯ {line}";
-                    }
-
-                    await output.Raw.WriteAsync(isTerminal ? ControlCharacters.EscapeLog(line) : line);
-                }
-
-                await _globals.Output.FlushAsync(cancellationToken);
+                IsFollowed = request.Options.Follow,
+                Sorts = merges && request.Selector.TaskIds.Count != 1,
+            };
+            try
+            {
+                await merge.RunAsync();
+            }
+            catch (Exception e) when (cancellationToken.IsCancellationRequested && e is RpcException or OperationCanceledException)
+            {
+                // Logs that are followed end when the user has seen enough: that is no failure.
             }
         });
         return command;
     }
 
-    // Logs that are followed end when the user has seen enough: that is no failure.
-    private static async Task<bool> MoveNextAsync(IAsyncStreamReader<SubscribeLogsMessage> stream, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<LogMessage>?> ReadAsync(
+        IAsyncStreamReader<SubscribeLogsMessage> stream, CancellationToken cancellationToken) =>
+        await stream.MoveNext(cancellationToken) ? stream.Current.Messages : null;
+
+    private async Task WriteAsync(
+        ParseResult result, IEnumerable<LogMessage> messages, LogSourceNames names, CancellationToken cancellationToken)
     {
-        try
+        foreach (var message in messages)
         {
-            return await stream.MoveNext(cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (_globals.IsJson(result))
+            {
+                _globals.WriteJson(message);
+                continue;
+            }
+
+            // Redirected logs stay exactly as the task wrote them.
+            var (output, isTerminal) = message.Stream == LogStream.Stderr ? (_globals.Error, _globals.Terminal.HasError) : (_globals.Output, _globals.Terminal.HasOutput);
+            var line = Line(result, message);
+            if (!result.GetValue(_noPrefix))
+            {
+                line = $"{ControlCharacters.EscapeCell(await names.NameAsync(message.Context, cancellationToken))}❯ {line}";
+            }
+
+            await output.Raw.WriteAsync(isTerminal ? ControlCharacters.EscapeLog(line) : line);
         }
-        catch (RpcException) when (cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
+
+        await _globals.Output.FlushAsync(cancellationToken);
     }
 
     private LogSubscriptionOptions Options(ParseResult result)

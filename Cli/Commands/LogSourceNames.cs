@@ -1,3 +1,4 @@
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -8,6 +9,11 @@ internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool shows
 {
     private readonly Dictionary<LogContext, string> _names = [];
     private readonly Dictionary<string, string> _nodes = [];
+    private readonly Dictionary<string, IReadOnlyList<SwarmTask>> _tasksOfService = [];
+    private readonly HashSet<(string Name, string Node)> _taken = [];
+
+    /// <summary>Only one task of a slot, the current one, gets the plain name. The others get their id too.</summary>
+    public bool TellsTasksApart { get; init; }
 
     public async Task<string> NameAsync(LogContext context, CancellationToken cancellationToken)
     {
@@ -25,6 +31,8 @@ internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool shows
         return name;
     }
 
+    private static string PlaceOf(SwarmTask task) => task.Slot == 0 ? task.NodeId : "";
+
     // Removed since: the id is all that is left.
     private static async Task<string> OrIdAsync(string id, Func<Task<string>> find)
     {
@@ -41,8 +49,37 @@ internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool shows
     private Task<string> TaskAsync(string id, CancellationToken cancellationToken) => OrIdAsync(id, async () =>
     {
         var task = (await client.GetTaskAsync(new GetTaskRequest { TaskId = id }, cancellationToken: cancellationToken)).Task;
-        return task.ServiceAnnotations is { Name.Length: > 0 } service ? $"{service.Name}.{task.Slot}" : "";
+        if (task.ServiceAnnotations is not { Name.Length: > 0 } service)
+        {
+            return "";
+        }
+
+        var name = $"{service.Name}.{task.Slot}";
+        var isPlain = !TellsTasksApart
+            || (!await HasSuccessorAsync(task, cancellationToken) && _taken.Add((name, PlaceOf(task))));
+        return isPlain ? name : $"{name}.{DockerText.ShortId(task.Id)}";
     });
+
+    // After a failed start-first update, the task that still runs is the older one.
+    private async Task<bool> HasSuccessorAsync(SwarmTask task, CancellationToken cancellationToken)
+    {
+        if (task.ServiceId.Length == 0)
+        {
+            return false;
+        }
+
+        if (!_tasksOfService.TryGetValue(task.ServiceId, out var tasks))
+        {
+            var request = new ListTasksRequest { Filters = new() { ServiceIds = { task.ServiceId } } };
+            tasks = (await client.ListTasksAsync(request, cancellationToken: cancellationToken)).Tasks;
+            _tasksOfService.Add(task.ServiceId, tasks);
+        }
+
+        var current = tasks.Where(other => other.Slot == task.Slot && PlaceOf(other) == PlaceOf(task))
+            .Append(task)
+            .MaxBy(other => (other.DesiredState <= TaskState.Running, other.Meta?.CreatedAt));
+        return current!.Id != task.Id;
+    }
 
     private async Task<string> NodeAsync(string id, CancellationToken cancellationToken)
     {

@@ -118,7 +118,7 @@ internal static class NodeCommands
             if (tasks.Count > 0)
             {
                 globals.Output.WriteLine();
-                await TaskTable.WriteAsync(globals, client, tasks, result.GetValue(all), globals.ShowsIds(result), cancellationToken);
+                await TaskTable.WriteAsync(globals, client, tasks, result.GetValue(all), result, cancellationToken);
             }
         });
         command.Add(all);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -24,6 +25,34 @@ internal static class PlanOutput
         else
         {
             Write(globals.Output, response.Plan, response.Outcome, globals.ShowsIds(result));
+        }
+    }
+
+    /// <summary>Plans an update of a service whose spec is <paramref name="old"/>, and lists what would change.</summary>
+    public static async Task PlanUpdateAsync(
+        GlobalOptions globals,
+        ParseResult result,
+        PlanServiceRequest request,
+        ServiceSpec old,
+        DifferenceStyle style,
+        CancellationToken cancellationToken)
+    {
+        var client = globals.ExplainerClient(result);
+        var response = await client.PlanServiceAsync(request, cancellationToken: cancellationToken);
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(response);
+            return;
+        }
+
+        Write(globals.Output, response.Plan, response.Outcome, globals.ShowsIds(result));
+        var next = RegistrySecrets.Without(response.Plan.Service.Spec);
+        var lines = SpecDifference.Of(RegistrySecrets.Without(old.Clone()), next, style).ToList();
+        if (lines.Count > 0)
+        {
+            globals.Output.WriteLine();
+            globals.Output.WriteLine("Changes:");
+            lines.ForEach(line => globals.Output.WriteLine($"  {line}"));
         }
     }
 

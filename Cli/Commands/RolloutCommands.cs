@@ -21,7 +21,7 @@ internal static class RolloutCommands
     public static Command RollBack(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var to = new Option<string>("--to") { Description = "revision number from \"service revisions\"; the previous spec by default" };
+        var to = new Option<string>("--to") { Description = "revision number from \"service revisions\"; by default the previous spec, unless its rollout has failed" };
         var wait = new WaitFlags();
         var command = new Command("rollback", "Roll a service back to an earlier spec") { name, to };
         wait.AddTo(command);
@@ -30,6 +30,7 @@ internal static class RolloutCommands
             var client = globals.Client(result);
             var service = await Lookup.ServiceAsync(client, result.GetValue(name)!, cancellationToken);
             var request = RequestFor(service);
+            request.MonitorsWholeRollout = true;
             if (result.GetValue(to) is { } text)
             {
                 request.RollbackTo = Quantities.Whole("--to", text);
@@ -40,11 +41,11 @@ internal static class RolloutCommands
             }
             else
             {
-                request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
+                await ChooseTargetAsync(globals, client, request, cancellationToken);
             }
 
-            await UpdateAsync(globals, result, client, request, cancellationToken);
-            await wait.WaitAsync(globals, result, service.Id, cancellationToken);
+            var updated = await UpdateAsync(globals, result, client, request, cancellationToken);
+            await wait.WaitAsync(globals, result, updated, cancellationToken);
         });
         return command;
     }
@@ -68,12 +69,13 @@ internal static class RolloutCommands
             foreach (var revision in response.Revisions)
             {
                 var isPresent = Equals(revision.SpecVersion, response.Service.SpecVersion);
+                string[] marks = [isPresent ? "present" : "", revision.IsUnfinished ? "unfinished" : ""];
                 table.Add(
                     revision.Number.ToString(CultureInfo.InvariantCulture),
                     Text.Time(revision.Since),
-                    revision.Spec.Task.Container?.Image ?? "",
+                    globals.ImageOf(result, revision.Spec.Task.Container),
                     revision.Spec.Replicated?.Replicas.ToString(CultureInfo.InvariantCulture) ?? "",
-                    isPresent ? "present" : "");
+                    string.Join(", ", marks.Where(mark => mark.Length > 0)));
             }
 
             table.WriteTo(globals.Output);
@@ -91,19 +93,46 @@ internal static class RolloutCommands
             var client = globals.Client(result);
             var request = RequestFor(await Lookup.ServiceAsync(client, result.GetValue(name)!, cancellationToken));
             request.Rollout = action;
-            await UpdateAsync(globals, result, client, request, cancellationToken);
-            await (wait?.WaitAsync(globals, result, request.ServiceId, cancellationToken) ?? Task.CompletedTask);
+            var updated = await UpdateAsync(globals, result, client, request, cancellationToken);
+            await (wait?.WaitAsync(globals, result, updated, cancellationToken) ?? Task.CompletedTask);
         });
         return command;
+    }
+
+    // REL-6
+    private static async Task ChooseTargetAsync(
+        GlobalOptions globals,
+        ControlRpc.ControlClient client,
+        UpdateServiceRequest request,
+        CancellationToken cancellationToken)
+    {
+        var lookup = new GetServiceRequest { ServiceId = request.ServiceId };
+        var found = await client.GetServiceAsync(lookup, cancellationToken: cancellationToken);
+        if (!RevisionChoice.IsPreviousUnfinished(found.Service, found.Revisions))
+        {
+            request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
+            return;
+        }
+
+        const string Cause = "rollout of the previous spec has failed or was overtaken";
+        if (RevisionChoice.LastFinished(found.Service, found.Revisions) is not { } revision)
+        {
+            throw new CommandException(
+                $"the {Cause}, and no other has finished; choose one of \"service revisions\" with --to");
+        }
+
+        await globals.Error.WriteLineAsync($"The {Cause}; rolling back to revision {revision.Number}.");
+        request.RollbackTo = revision.Number;
     }
 
     private static UpdateServiceRequest RequestFor(Service service) =>
         new() { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = service.Spec };
 
-    private static async Task UpdateAsync(
+    private static async Task<Service> UpdateAsync(
         GlobalOptions globals, ParseResult result, ControlRpc.ControlClient client, UpdateServiceRequest request, CancellationToken cancellationToken)
     {
         var updated = (await client.UpdateServiceAsync(request, cancellationToken: cancellationToken)).Service;
         globals.WriteResult(result, updated, updated.Id);
+        return updated;
     }
 }

@@ -17,7 +17,7 @@ internal static class ScaleCommand
             // All are read before the first is changed.
             var wanted = KeyValues.Parse("SERVICE=REPLICAS", result.GetValue(targets)!).Select(t => (t.Key, Replicas: Quantities.Whole(t.Key, t.Value))).ToList();
             var client = globals.Client(result);
-            var changed = new List<string>();
+            var changed = new List<Service>();
             await BatchCommand.DoAsync(
                 wanted.Select(w => w.Key),
                 async name =>
@@ -25,16 +25,22 @@ internal static class ScaleCommand
                     var service = await Lookup.ServiceAsync(client, name, cancellationToken);
                     var spec = service.Spec.Clone();
                     PlacementFlags.SetReplicas(spec, name, wanted.Last(w => w.Key == name).Replicas);
-                    var request = new UpdateServiceRequest { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = spec };
+                    var request = new UpdateServiceRequest
+                    {
+                        ServiceId = service.Id,
+                        ServiceVersion = service.Meta.Version,
+                        Spec = spec,
+                        MonitorsWholeRollout = true,
+                    };
                     var updated = (await client.UpdateAsync(service, request, cancellationToken)).Service;
                     globals.WriteResult(result, updated, updated.Id);
-                    changed.Add(updated.Id);
+                    changed.Add(updated);
                 },
                 async () =>
                 {
-                    foreach (var id in changed)
+                    foreach (var service in changed)
                     {
-                        await wait.WaitAsync(globals, result, id, cancellationToken);
+                        await wait.WaitAsync(globals, result, service, cancellationToken);
                     }
                 });
         });

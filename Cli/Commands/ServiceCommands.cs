@@ -50,7 +50,7 @@ internal static class ServiceCommands
             var table = new TextTable(["ID", "Name", "Image", "Replicas", .. more]);
             foreach (var service in services)
             {
-                var image = service.Spec.Task.Container?.Image ?? "";
+                var image = globals.ImageOf(result, service.Spec.Task.Container);
                 table.Add([service.Id, service.Spec.Annotations.Name, image, Replicas(service, running, completed), .. more.Select(_ => Ports.Format(Ports.Of(service)))]);
             }
 
@@ -145,7 +145,7 @@ internal static class ServiceCommands
             return;
         }
 
-        await TaskTable.WriteAsync(globals, client, tasks, all, globals.ShowsIds(result), cancellationToken);
+        await TaskTable.WriteAsync(globals, client, tasks, all, result, cancellationToken);
     }
 
     private static Command Remove(GlobalOptions globals)

@@ -43,7 +43,7 @@ internal static class ServiceCreateCommand
 
             var created = (await client.CreateServiceAsync(new CreateServiceRequest { Spec = spec }, cancellationToken: cancellationToken)).Service;
             globals.WriteResult(result, created, created.Id);
-            await wait.WaitAsync(globals, result, created.Id, cancellationToken);
+            await wait.WaitAsync(globals, result, created, cancellationToken);
         });
         return command;
     }

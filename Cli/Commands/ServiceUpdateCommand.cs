@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Contracts;
 using static SwarmOrleans.Contracts.UpdateServiceRequest.Types;
 
@@ -14,7 +15,8 @@ internal static class ServiceUpdateCommand
         var rollback = new Option<bool>("--rollback") { Description = "roll back to the previous spec" };
         var (flags, networks, files) = (new ServiceFlags(isUpdate: true), new NetworkFlags(isUpdate: true), new FileFlags(isUpdate: true));
         var (registry, wait, dryRun) = (new RegistryFlags(), new WaitFlags(), PlanOutput.DryRun());
-        var command = new Command("update", "Update a service") { name, force, rollback, dryRun };
+        var showValues = DifferenceStyle.ShowValuesFlag();
+        var command = new Command("update", "Update a service") { name, force, rollback, dryRun, showValues };
         flags.AddTo(command);
         networks.AddTo(command);
         files.AddTo(command);
@@ -22,6 +24,11 @@ internal static class ServiceUpdateCommand
         wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
+            if (result.GetValue(showValues) && !result.GetValue(dryRun))
+            {
+                throw new CommandException("--show-values: needs --dry-run");
+            }
+
             var client = globals.Client(result);
             var service = await Lookup.ServiceAsync(client, result.GetValue(name)!, cancellationToken);
             var spec = service.Spec.Clone();
@@ -46,17 +53,19 @@ internal static class ServiceUpdateCommand
                 ServiceVersion = service.Meta.Version,
                 Spec = spec,
                 Rollback = result.GetValue(rollback) ? Rollback.Previous : Rollback.None,
+                MonitorsWholeRollout = true,
             };
             if (result.GetValue(dryRun))
             {
                 var plan = new PlanServiceRequest { ServiceId = request.ServiceId, ServiceVersion = request.ServiceVersion, Spec = spec, Rollback = request.Rollback };
-                await PlanOutput.PlanAsync(globals, result, plan, cancellationToken);
+                var style = new DifferenceStyle(result.GetValue(showValues), globals.ShowsDigests(result));
+                await PlanOutput.PlanUpdateAsync(globals, result, plan, service.Spec, style, cancellationToken);
                 return;
             }
 
             var updated = (await client.UpdateAsync(service, request, cancellationToken)).Service;
             globals.WriteResult(result, updated, updated.Id);
-            await wait.WaitAsync(globals, result, updated.Id, cancellationToken);
+            await wait.WaitAsync(globals, result, updated, cancellationToken);
         });
         return command;
     }

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Globalization;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
@@ -9,9 +10,9 @@ namespace SwarmOrleans.Cli.Commands;
 internal static class TaskTable
 {
     public static async Task WriteAsync(
-        GlobalOptions globals, ControlRpc.ControlClient client, IEnumerable<SwarmTask> tasks, bool all, bool showIds, CancellationToken cancellationToken)
+        GlobalOptions globals, ControlRpc.ControlClient client, IEnumerable<SwarmTask> tasks, bool all, ParseResult result, CancellationToken cancellationToken)
     {
-        var nodes = showIds
+        var nodes = globals.ShowsIds(result)
             ? []
             : (await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, Lookup.NameOf);
         var shown = Sort(tasks.Where(t => all || t.DesiredState <= TaskState.Running)).ToList();
@@ -27,7 +28,7 @@ internal static class TaskTable
                 task.Id,
                 task.ServiceAnnotations?.Name ?? "",
                 task.Spec?.OneOff is not null ? "run" : task.Slot == 0 ? "" : task.Slot.ToString(CultureInfo.InvariantCulture),
-                task.Spec?.Container?.Image ?? "",
+                globals.ImageOf(result, task.Spec?.Container),
                 Text.Of(task.DesiredState),
                 Text.StateOf(task, now) + (task.Status?.Err is { Length: > 0 } error ? $": {error}" : ""),
                 nodes.GetValueOrDefault(task.NodeId, task.NodeId),

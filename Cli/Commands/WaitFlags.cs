@@ -1,4 +1,6 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Releases;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 
@@ -16,34 +18,51 @@ internal sealed class WaitFlags
         command.Add(_quiet);
     }
 
-    public async Task WaitAsync(GlobalOptions globals, ParseResult result, string serviceId, CancellationToken cancellationToken)
+    /// <summary>Waits for the change that has left the service as <paramref name="changed"/>.</summary>
+    /// <exception cref="CommandException">The change has not succeeded.</exception>
+    public async Task WaitAsync(
+        GlobalOptions globals, ParseResult result, Service changed, CancellationToken cancellationToken)
     {
         if (SpecFlags.IsGiven(result, _detach) ? result.GetValue(_detach) : !globals.Terminal.HasOutput)
         {
             return;
         }
 
-        var client = globals.Client(result);
-        var request = new ListTasksRequest { Filters = new ListTasksRequest.Types.Filters { ServiceIds = { serviceId }, UpToDate = true } };
-        var wait = new ConvergenceWait(
-            async stop =>
-            {
-                var service = (await client.GetServiceAsync(new GetServiceRequest { ServiceId = serviceId }, cancellationToken: stop)).Service;
-                return (service, (await client.ListTasksAsync(request, cancellationToken: stop)).Tasks);
-            },
-            DisplayOf(globals, result.GetValue(_quiet)),
-            TimeProvider.System);
+        var name = changed.Spec.Annotations.Name;
+        var wait = new ConvergenceWait(ReadAsync, DisplayOf(globals, result.GetValue(_quiet)), TimeProvider.System);
         try
         {
-            await wait.RunAsync(cancellationToken);
+            await WaitGuard.RunAsync(
+                globals,
+                "the operation",
+                $"\"swarmctl service ps {name}\"",
+                () => wait.RunAsync(changed, cancellationToken),
+                cancellationToken);
         }
-        catch (Exception e) when (cancellationToken.IsCancellationRequested && e is OperationCanceledException or Grpc.Core.RpcException)
+        catch (CommandException e)
         {
-            await globals.Error.WriteLineAsync($"The operation continues in the background. Run \"swarmctl service ps {serviceId}\" to check progress.");
+            var report = new FailureReport(globals, result);
+            if (await report.FindTaskAsync(wait.FailedTaskId, cancellationToken) is { } task)
+            {
+                await report.WriteTaskAsync(task, e.Message, cancellationToken);
+            }
+
+            if (wait.Last is { PreviousSpec: not null, UpdateStatus.State: UpdateStatus.Types.UpdateState.Paused })
+            {
+                await globals.Error.WriteLineAsync($"To go back, run \"swarmctl service rollback {name}\".");
+            }
+
+            throw;
         }
         finally
         {
-            Stacks.StackReport.Warn(globals, wait.Warnings);
+            StackReport.Warn(globals, wait.Warnings);
+        }
+
+        async Task<ServiceState?> ReadAsync(CancellationToken stop)
+        {
+            var states = await StackState.ReadByIdAsync(globals.Client(result), [changed.Id], stop);
+            return states.Count == 0 ? null : states[0];
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
     /// <summary>The task that stands for each of the slots.</summary>
     public IReadOnlyList<SwarmTask> Tasks { get; init; } = [];
 
+    /// <summary>The number of tasks of earlier specs that still serve.</summary>
+    public int OldServing { get; init; }
+
     /// <summary>A task that has exited with status 0; null for none.</summary>
     public SwarmTask? Exited => Tasks.FirstOrDefault(t => t.Status.State == TaskState.Complete);
 
@@ -49,6 +52,7 @@ internal sealed record Convergence(ulong Done, ulong? Wanted, IReadOnlyList<Slot
                 isGlobal ? t.NodeId : $"{t.Slot}", t.Status.State, ErrorOf(t), IsDone(t, isJob, runsOnce))
             {
                 Warnings = t.Status.Warnings,
+                ClosedPorts = t.Status.ClosedPorts?.Describe() ?? "",
             }).ToList();
         ulong? wanted = spec.ModeCase switch
         {
@@ -87,4 +91,10 @@ internal sealed record SlotProgress(string Name, TaskState State, string Error, 
 {
     /// <summary>The agent's warnings about its task.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Which routed ports of its task are closed; empty for none.</summary>
+    public string ClosedPorts { get; init; } = "";
+
+    /// <summary>The error, or else the closed ports.</summary>
+    public string Problem => Error.Length > 0 ? Error : ClosedPorts;
 }

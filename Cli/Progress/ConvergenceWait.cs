@@ -3,34 +3,56 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Cli.Progress;
 
 /// <summary>Waits until a service has converged and stays stable for its monitor period.</summary>
-/// <param name="read">Reads the service and those of its tasks that are up to date.</param>
+/// <param name="read">Reads the service and its tasks; null once it is gone.</param>
 /// <param name="display">Is shown how far it is.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ConvergenceWait(Func<CancellationToken, Task<(Service Service, IReadOnlyList<SwarmTask> Tasks)>> read, IProgressDisplay display, TimeProvider time)
+internal sealed class ConvergenceWait(
+    Func<CancellationToken, Task<ServiceState?>> read, IProgressDisplay display, TimeProvider time)
 {
     /// <summary>Collects the warnings of the tasks that were seen.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
-    /// <exception cref="CommandException">The update is paused.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>The id of the task that has made the change fail; empty for none.</summary>
+    public string FailedTaskId { get; private set; } = "";
+
+    /// <summary>The service at the last poll.</summary>
+    public Service? Last { get; private set; }
+
+    /// <param name="changed">The service as the command has left it.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="CommandException">The change has failed, or another has taken its place.</exception>
+    public async Task RunAsync(Service changed, CancellationToken cancellationToken)
     {
         var watch = new ConvergenceWatch(time);
+        var change = new OwnChange(changed);
         while (true)
         {
             var pause = new PollInterval(time);
-            var (service, tasks) = await read(cancellationToken);
-            var status = watch.Observe(service, tasks);
-            Warnings.UnionWith(status.Progress.Warnings);
+            if (await read(cancellationToken) is not { } state)
+            {
+                throw new CommandException("the service was removed");
+            }
+
+            Last = state.Service;
+            var status = change.Decide(state.Service, watch.Observe(state.Service, state.UpToDate));
+            var progress = status.Progress with { OldServing = state.OldServing };
+            Warnings.UnionWith(progress.Warnings);
+            if (state.Service.Rollout is { Warning.Length: > 0 } rollout)
+            {
+                Warnings.Add(rollout.Warning);
+            }
+
             switch (status.Outcome)
             {
                 case Outcome.Failed:
+                    FailedTaskId = status.Task?.Id ?? state.Service.Rollout?.FailedTaskId ?? "";
                     throw new CommandException(status.Note);
                 case Outcome.None:
-                    display.Show(status.Progress, status.Note);
+                    display.Show(progress, status.Note);
                     await pause.WaitAsync(cancellationToken);
                     break;
                 default:
-                    display.Show(status.Progress, "");
+                    display.Show(progress, "");
                     display.End(status.Note);
                     return;
             }

@@ -6,6 +6,8 @@ namespace SwarmOrleans.Cli.Progress;
 /// <summary>Decides from successive polls whether a service has converged and stayed stable for its monitor period.</summary>
 internal sealed class ConvergenceWatch(TimeProvider time)
 {
+    public const string Verifying = "verifying that the tasks are stable";
+
     private static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
 
     private readonly LifecycleWatch _lifecycles = new(time);
@@ -97,7 +99,7 @@ internal sealed class ConvergenceWatch(TimeProvider time)
             _ when progress.HasConverged && progress.IsJob => new ConvergenceStatus(progress, "the job is complete", Outcome.Done),
             _ when progress.HasConverged && left <= TimeSpan.Zero => new ConvergenceStatus(progress, "the service has converged", Outcome.Done),
             State.RollbackStarted => new ConvergenceStatus(progress, $"rolling back: {update.Message}", Outcome.None),
-            _ => new ConvergenceStatus(progress, progress.HasConverged ? "verifying that the tasks are stable" : "", Outcome.None),
+            _ => new ConvergenceStatus(progress, progress.HasConverged ? Verifying : "", Outcome.None),
         };
     }
 

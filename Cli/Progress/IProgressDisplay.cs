@@ -18,16 +18,24 @@ internal sealed class LineDisplay(TextWriter output) : IProgressDisplay
     private readonly HashSet<string> _errors = [];
     private string _last = "";
 
-    public static string Summary(Convergence progress) => progress.Wanted is { } wanted
-        ? $"{progress.Done} of {wanted} tasks {(progress is { IsJob: true } or { HasCompleted: true, Done: > 0 } ? "completed" : "running")}"
-        : "no task yet";
+    public static string Summary(Convergence progress)
+    {
+        var state = progress is { IsJob: true } or { HasCompleted: true, Done: > 0 } ? "completed" : "running";
+        var tasks = progress.Wanted is { } wanted ? $"{progress.Done} of {wanted} tasks {state}" : "no task yet";
+        return progress.OldServing switch
+        {
+            0 => tasks,
+            1 => $"{tasks}, 1 old task still serves",
+            _ => $"{tasks}, {progress.OldServing} old tasks still serve",
+        };
+    }
 
     public void Show(Convergence progress, string note)
     {
         WriteIfChanged(note.Length > 0 ? note : Summary(progress));
-        foreach (var slot in progress.Slots.Where(p => p.Error.Length > 0 && _errors.Add($"{p.Name} {p.Error}")))
+        foreach (var slot in progress.Slots.Where(p => p.Problem.Length > 0 && _errors.Add($"{p.Name} {p.Problem}")))
         {
-            output.WriteLine($"task {slot.Name}: {slot.Error}");
+            output.WriteLine($"task {slot.Name}: {slot.Problem}");
         }
     }
 
@@ -54,7 +62,7 @@ internal sealed class TerminalDisplay(TextWriter output, int width) : IProgressD
     public void Show(Convergence progress, string note)
     {
         var slots = progress.Wanted <= MaxSlots && progress.Slots.Count <= MaxSlots
-            ? progress.Slots.Select(p => $"{p.Name}: {p.State.ToString().ToLowerInvariant()}{(p.Error.Length > 0 ? $"  {p.Error}" : "")}")
+            ? progress.Slots.Select(p => $"{p.Name}: {p.State.ToString().ToLowerInvariant()}{(p.Problem.Length > 0 ? $"  {p.Problem}" : "")}")
             : [];
         Draw([LineDisplay.Summary(progress), .. slots, .. note.Length > 0 ? (string[])[note] : []]);
     }

@@ -39,6 +39,11 @@ internal sealed class PlacementWatch(TimeProvider time)
             return "the node of its task is down";
         }
 
+        if (task.Status.ClosedPorts is not null)
+        {
+            return null;
+        }
+
         var isHeld = task.Status.WaitsForVolume
             || (task.Lifecycle() is null && task.Status.State <= TaskState.Starting);
         return isHeld && task.Status.Err.Length > 0 ? task.Status.Err : null;

@@ -18,6 +18,12 @@ internal sealed record ServiceState(Service Service, IReadOnlyList<SwarmTask> Ta
     public IEnumerable<SwarmTask> OnNodes => Tasks.Where(
         t => t.Status?.State is TaskState.Starting or TaskState.Running && !t.Lost && !DownNodes.Contains(t.NodeId));
 
+    /// <summary>The number of tasks of earlier specs that still serve.</summary>
+    public int OldServing => OnNodes
+        .Where(t => t.IsServing() && t.DesiredState <= TaskState.Running)
+        .ExceptBy(UpToDate.Select(t => t.Id), t => t.Id)
+        .Count();
+
     public bool IsStoppingTasks => OnNodes.Any(t => t.DesiredState >= TaskState.Shutdown);
 
     /// <summary>The newest task of each slot.</summary>

@@ -5,6 +5,8 @@ namespace SwarmOrleans.Cli.Progress;
 /// <summary>Follows one service of a <see cref="StackWait"/> to its goal.</summary>
 internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnchanged, TimeSpan dependencyGrace)
 {
+    public const string HasExited = "its task has exited with status 0";
+
     private readonly StartWatch _start = new(time) { IsUnchanged = isUnchanged };
     private readonly FailureWatch _failures = new(time);
     private readonly PlacementWatch _placement = new(time);
@@ -94,7 +96,7 @@ internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnch
 
         if (goal != WaitGoal.Converged && !status.Progress.IsJob && status.Progress.Exited is { } exited)
         {
-            return status with { Note = "its task has exited with status 0", Outcome = Outcome.Failed, Task = exited };
+            return status with { Note = HasExited, Outcome = Outcome.Failed, Task = exited };
         }
 
         return status;

@@ -27,6 +27,9 @@ internal sealed class StackWait(
     /// <summary>The names of the services that must exit, not just run.</summary>
     public HashSet<string> Jobs { get; init; } = [];
 
+    /// <summary>The managers judge its services, and the client only the others. Null for none.</summary>
+    public ReleaseWatch? Release { get; init; }
+
     /// <summary>Collects the warnings of the tasks that were seen.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
@@ -42,6 +45,7 @@ internal sealed class StackWait(
         while (waiting.Count > 0)
         {
             var pause = new PollInterval(time);
+            await (Release?.RefreshAsync(cancellationToken) ?? Task.CompletedTask);
             var found = await read(waiting, cancellationToken);
 
             // There is nothing to wait for in a service that was removed.
@@ -49,17 +53,22 @@ internal sealed class StackWait(
             foreach (var state in found)
             {
                 var watch = WatchOf(state);
-                var status = watch.Observe(state, _failures);
+                var status = Observe(watch, state);
                 lines[state.Name] = Line(status, watch.FirstFailure);
                 Warnings.UnionWith(status.Progress.Warnings.Select(warning => $"{state.Name}: {warning}"));
                 if (status.Outcome != Outcome.None)
                 {
                     waiting.Remove(state.Service.Id);
-                    End(state.Name, status, watch.FirstFailure);
+                    End(state, status, watch.FirstFailure);
                 }
             }
 
             display.Show(lines);
+            if (Release is { IsAbandoned: true })
+            {
+                waiting.RemoveWhere(id => Release.EntryOf(id) is not null);
+            }
+
             if (waiting.Count > 0)
             {
                 await pause.WaitAsync(cancellationToken);
@@ -75,7 +84,24 @@ internal sealed class StackWait(
             ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
         var isSaid = status.Outcome == Outcome.Done || status.Note.Contains(error ?? "", StringComparison.Ordinal);
         string?[] parts = [LineDisplay.Summary(status.Progress), status.Note, isSaid ? null : error];
-        return string.Join("; ", parts.Where(t => !string.IsNullOrEmpty(t)));
+        var line = string.Join("; ", parts.Where(t => !string.IsNullOrEmpty(t)));
+        var closed = status.Progress.Slots.FirstOrDefault(slot => slot.ClosedPorts.Length > 0)?.ClosedPorts ?? "";
+        return line.Contains(closed, StringComparison.Ordinal) ? line : $"{line}; {closed}";
+    }
+
+    private ConvergenceStatus Observe(ServiceWatch watch, ServiceState state)
+    {
+        var seen = watch.Observe(state, [.. _failures, .. Release?.Failures ?? []]);
+        seen = seen with { Progress = seen.Progress with { OldServing = state.OldServing } };
+        if (Release?.EntryOf(state.Service.Id) is not { } entry)
+        {
+            return seen;
+        }
+
+        var goal = Goals.GetValueOrDefault(state.Name);
+        var released = new ReleasedStatus(state.Service, entry, Release.HasEnded, goal, watch.IsMigration);
+        Release.IsAbandoned |= released.StaysStopped(seen);
+        return released.Decide(seen);
     }
 
     private ServiceWatch WatchOf(ServiceState state)
@@ -94,8 +120,9 @@ internal sealed class StackWait(
         return watch;
     }
 
-    private void End(string name, ConvergenceStatus status, SwarmTask? failed)
+    private void End(ServiceState state, ConvergenceStatus status, SwarmTask? failed)
     {
+        var name = state.Name;
         if (status.Outcome != Outcome.Done)
         {
             var isUnplaced = status.Outcome == Outcome.Unplaced;
@@ -117,4 +144,7 @@ internal sealed record ServiceFailure(string Service, string Reason, SwarmTask? 
 {
     /// <summary>It only waits for a node.</summary>
     public bool IsUnplaced { get; init; }
+
+    /// <summary>The id of the failed task, if only that is known.</summary>
+    public string TaskId { get; init; } = "";
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
@@ -17,6 +18,8 @@ internal static class ComposeCommands
         {
             new ComposeUpCommand(globals, input).Create(),
             new ComposeDownCommand(globals, input).Create(),
+            new HistoryCommand(globals, input).Create(),
+            new RollbackCommand(globals, input).Create(),
             lifecycle.Stop(),
             lifecycle.Start(),
             lifecycle.Restart(),

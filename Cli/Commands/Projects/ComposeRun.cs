@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
@@ -63,14 +64,18 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         var name = ProjectNames.Service(project.Name, key);
         request.OneOffService = request.Services.Single(spec => spec.Annotations.Name == name);
         request.Services.Remove(request.OneOffService);
+        request.UpdateDefaults.Remove(name);
 
         var revivals = new Revivals(steps.Migrations, startsEndedTasks: true);
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(s => s.Name).Except([name]));
+        request.StartingServices.AddRange(steps.ToStartBefore(request, revivals));
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
-        var response = await _deployment.SendAsync(result, request, stack, cancellationToken);
+        var scope = new StackScope(project.Name, IsProject: true);
+        var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
         if (response.Changes.Any(change => change.Action != StackChange.Types.Action.Keep))
         {
-            StackReport.Write(globals.Error, response, isDryRun: false);
+            var style = new DifferenceStyle(ShowsDigests: globals.ShowsDigests(result));
+            StackReport.Write(globals.Error, response, isDryRun: false, style);
         }
 
         var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);

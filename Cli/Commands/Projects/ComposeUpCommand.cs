@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
@@ -40,6 +41,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
     };
 
     private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
+    private readonly NoteFlag _note = NoteFlag.Create();
     private readonly ImageFlags _images = new();
     private readonly UpWaitFlags _wait = new();
     private readonly StackDeployment _deployment = new(globals, resolveImage: "always");
@@ -49,7 +51,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         var command = new Command("up", "Deploy or update the project, and wait until it has converged")
         {
             _services, _orphans, _recreate, _renew, _noDeps, _scale, _timeout, _ship, _relocate, _disposable,
-            _keepExited,
+            _keepExited, _note,
         };
         _images.AddTo(command);
         _deployment.AddTo(command);
@@ -85,28 +87,45 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             KeepsExited = result.GetValue(_keepExited),
         };
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(state => state.Name));
+        request.StartingServices.AddRange(steps.ToStartBefore(request, revivals));
+        request.Note.Message = _note.Read(result).Message;
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
         StackReport.Warn(globals, WarningsOf(request, deployed));
-        var response = await _deployment.SendAsync(result, request, stack, cancellationToken);
+        var scope = new StackScope(project.Name, IsProject: true);
+        var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
         var selected = steps.NamesOf(keys);
         response.Placement.AddRange(notes.Where(note => selected.Contains(note.Service)));
-        var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
-        _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
-        var completion = new UpCompletion(globals, result, response, services, toStart);
+        var wait = new DeploymentWait(globals, result, scope, response);
         if (request.DryRun)
         {
-            return completion.Plan();
+            return (await ReportAsync()).Plan();
         }
 
-        await (goal is null
-            ? completion.StartAtOnceAsync(cancellationToken)
-            : completion.StartAndWaitAsync(project.Name, steps.Migrations, _wait, cancellationToken));
+        await wait.GuardAsync(CompleteAsync, cancellationToken);
         return 0;
+
+        async Task<UpCompletion> ReportAsync()
+        {
+            var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
+            _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
+            return new UpCompletion(globals, result, response, services, toStart);
+        }
+
+        async Task CompleteAsync()
+        {
+            var completion = await ReportAsync();
+            wait.Announce();
+            await _note.WarnIfLostAsync(globals, result, response, cancellationToken);
+            await (goal is null
+                ? completion.StartAtOnceAsync(cancellationToken)
+                : completion.StartAndWaitAsync(wait, steps.Migrations, _wait, cancellationToken));
+        }
     }
 
     private void Validate(ParseResult result, string[] named, ProjectImages images)
     {
         _timeout.Read(result);
+        _note.Read(result);
         if (named.Length > 0 && result.GetValue(_relocate))
         {
             throw new CommandException("--relocate-mounts applies to the whole project; name no services");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Projects;
@@ -74,8 +75,21 @@ internal sealed class ProjectDeployment(
         request.ResolveTimeout = Duration.FromTimeSpan(RegistryTimeout);
         request.RetainedServices.AddRange(NamesOf(project.Services.All));
         request.RestartLinks.AddRange(ProjectLinks.RestartLinksOf(project.Name, project.Model));
+        request.Note = new ReleaseNote { GitCommit = await NoteFlag.CommitOfAsync(project.FirstFile, cancellationToken) };
+        var defaults = ProjectUpdateDefaults.Of(project.Name, project.Model);
+        foreach (var name in request.Services.Select(NameOf).Where(defaults.ContainsKey))
+        {
+            request.UpdateDefaults[name] = defaults[name];
+        }
+
         return request;
     }
+
+    /// <summary>The services of a request that need a start command, unless the deployment replaces their tasks.</summary>
+    public IEnumerable<string> ToStartBefore(DeployStackRequest request, Revivals revivals) => deployed
+        .Where(state => revivals.MustStart(state, state))
+        .Select(state => state.Name)
+        .Intersect(request.Services.Select(NameOf));
 
     /// <summary>The deployed services of a response that need a start command, and all of them.</summary>
     public async Task<(List<string> ToStart, List<Service> All)> FindStoppedAsync(
@@ -87,7 +101,7 @@ internal sealed class ProjectDeployment(
         foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
         {
             var before = deployed.FirstOrDefault(earlier => earlier.Service.Id == state.Service.Id);
-            if (before is not null && revivals.MustStart(before, state))
+            if (before is not null && (revivals.MustStart(before, state) || AwaitsStart(response, state.Service)))
             {
                 toStart.Add(state.Name);
             }
@@ -100,6 +114,12 @@ internal sealed class ProjectDeployment(
     {
         var kept = StackDeployment.ServicesOf(response).Where(change => change.Action == StackChange.Types.Action.Keep);
         return [.. kept.Select(change => change.Id)];
+    }
+
+    private static bool AwaitsStart(DeployStackResponse response, Service service)
+    {
+        var entry = response.Release?.Services.FirstOrDefault(candidate => candidate.ServiceId == service.Id);
+        return entry?.AwaitedCommand > (service.Command?.Sequence ?? 0);
     }
 
     private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
@@ -56,7 +56,7 @@ internal sealed class UpCompletion(
 
     /// <exception cref="CommandException">A service has failed, or the time is over.</exception>
     public async Task StartAndWaitAsync(
-        string project, HashSet<string> migrations, UpWaitFlags flags, CancellationToken cancellationToken)
+        DeploymentWait wait, HashSet<string> migrations, UpWaitFlags flags, CancellationToken cancellationToken)
     {
         var start = new OrderedStart(globals, result, _commander, services)
         {
@@ -64,28 +64,19 @@ internal sealed class UpCompletion(
             Unchanged = ProjectDeployment.UnchangedIn(response),
             Migrations = migrations,
             Goal = flags.Goal(result)!.Value,
+            Release = wait.Release,
+            Tolerated = wait.Tolerated,
         };
-        IReadOnlyList<ServiceFailure> ends = [];
+        wait.AwaitsRelease = start.Goal != WaitGoal.Started;
         try
         {
-            await WaitLimit.RunAsync(
-                flags.Limit(result),
-                async stop => ends = await start.RunAsync(Action.Start, toStart, stop),
-                cancellationToken);
+            await wait.RunAsync(
+                stop => start.RunAsync(Action.Start, toStart, stop), flags.Limit(result), cancellationToken);
         }
-        catch (Exception e) when (cancellationToken.IsCancellationRequested && ContinuesAfter(e))
+        catch (CommandException e) when (cancellationToken.IsCancellationRequested && toStart.Count > 0)
         {
-            await globals.Error.WriteLineAsync(
-                "The deployment continues in the background. Run \"swarmctl compose ps\" to check progress.");
+            // Managers go on with a rollout, but only this client sends the start commands.
+            throw new CommandException($"{e.Message}; run \"up\" again if these are down: {string.Join(", ", toStart)}");
         }
-
-        var unplaced = ends.Where(end => end.IsUnplaced).ToList();
-        StackReport.Warn(globals, unplaced.Select(end => $"{end.Service} has not started yet: {end.Reason}"));
-        var whole = $"{services.Count} services of stack {project}";
-        await new FailureReport(globals, result).ThrowIfAnyAsync([.. ends.Except(unplaced)], whole, cancellationToken);
     }
-
-    // Managers go on with a rollout, but only this client sends the start commands.
-    private bool ContinuesAfter(Exception interruption) =>
-        toStart.Count == 0 && interruption is OperationCanceledException or RpcException;
 }

@@ -18,11 +18,7 @@ internal sealed class FailureReport(GlobalOptions globals, ParseResult result)
     public async Task ThrowIfAnyAsync(
         IReadOnlyList<ServiceFailure> failures, string whole, CancellationToken cancellationToken)
     {
-        foreach (var failure in failures)
-        {
-            await ReportAsync(failure, cancellationToken);
-        }
-
+        await WriteAsync(failures, cancellationToken);
         if (failures.Count > 0)
         {
             var names = string.Join(", ", failures.Select(failure => failure.Service));
@@ -30,18 +26,61 @@ internal sealed class FailureReport(GlobalOptions globals, ParseResult result)
         }
     }
 
-    private async Task ReportAsync(ServiceFailure failure, CancellationToken cancellationToken)
+    public async Task WriteAsync(IEnumerable<ServiceFailure> failures, CancellationToken cancellationToken)
     {
-        await globals.Error.WriteLineAsync($"{failure.Service} has failed: {failure.Reason}");
-        if (failure.Task is not { } task)
+        foreach (var failure in failures)
         {
-            return;
+            await globals.Error.WriteLineAsync($"{failure.Service} has failed: {failure.Reason}");
+            if ((failure.Task ?? await FindTaskAsync(failure.TaskId, cancellationToken)) is { } task)
+            {
+                await WriteTaskAsync(task, failure.Reason, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Null if there is no id, or the task is gone.</summary>
+    public async Task<SwarmTask?> FindTaskAsync(string id, CancellationToken cancellationToken)
+    {
+        if (id.Length == 0)
+        {
+            return null;
         }
 
-        await globals.Error.WriteLineAsync($"  task {task.Id}{(task.Slot > 0 ? $" (slot {task.Slot})" : "")}: {(task.Status.Err.Length > 0 ? task.Status.Err : Output.Text.Of(task.Status.State))}");
+        try
+        {
+            var request = new GetTaskRequest { TaskId = id };
+            return (await globals.Client(result).GetTaskAsync(request, cancellationToken: cancellationToken)).Task;
+        }
+        catch (Grpc.Core.RpcException e)
+        {
+            await globals.Error.WriteLineAsync($"  task {id}: {globals.Manager.Describe(e)}");
+            return null;
+        }
+    }
+
+    /// <summary>Prints what is known about a failed task, beyond the <paramref name="reason"/>.</summary>
+    public async Task WriteTaskAsync(SwarmTask task, string reason, CancellationToken cancellationToken)
+    {
+        var status = task.Status;
+        var state = status.Err.Length > 0 ? status.Err : Output.Text.Of(status.State);
+        await globals.Error.WriteLineAsync($"  task {task.Id}{(task.Slot > 0 ? $" (slot {task.Slot})" : "")}: {state}");
+        if (status.ClosedPorts?.Describe() is { } closed && !$"{reason} {state}".Contains(closed, StringComparison.Ordinal))
+        {
+            await globals.Error.WriteLineAsync($"  {closed}");
+        }
+
         foreach (var line in await LastLinesAsync(task, cancellationToken))
         {
             await globals.Error.WriteLineAsync($"  | {line}");
+        }
+
+        if (status.HealthOutput.Trim() is { Length: > 0 } output)
+        {
+            await globals.Error.WriteLineAsync("  output of its health check:");
+            foreach (var line in output.Split('\n'))
+            {
+                await globals.Error.WriteLineAsync($"  | {line.TrimEnd('\r')}");
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
@@ -9,7 +11,10 @@ internal static class SpecDifference
     private const string Nothing = "(none)";
 
     /// <summary>Lines like <c>task.container.image: redis:6 -> redis:7</c>.</summary>
-    public static IEnumerable<string> Of(IMessage? old, IMessage? next, string path = "")
+    public static IEnumerable<string> Of(IMessage? old, IMessage? next, DifferenceStyle style) =>
+        Of(old, next, style, path: "");
+
+    private static IEnumerable<string> Of(IMessage? old, IMessage? next, DifferenceStyle style, string path)
     {
         var descriptor = (old ?? next)!.Descriptor;
         foreach (var field in descriptor.Fields.InDeclarationOrder())
@@ -23,10 +28,21 @@ internal static class SpecDifference
 
             if (field is { FieldType: FieldType.Message, IsRepeated: false } && (before ?? after) is IMessage)
             {
-                foreach (var line in Of((IMessage?)before, (IMessage?)after, place))
+                foreach (var line in Of((IMessage?)before, (IMessage?)after, style, place))
                 {
                     yield return line;
                 }
+            }
+            else if (!style.ShowsValues && IsOfContainer(field, ContainerSpec.EnvFieldNumber))
+            {
+                foreach (var line in OfVariables(Items(before), Items(after)))
+                {
+                    yield return $"{place}: {line}";
+                }
+            }
+            else if (!style.ShowsDigests && IsOfContainer(field, ContainerSpec.ImageFieldNumber))
+            {
+                yield return Digests.Shorten($"{place}: {Format(before)} -> {Format(after)}");
             }
             else if (field.IsRepeated)
             {
@@ -41,6 +57,20 @@ internal static class SpecDifference
                 yield return $"{place}: {Format(before)} -> {Format(after)}";
             }
         }
+    }
+
+    private static bool IsOfContainer(FieldDescriptor field, int number) =>
+        field.ContainingType == ContainerSpec.Descriptor && field.FieldNumber == number;
+
+    // Values may be passwords, and plans end up in the logs of CI jobs.
+    private static IEnumerable<string> OfVariables(List<string> before, List<string> after)
+    {
+        var removed = before.Except(after).Select(variable => variable.Split('=')[0]).ToList();
+        var added = after.Except(before).Select(variable => variable.Split('=')[0]).ToList();
+        return removed.Except(added).Select(name => $"- {name}")
+            .Concat(added.Intersect(removed).Select(name => $"~ {name}"))
+            .Concat(added.Except(removed).Select(name => $"+ {name}"))
+            .DefaultIfEmpty("reordered");
     }
 
     private static object? ValueOf(FieldDescriptor field, IMessage? message) =>

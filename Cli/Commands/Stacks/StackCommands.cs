@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Stacks;
@@ -15,6 +16,7 @@ internal static class StackCommands
     public static Command Create(GlobalOptions globals) => new("stack", "Manage stacks")
     {
         StackDeployCommand.Create(globals), Config(globals), List(globals), StackServicesCommand.Create(globals), StackTasksCommand.Create(globals), Remove(globals),
+        new HistoryCommand(globals).Create(), new RollbackCommand(globals).Create(),
     };
 
     private static Command Config(GlobalOptions globals)

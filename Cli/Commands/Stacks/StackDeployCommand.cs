@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Compose.Stacks;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
@@ -13,13 +14,16 @@ internal static class StackDeployCommand
         var prune = new Option<bool>("--prune") { Description = "remove services that are no longer in the stack files" };
         var deployment = new StackDeployment(globals, resolveImage: "never");
         var wait = new StackWaitFlags();
-        var command = new Command("deploy", "Deploy a new stack or update an existing one") { name, prune };
+        var message = NoteFlag.Create();
+        var command = new Command("deploy", "Deploy a new stack or update an existing one") { name, prune, message };
         command.Aliases.Add("up");
         input.AddTo(command);
         deployment.AddTo(command);
         wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
+            wait.Validate(result);
+            var note = message.Read(result);
             var source = await input.ReadAsync(globals, result, cancellationToken);
             var reader = new StackReader(result.GetValue(name)!, new StackFiles(), source.ValueOf);
             var stack = reader.Read(source.Contents);
@@ -28,7 +32,10 @@ internal static class StackDeployCommand
             StackReport.Warn(globals, await ExternalVolumes.FindMissingAsync(globals.Connect(result), stack, cancellationToken));
             var request = await deployment.RequestAsync(result, result.GetValue(name)!, stack, cancellationToken);
             request.Prune = result.GetValue(prune);
-            var response = await deployment.SendAsync(result, request, stack, cancellationToken);
+            note.GitCommit = await NoteFlag.CommitOfAsync(source.Contents[0].File, cancellationToken);
+            request.Note = note;
+            var scope = new StackScope(request.Name, IsProject: false);
+            var response = await deployment.SendAsync(result, scope, request, stack, cancellationToken);
             deployment.Report(result, request, response);
             if (request.DryRun)
             {
@@ -36,7 +43,11 @@ internal static class StackDeployCommand
             }
 
             var services = StackDeployment.ServicesOf(response);
-            await wait.WaitAsync(globals, result, request.Name, services, cancellationToken);
+            var outcome = new DeploymentWait(globals, result, scope, response);
+            outcome.Announce();
+            await outcome.GuardAsync(
+                () => message.WarnIfLostAsync(globals, result, response, cancellationToken), cancellationToken);
+            await wait.WaitAsync(globals, result, outcome, services, cancellationToken);
             return 0;
         });
         return command;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Registries;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Yaml;
@@ -15,7 +16,8 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
     // As scripts expect of a plan.
     private const int HasChanges = 2;
 
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "show the changes without applying them; exits with status 2 if there are any" };
+    private readonly Option<bool> _dryRun = DryRunFlag();
+    private readonly Option<bool> _showValues = DifferenceStyle.ShowValuesFlag();
     private readonly Option<bool> _login = new("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };
     private readonly Option<string> _resolve = new("--resolve-image")
     {
@@ -26,12 +28,17 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
     /// <summary>The only one of the flags that <c>compose run</c> and <c>compose pull</c> have.</summary>
     public Option RegistryAuthFlag => _login;
 
+    public static Option<bool> DryRunFlag() => new("--dry-run")
+    {
+        Description = "show the changes without applying them; exits with status 2 if there are any",
+    };
+
     public bool HasResolveFlag(ParseResult result) => SpecFlags.IsGiven(result, _resolve);
 
     public void AddTo(Command command)
     {
         _resolve.AcceptOnlyFromAmong("never", "changed", "always");
-        Array.ForEach<Option>([_dryRun, _login, _resolve], command.Add);
+        Array.ForEach<Option>([_dryRun, _showValues, _login, _resolve], command.Add);
     }
 
     public async Task<DeployStackRequest> RequestAsync(ParseResult result, string name, Stack stack, CancellationToken cancellationToken)
@@ -65,12 +72,16 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
 
     /// <summary>Sends the request, and prints its warnings.</summary>
     public async Task<DeployStackResponse> SendAsync(
-        ParseResult result, DeployStackRequest request, Stack stack, CancellationToken cancellationToken)
+        ParseResult result, StackScope scope, DeployStackRequest request, Stack stack, CancellationToken cancellationToken)
     {
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
         var needed = specs.SelectMany(s => CapabilityCheck.NeededFor(null, s));
         await CapabilityCheck.RequireAsync(globals.Client(result), needed, cancellationToken);
-        var response = await DeployAsync(new StacksRpc.StacksClient(globals.Connect(result)), request, stack.Locations, cancellationToken);
+        var client = new StacksRpc.StacksClient(globals.Connect(result));
+        var response = await WaitGuard.SendAsync(
+            () => DeployAsync(client, request, stack.Locations, cancellationToken),
+            scope.Command("history"),
+            cancellationToken);
         StackReport.Warn(globals, response.Warnings);
         return response;
     }
@@ -85,7 +96,8 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         }
         else
         {
-            StackReport.Write(globals.Output, response, request.DryRun, startsServices);
+            var style = new DifferenceStyle(result.GetValue(_showValues), globals.ShowsDigests(result));
+            StackReport.Write(globals.Output, response, request.DryRun, style, startsServices);
         }
     }
 

@@ -27,7 +27,11 @@ internal static class StackReport
     }
 
     public static void Write(
-        TextWriter output, DeployStackResponse response, bool isDryRun, bool startsServices = false)
+        TextWriter output,
+        DeployStackResponse response,
+        bool isDryRun,
+        DifferenceStyle style,
+        bool startsServices = false)
     {
         foreach (var note in response.Placement)
         {
@@ -48,10 +52,15 @@ internal static class StackReport
             output.WriteLine($"{Verb(change.Action, isDryRun)} {what} {change.Name}");
             if (change is { OldSpec: not null, NewSpec: not null })
             {
-                foreach (var line in SpecDifference.Of(change.OldSpec, change.NewSpec))
+                foreach (var line in SpecDifference.Of(change.OldSpec, change.NewSpec, style))
                 {
                     output.WriteLine($"  {line}");
                 }
+            }
+
+            if (change.Note.Length > 0)
+            {
+                output.WriteLine($"  {change.Note}");
             }
 
             if (DockerSocketMount.IsNewAccess(change.OldSpec, change.NewSpec))
@@ -64,6 +73,19 @@ internal static class StackReport
                 var replaced = plan.Steps.SelectMany(s => s.Changes).Count(c => c.Action == PlannedChange.Types.Action.Replace);
                 var more = plan.CutShort.Length > 0 ? $"; {plan.CutShort}" : "";
                 output.WriteLine($"  tasks: {plan.Starts - (ulong)replaced} would start, {replaced} be replaced, {plan.Stops - (ulong)replaced} stop, {plan.Stays} stay{more}");
+                foreach (var warning in plan.Warnings)
+                {
+                    output.WriteLine($"  warning: {warning}");
+                }
+            }
+        }
+
+        // A deployment does not repeat the update order of every service that it leaves alone.
+        if (isDryRun || response.RollbackTo > 0)
+        {
+            foreach (var kept in response.Changes.Where(c => c is { Action: Action.Keep, Note.Length: > 0 }))
+            {
+                output.WriteLine($"{(isDryRun ? "Would keep" : "Kept")} {kept.Kind} {kept.Name}: {kept.Note}");
             }
         }
     }

@@ -56,7 +56,7 @@ internal static class StackServicesCommand
             foreach (var service in services)
             {
                 var status = statuses[service.Id];
-                table.Add(service.Id, service.Spec.Annotations.Name, service.Spec.Task.Container?.Image ?? "", $"{status.RunningTasks}/{status.DesiredTasks}", Ports.Format(Ports.Of(service)));
+                table.Add(service.Id, service.Spec.Annotations.Name, globals.ImageOf(result, service.Spec.Task.Container), $"{status.RunningTasks}/{status.DesiredTasks}", Ports.Format(Ports.Of(service)));
             }
 
             table.WriteTo(globals.Output);

@@ -34,7 +34,7 @@ internal static class StackTasksCommand
             }
             else if (flags.Format(result) is null && !flags.IsQuiet(result))
             {
-                await TaskTable.WriteAsync(globals, client, tasks, all: true, globals.ShowsIds(result), cancellationToken);
+                await TaskTable.WriteAsync(globals, client, tasks, all: true, result, cancellationToken);
             }
             else
             {

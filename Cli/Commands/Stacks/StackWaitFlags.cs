@@ -1,7 +1,8 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Projects;
+using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
-using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
@@ -10,50 +11,62 @@ internal sealed class StackWaitFlags
 {
     private readonly Option<bool> _detach = new("--detach", "-d") { Description = "return immediately instead of waiting for the services to converge" };
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "do not show progress" };
+    private readonly SecondsFlag _limit = SecondsFlag.WaitTimeout();
 
     public void AddTo(Command command)
     {
         command.Add(_detach);
         command.Add(_quiet);
+        command.Add(_limit);
     }
 
-    /// <exception cref="CommandException">A service has failed.</exception>
-    public async Task WaitAsync(GlobalOptions globals, ParseResult result, string stack, IReadOnlyCollection<StackChange> services, CancellationToken cancellationToken)
+    /// <exception cref="CommandException">The flags contradict each other.</exception>
+    public void Validate(ParseResult result)
     {
-        if (result.GetValue(_detach) || services.Count == 0)
+        if (_limit.Read(result) is not null && result.GetValue(_detach))
+        {
+            throw new CommandException("--detach cannot be combined with --wait-timeout");
+        }
+    }
+
+    /// <exception cref="CommandException">The deployment has not succeeded.</exception>
+    public async Task WaitAsync(
+        GlobalOptions globals,
+        ParseResult result,
+        DeploymentWait deployment,
+        IReadOnlyCollection<StackChange> services,
+        CancellationToken cancellationToken)
+    {
+        if (result.GetValue(_detach))
         {
             return;
         }
 
-        var client = globals.Client(result);
-        var wait = new StackWait((ids, stop) => ReadAsync(client, stack, ids, stop), DisplayOf(globals, result.GetValue(_quiet)), TimeProvider.System)
+        var wait = new StackWait(ReadAsync, DisplayOf(globals, result.GetValue(_quiet)), TimeProvider.System)
         {
             Unchanged = [.. services.Where(s => s.Action == StackChange.Types.Action.Keep).Select(s => s.Id)],
             Jobs = [.. StackWait.JobsAmong(services.Select(s => s.NewSpec))],
+            Release = deployment.Release,
         };
-        IReadOnlyList<ServiceFailure> failures;
-        try
+        await deployment.RunAsync(RunAsync, _limit.Read(result), cancellationToken);
+
+        async Task<IReadOnlyList<ServiceFailure>> RunAsync(CancellationToken stop)
         {
-            failures = await wait.RunAsync(services.Select(s => s.Id), cancellationToken);
-        }
-        catch (Exception e) when (cancellationToken.IsCancellationRequested && e is OperationCanceledException or Grpc.Core.RpcException)
-        {
-            await globals.Error.WriteLineAsync($"The deployment continues in the background. Run \"swarmctl stack ps {stack}\" to check progress.");
-            return;
-        }
-        finally
-        {
-            StackReport.Warn(globals, wait.Warnings);
+            try
+            {
+                return await wait.RunAsync(services.Select(s => s.Id), stop);
+            }
+            finally
+            {
+                StackReport.Warn(globals, wait.Warnings);
+            }
         }
 
-        var whole = $"{services.Count} services of stack {stack}";
-        await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
-    }
-
-    private static async Task<IReadOnlyList<ServiceState>> ReadAsync(ControlRpc.ControlClient client, string stack, IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
-    {
-        var services = await StackCommands.ServicesOfAsync(client, stack, leaving: false, cancellationToken);
-        return await StackState.ReadAsync(client, [.. services.Where(s => ids.Contains(s.Id))], cancellationToken);
+        async Task<IReadOnlyList<ServiceState>> ReadAsync(IReadOnlyCollection<string> ids, CancellationToken stop)
+        {
+            var states = await StackState.ReadByIdAsync(globals.Client(result), ids, stop);
+            return [.. states.Where(state => !state.Service.PendingDelete)];
+        }
     }
 
     // Beside the standard output, which says what was changed.

@@ -16,6 +16,9 @@ internal sealed record Project(string Name, string Directory, StackMap Model, St
     /// <summary>The images that the enabled services build.</summary>
     public IReadOnlyList<Building.ImageBuild> Builds { get; init; } = [];
 
+    /// <summary>The first of its files, as the command line names it.</summary>
+    public string FirstFile { get; init; } = "";
+
     /// <summary>The sources of the bind mounts that were written as relative paths.</summary>
     public IEnumerable<string> RelativeSources => Model["services"].Children().SelectMany(s => s.Value.Child("volumes").AsItems())
         .Where(m => m.Child(Loading.LongMounts.RelativeKey) is not null).Select(m => m.Child("source").AsText()).OfType<string>();

@@ -47,7 +47,11 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         var builds = new BuildReader(name, model, ValueOf, warnings).Read(stack.Services, isIgnored: source.IgnoredKeys.Contains("build"));
         warnings.MissingVariables.UnionWith(source.MissingVariables);
         var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys).Concat(NameCollisions.Of(stack)).ToList();
-        return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported) { Builds = builds };
+        return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported)
+        {
+            Builds = builds,
+            FirstFile = source.Contents[0].File,
+        };
 
         string? ValueOf(string variable) => variable == NameVariable ? name : source.ValueOf(variable);
     }

@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Hosting.Deploying;
 
 /// <summary>Pushes the images of a published project, creates its generated secrets, and deploys it.</summary>
-internal sealed class SwarmDeployment(SwarmctlProcess swarmctl, ComposeProject project, ILogger logger)
+internal sealed class SwarmDeployment(SwarmctlProcess swarmctl, ComposeProject project, string sourceDirectory, ILogger logger)
 {
     private static readonly JsonParser Json = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
@@ -24,6 +24,8 @@ internal sealed class SwarmDeployment(SwarmctlProcess swarmctl, ComposeProject p
             variables[variable] = await parameter.GetValueAsync(cancellationToken) ?? "";
         }
 
+        // The release records the application's Git commit, wherever the file was published.
+        variables["SWARM_SOURCE_DIRECTORY"] = sourceDirectory;
         await CreateGeneratedAsync(cancellationToken);
         var changes = await swarmctl.RunAsync(["compose", "-f", file, "-p", project.Name, "up", "--remove-orphans"], variables);
         foreach (var line in changes.Split('\n', StringSplitOptions.RemoveEmptyEntries))

@@ -75,7 +75,8 @@ internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
     private async Task DeployAsync(PipelineStepContext context)
     {
         var (project, file) = _published!.Value;
-        var deployment = new SwarmDeployment(new SwarmctlProcess(environment, context.Logger, context.CancellationToken), project, context.Logger);
+        var swarmctl = new SwarmctlProcess(environment, context.Logger, context.CancellationToken);
+        var deployment = new SwarmDeployment(swarmctl, project, environment.AppHostDirectory, context.Logger);
         var urls = await deployment.RunAsync(file, context.CancellationToken);
         context.Summary.Add("Stack", project.Name);
         foreach (var (service, url) in urls)

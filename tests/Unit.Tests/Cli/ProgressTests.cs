@@ -135,7 +135,9 @@ public sealed class ProgressTests : IDisposable
     }
 
     private Task Wait() => new ConvergenceWait(
-        _ => Task.FromResult<(Service, IReadOnlyList<SwarmTask>)>((_service, [.. _tasks])), new LineDisplay(_shown), _thread.Time).RunAsync(TestContext.Current.CancellationToken);
+        _ => Task.FromResult<ServiceState?>(new ServiceState(_service, [.. _tasks], [.. _tasks])),
+        new LineDisplay(_shown),
+        _thread.Time).RunAsync(_service.Clone(), TestContext.Current.CancellationToken);
 
     private void Advance(int seconds) => _thread.Advance(TimeSpan.FromSeconds(seconds));
 }

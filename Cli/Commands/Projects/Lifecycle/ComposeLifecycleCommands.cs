@@ -61,7 +61,10 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
             var goal = result.GetValue(wait) ? WaitGoal.Running : WaitGoal.Started;
             var actions = new ServiceActions(globals, result, stopTimeout: null);
             await WaitLimit.RunAsync(
-                timeout, stop => actions.StartAsync(Action.Start, all, goal, stop), cancellationToken);
+                timeout,
+                "see \"swarmctl compose ps\"",
+                stop => actions.StartAsync(Action.Start, all, goal, stop),
+                cancellationToken);
         });
         return command;
     }

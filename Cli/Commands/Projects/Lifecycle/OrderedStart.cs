@@ -34,6 +34,12 @@ internal sealed class OrderedStart(
     /// <summary>A service that is not deployed, and whose dependencies must be met in the end; null for none.</summary>
     public ServiceSpec? OneOff { get; init; }
 
+    /// <summary>The release that judges its services; null for none.</summary>
+    public ReleaseWatch? Release { get; init; }
+
+    /// <summary>Collects the names of the optional dependencies that have failed.</summary>
+    public HashSet<string> Tolerated { get; init; } = [];
+
     /// <param name="action">Start or restart.</param>
     /// <param name="names">The services that get the command.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
@@ -59,6 +65,10 @@ internal sealed class OrderedStart(
         foreach (var name in names.Except(commanded))
         {
             Warn($"{name} was not {(action == Action.Start ? "started" : "restarted")}, because of its dependencies");
+            if (Release?.EntryOf(_services[name].Id) is not null)
+            {
+                Release.IsAbandoned = true;
+            }
         }
 
         await WaitForAllAsync(cancellationToken);
@@ -105,6 +115,7 @@ internal sealed class OrderedStart(
             if (graph.IsOptional(failure.Service) && goals[failure.Service] == WaitGoal.Healthy)
             {
                 Warn($"the optional dependency {failure.Service} is not met: {failure.Reason}");
+                Tolerated.Add(failure.Service);
             }
             else
             {
@@ -123,6 +134,7 @@ internal sealed class OrderedStart(
             Unchanged = Unchanged,
             EndsIfUnplaced = Goal == WaitGoal.Started,
             DependencyGrace = DependencyGrace,
+            Release = Release,
         };
         try
         {

@@ -8,7 +8,7 @@ internal static class WaitLimit
 {
     /// <exception cref="CommandException">The time is over.</exception>
     public static async Task RunAsync(
-        Duration? limit, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+        Duration? limit, string hint, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
         var timeout = limit is { Seconds: > 0 } ? limit.ToTimeSpan() : Timeout.InfiniteTimeSpan;
         using var deadline = new CancellationTokenSource(timeout, TimeProvider.System);
@@ -19,8 +19,7 @@ internal static class WaitLimit
         }
         catch (Exception e) when (deadline.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
-            throw new CommandException(
-                $"--wait-timeout: the services are not ready after {limit!.Seconds} s; see \"swarmctl compose ps\"");
+            throw new CommandException($"--wait-timeout: the services are not ready after {limit!.Seconds} s; {hint}");
         }
     }
 }

@@ -54,7 +54,7 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         }
         else
         {
-            await TaskTable.WriteAsync(globals, client, tasks, all: true, globals.ShowsIds(result), cancellationToken);
+            await TaskTable.WriteAsync(globals, client, tasks, all: true, result, cancellationToken);
             var held = found.Where(service => service.DependencyWait is not null);
             StackReport.Warn(globals, held.Select(s => $"{s.Spec.Annotations.Name}: {s.DependencyWait.Message}"));
             var idle = states.Where(state => state.Service.IsStopped() && !state.Latest.Any(task => task.IsStopped()));

@@ -1,0 +1,62 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace SwarmOrleans.Cli.Commands.Releases;
+
+/// <summary>Asks Git which commit a directory has checked out.</summary>
+internal static class GitCommit
+{
+    private const string CommitHeader = "# branch.oid ";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
+
+    private static readonly string[] Arguments =
+    [
+        "--no-optional-locks", "-c", "core.fsmonitor=false",
+        "status", "--porcelain=v2", "--branch", "--no-ahead-behind", "--untracked-files=no",
+    ];
+
+    /// <returns>Empty without Git, a repository or a commit, or if Git is too slow.</returns>
+    public static async Task<string> FindAsync(string directory, CancellationToken cancellationToken)
+    {
+        var start = new ProcessStartInfo("git", ["-C", directory, .. Arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Limit);
+        try
+        {
+            using var process = Process.Start(start)!;
+            using var kill = limit.Token.Register(process.Kill);
+            process.BeginErrorReadLine();
+            var status = await process.StandardOutput.ReadToEndAsync(limit.Token);
+            await process.WaitForExitAsync(limit.Token);
+            return process.ExitCode == 0 ? Parse(status) : "";
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>Reads the output of <c>git status</c>, which has headers and a line for each changed file.</summary>
+    public static string Parse(string status)
+    {
+        var lines = status.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var header = Array.Find(lines, line => line.StartsWith(CommitHeader, StringComparison.Ordinal));
+        var commit = header?[CommitHeader.Length..] ?? "";
+        if (commit.Length == 0 || !commit.All(char.IsAsciiHexDigit))
+        {
+            return "";
+        }
+
+        return Array.TrueForAll(lines, line => line.StartsWith('#')) ? commit : $"{commit}-dirty";
+    }
+}

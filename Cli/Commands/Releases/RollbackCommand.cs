@@ -1,0 +1,99 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Projects;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Contracts;
+using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
+
+namespace SwarmOrleans.Cli.Commands.Releases;
+
+/// <summary><c>swarmctl compose rollback</c> and <c>stack rollback</c>.</summary>
+internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? project = null)
+{
+    private readonly StackArgument _stack = new(project);
+    private readonly Argument<string?> _number = new("RELEASE")
+    {
+        Description = "number from \"history\"; by default the last release that succeeded, other than the deployed one",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private readonly Option<bool> _dryRun = StackDeployment.DryRunFlag();
+    private readonly Option<bool> _showValues = DifferenceStyle.ShowValuesFlag();
+    private readonly NoteFlag _note = NoteFlag.Create();
+    private readonly StackWaitFlags _wait = new();
+
+    public Command Create()
+    {
+        var description = $"Roll a {_stack.Noun} back to an earlier release; migrations and volumes are left alone";
+        var command = new Command("rollback", description) { _dryRun, _showValues, _note };
+        _stack.AddTo(command);
+        command.Add(_number);
+        _wait.AddTo(command);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        _wait.Validate(result);
+        var stack = await _stack.ReadAsync(result, cancellationToken);
+        var request = new RollBackStackRequest
+        {
+            Name = stack.Name,
+            Number = ReadNumber(result),
+            DryRun = result.GetValue(_dryRun),
+            Note = _note.Read(result),
+        };
+        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Releases], cancellationToken);
+        var client = new ReleaseControl.ReleaseControlClient(globals.Connect(result));
+        var response = await WaitGuard.SendAsync(
+            () => client.RollBackStackAsync(request, cancellationToken: cancellationToken).ResponseAsync,
+            stack.Command("history"),
+            cancellationToken);
+        Report(result, response, request.DryRun);
+        if (request.DryRun)
+        {
+            return StackDeployment.StatusOfPlan(response);
+        }
+
+        var wait = new DeploymentWait(globals, result, stack, response);
+        wait.Announce();
+        await wait.GuardAsync(
+            () => _note.WarnIfLostAsync(globals, result, response, cancellationToken), cancellationToken);
+
+        // A migration that the rollback leaves alone may well have failed.
+        var services = StackDeployment.ServicesOf(response);
+        services.RemoveAll(c => c is { Action: Action.Keep, Note.Length: > 0 } && wait.Release?.EntryOf(c.Id) is null);
+        await _wait.WaitAsync(globals, result, wait, services, cancellationToken);
+        return 0;
+    }
+
+    private ulong ReadNumber(ParseResult result)
+    {
+        if (result.GetValue(_number) is not { } text)
+        {
+            return 0;
+        }
+
+        var number = Quantities.Whole("RELEASE", text);
+        if (number == 0)
+        {
+            throw new CommandException("RELEASE: releases are numbered from 1");
+        }
+
+        return number;
+    }
+
+    private void Report(ParseResult result, DeployStackResponse response, bool isDryRun)
+    {
+        StackReport.Warn(globals, response.Warnings);
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(response);
+            return;
+        }
+
+        globals.Output.WriteLine($"{(isDryRun ? "Would roll" : "Rolling")} back to release {response.RollbackTo}.");
+        var style = new DifferenceStyle(result.GetValue(_showValues), globals.ShowsDigests(result));
+        StackReport.Write(globals.Output, response, isDryRun, style);
+    }
+}

@@ -1,0 +1,87 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+using Client = SwarmOrleans.Contracts.IngressControl.IngressControlClient;
+using Source = SwarmOrleans.Contracts.RouteCertificate.Types.Source;
+
+namespace SwarmOrleans.Cli.Commands.Releases;
+
+/// <summary>Prints the URLs of a deployment's routes, and the state of their certificates.</summary>
+internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
+{
+    private const uint HttpPort = 80;
+    private const uint HttpsPort = 443;
+
+    /// <param name="status">The route.</param>
+    /// <param name="proxy">Null if the user may not read the proxy's settings.</param>
+    public static string Line(RouteStatus status, IngressSpec? proxy)
+    {
+        var route = status.Route;
+        var scheme = route.PlainHttp ? "http" : "https";
+        var port = (route.PlainHttp ? proxy?.HttpPort : proxy?.HttpsPort) ?? 0;
+        var isDefault = port == 0 || port == (route.PlainHttp ? HttpPort : HttpsPort);
+        var url = $"{scheme}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
+        var certificate = status.Certificate is null ? "" : $" ({StateOf(status.Certificate)})";
+        return $"Route to {status.ServiceName}: {url}{certificate}";
+    }
+
+    /// <summary>The deployment has succeeded, so a failure here is only a warning.</summary>
+    public async Task WriteAsync(TextWriter output, DeployStackResponse response, CancellationToken cancellationToken)
+    {
+        var routed = StackDeployment.ServicesOf(response).Where(change => change.NewSpec?.Routes.Count > 0);
+        var ids = routed.Select(change => change.Id).ToHashSet(StringComparer.Ordinal);
+        if (ids.Count == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            var client = new Client(globals.Connect(result));
+            var list = await client.ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
+            if (!list.IngressEnabled)
+            {
+                StackReport.Warn(globals, ["routes are not served until you run \"swarmctl ingress enable\""]);
+                return;
+            }
+
+            var proxy = await FindProxyAsync(client, cancellationToken);
+            foreach (var route in list.Routes.Where(route => ids.Contains(route.ServiceId)))
+            {
+                await output.WriteLineAsync(Line(route, proxy));
+            }
+        }
+        catch (RpcException e)
+        {
+            StackReport.Warn(globals, [$"cannot list the routes: {globals.Manager.Describe(e)}"]);
+        }
+    }
+
+    private static async Task<IngressSpec?> FindProxyAsync(Client client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.GetIngressAsync(new GetIngressRequest(), cancellationToken: cancellationToken)).Spec;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            return null;
+        }
+    }
+
+    private static string StateOf(RouteCertificate certificate)
+    {
+        var until = $"valid until {Text.Time(certificate.NotAfter)}";
+        var state = certificate switch
+        {
+            { Source: Source.None } => "no certificate",
+            { NotAfter: null } => "certificate pending",
+            { Source: Source.Acme } => $"ACME certificate, {until}",
+            { Source: Source.LocalCa } => $"certificate of the local CA, {until}",
+            _ => $"certificate from a secret, {until}",
+        };
+        return certificate.LastError.Length > 0 ? $"{state}; {certificate.LastError}" : state;
+    }
+}
