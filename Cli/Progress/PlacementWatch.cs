@@ -7,11 +7,17 @@ internal sealed class PlacementWatch(TimeProvider time)
 {
     private readonly GracePeriod _grace = new(time, TimeSpan.FromSeconds(3));
 
+    // Managers need a moment to fall back to stop-first where there is no room for a second task.
+    private readonly GracePeriod _fallbackGrace = new(time, TimeSpan.FromSeconds(10));
+
     /// <returns>Why its tasks cannot be placed; null if they can, or if others are still starting.</returns>
     public string? Observe(ServiceState state, Convergence progress)
     {
         var obstacle = ObstacleOf(state, progress);
-        return _grace.IsOver(obstacle is not null) ? obstacle : null;
+        var mayFallBack = state.OldServing > 0 && state.Service.Spec.Update?.Defaults?.Order == true;
+        var isOver = _grace.IsOver(obstacle is not null);
+        var isFallbackOver = _fallbackGrace.IsOver(obstacle is not null);
+        return (mayFallBack ? isFallbackOver : isOver) ? obstacle : null;
     }
 
     private static string? ObstacleOf(ServiceState state, Convergence progress)

@@ -19,7 +19,10 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
     public IEnumerable<ServiceFailure> Failures => Current.Services.Where(HasFailed).Select(FailureOf);
 
     public static bool HasFailed(ReleasedService entry) =>
-        entry.Outcome is ReleaseOutcome.Failed or ReleaseOutcome.RolledBack;
+        entry.Outcome is ReleaseOutcome.Failed or ReleaseOutcome.RolledBack || IsRollingBack(entry);
+
+    public static bool IsRollingBack(ReleasedService entry) =>
+        entry is { Outcome: ReleaseOutcome.Running, Reason.Length: > 0 };
 
     public static ServiceFailure FailureOf(ReleasedService entry) =>
         new(entry.Name, entry.Reason, Task: null) { TaskId = entry.FailedTaskId };

@@ -26,6 +26,12 @@ internal sealed record ReleasedStatus(
             return OfFailure(seen);
         }
 
+        // The release has failed because of another service.
+        if (Entry.Outcome == Release.Types.Outcome.Superseded)
+        {
+            return seen with { Note = "another change has overtaken it", Outcome = Outcome.Done };
+        }
+
         if (HasEnded)
         {
             return OfSuccess(seen);
@@ -52,7 +58,13 @@ internal sealed record ReleasedStatus(
 
     private ConvergenceStatus OfFailure(ConvergenceStatus seen)
     {
-        var note = Service.UpdateStatus?.State == State.RollbackStarted ? $"rolling back: {Entry.Reason}" : Entry.Reason;
+        if (ReleaseWatch.IsRollingBack(Entry))
+        {
+            return seen with { Note = $"rolling back: {Entry.Reason}", Outcome = Outcome.None };
+        }
+
+        var isRolledBack = Entry.Outcome == Release.Types.Outcome.RolledBack;
+        var note = isRolledBack ? $"the service was rolled back: {Entry.Reason}" : Entry.Reason;
         return seen with { Note = note, Outcome = AwaitsRelease && !HasEnded ? Outcome.None : Outcome.Failed };
     }
 

@@ -101,7 +101,7 @@ internal sealed class ProjectDeployment(
         foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
         {
             var before = deployed.FirstOrDefault(earlier => earlier.Service.Id == state.Service.Id);
-            if (before is not null && (revivals.MustStart(before, state) || AwaitsStart(response, state.Service)))
+            if (before is not null && revivals.MustStart(before, state))
             {
                 toStart.Add(state.Name);
             }
@@ -114,12 +114,6 @@ internal sealed class ProjectDeployment(
     {
         var kept = StackDeployment.ServicesOf(response).Where(change => change.Action == StackChange.Types.Action.Keep);
         return [.. kept.Select(change => change.Id)];
-    }
-
-    private static bool AwaitsStart(DeployStackResponse response, Service service)
-    {
-        var entry = response.Release?.Services.FirstOrDefault(candidate => candidate.ServiceId == service.Id);
-        return entry?.AwaitedCommand > (service.Command?.Sequence ?? 0);
     }
 
     private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;

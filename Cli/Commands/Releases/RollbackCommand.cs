@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 
@@ -32,6 +33,20 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
         return command;
     }
 
+    // A migration that the rollback leaves alone may well have failed.
+    private static List<StackChange> AwaitedServices(DeployStackResponse response)
+    {
+        var specs = response.Changes.SelectMany(change => new[] { change.OldSpec, change.NewSpec });
+        var migrations = StackWait.JobsAmong(specs.OfType<ServiceSpec>()).ToHashSet(StringComparer.Ordinal);
+        var released = response.Release?.Services.Select(entry => entry.ServiceId).ToList() ?? [];
+        var services = StackDeployment.ServicesOf(response);
+        services.RemoveAll(change => IsLeftAlone(change) && !released.Contains(change.Id));
+        return services;
+
+        bool IsLeftAlone(StackChange change) =>
+            change.Action == Action.Keep && (change.Note.Length > 0 || migrations.Contains(change.Name));
+    }
+
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         _wait.Validate(result);
@@ -59,11 +74,7 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
         wait.Announce();
         await wait.GuardAsync(
             () => _note.WarnIfLostAsync(globals, result, response, cancellationToken), cancellationToken);
-
-        // A migration that the rollback leaves alone may well have failed.
-        var services = StackDeployment.ServicesOf(response);
-        services.RemoveAll(c => c is { Action: Action.Keep, Note.Length: > 0 } && wait.Release?.EntryOf(c.Id) is null);
-        await _wait.WaitAsync(globals, result, wait, services, cancellationToken);
+        await _wait.WaitAsync(globals, result, wait, AwaitedServices(response), cancellationToken);
         return 0;
     }
 

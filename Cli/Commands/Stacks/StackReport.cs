@@ -80,13 +80,9 @@ internal static class StackReport
             }
         }
 
-        // A deployment does not repeat the update order of every service that it leaves alone.
-        if (isDryRun || response.RollbackTo > 0)
+        foreach (var kept in response.Changes.Where(c => c is { Action: Action.Keep, Note.Length: > 0 }))
         {
-            foreach (var kept in response.Changes.Where(c => c is { Action: Action.Keep, Note.Length: > 0 }))
-            {
-                output.WriteLine($"{(isDryRun ? "Would keep" : "Kept")} {kept.Kind} {kept.Name}: {kept.Note}");
-            }
+            output.WriteLine($"{(isDryRun ? "Would keep" : "Kept")} {kept.Kind} {kept.Name}: {kept.Note}");
         }
     }
 
