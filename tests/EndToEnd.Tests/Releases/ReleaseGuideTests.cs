@@ -1,4 +1,5 @@
 using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 

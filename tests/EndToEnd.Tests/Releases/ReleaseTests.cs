@@ -1,3 +1,5 @@
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>One replica without a health check, with a short monitor period and progress deadline.</summary>

@@ -11,6 +11,7 @@ namespace SwarmOrleans.Tests.Unit.Control.Projects;
 public sealed class ProjectSpecTests : IAsyncDisposable
 {
     private readonly ControlWorld _world = new();
+    private readonly RandomIdSource _ids = new(new Random(1));
 
     private Service Stored => _world.Store.Current.FindByName<Service>("shop_db")!;
 
@@ -121,7 +122,7 @@ public sealed class ProjectSpecTests : IAsyncDisposable
         change?.Invoke(spec);
         var request = new DeployStackRequest { Name = "shop", Services = { spec } };
         request.RenewedServices.AddRange(renews ? ["shop_db"] : []);
-        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(1)), _world.Time);
+        var deployments = new StackDeployments(_world.Store, _ids, _world.Time);
         return deployments.DeployAsync(request, ControlWorld.Stop);
     }
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 
@@ -53,6 +54,7 @@ public sealed class StackDeploymentTests : IAsyncDisposable
         await DeployAsync(Request("1"));
         for (var i = 2; i <= 4; i++)
         {
+            await ForgetReleasesAsync();
             await NoteRevisionAsync(keep: 2);
             await DeployAsync(Request($"{i}"));
         }
@@ -238,6 +240,12 @@ public sealed class StackDeploymentTests : IAsyncDisposable
     }).Order(StringComparer.Ordinal));
 
     // As the reconciler does.
+    private async Task ForgetReleasesAsync()
+    {
+        var removal = ReleaseHistory.Remove(new StoreTransaction(), _world.Store.Current.All<Release>());
+        await _world.Store.CommitAsync(removal, CancellationToken.None);
+    }
+
     private async Task NoteRevisionAsync(int keep)
     {
         var web = Find("s_web");
