@@ -95,6 +95,10 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
                 entry.Outcome = Outcome.Succeeded;
                 entry.Warning = "it stays stopped";
             }
+            else if (plan.Services.Any(planned => planned.Cancelled?.Id == service.Id))
+            {
+                entry.Outcome = Outcome.Succeeded;
+            }
 
             entries[entry.Name] = entry;
         }

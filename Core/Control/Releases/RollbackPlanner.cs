@@ -10,9 +10,11 @@ namespace SwarmOrleans.Control.Releases;
 internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpecs specs)
 {
     private const string MigrationNote = "a rollback does not run it again";
+    private const string CancellationNote = "its run has not begun, and is cancelled";
 
     private readonly List<StackChange> _changes = [];
     private readonly List<PlannedService> _services = [];
+    private readonly List<Service> _removed = [];
 
     /// <summary>The names of the jobs and migrations, which a rollback leaves alone.</summary>
     public static HashSet<string> MigrationsOf(StoreView view, Release target, ReleaseSpecs specs)
@@ -20,6 +22,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         var released = specs.Services.Select(service => service.Spec).ToList();
         var names = ReleaseJudge.MigrationsAmong(released.Concat(DeployedOf(view, target).Select(s => s.Spec)));
         names.UnionWith(target.CompletedServices);
+        names.UnionWith(specs.Services.Where(service => HasCompleted(view, service)).Select(s => NameOf(s.Spec)));
         names.UnionWith(released.Where(Services.IsJob).Select(NameOf));
         names.ExceptWith(released.Where(spec => spec.Schedule is not null).Select(NameOf));
         return names;
@@ -41,6 +44,10 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             {
                 StackObjects.Check("service", released.Spec.Annotations, () => Restore(released, stored, migrations));
             }
+            else if (stored is { DependencyWait: not null, Spec.Schedule: null })
+            {
+                Cancel(stored);
+            }
             else if (stored is not null)
             {
                 var change = Record(Action.Keep, stored.Id, stored.Spec, stored.Spec);
@@ -50,13 +57,13 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         var names = specs.Services.Select(service => NameOf(service.Spec)).ToHashSet(StringComparer.Ordinal);
         var added = DeployedOf(view, target).Where(service => !names.Contains(NameOf(service.Spec)));
-        var removed = added.OrderBy(service => NameOf(service.Spec), StringComparer.Ordinal).ToList();
-        foreach (var service in removed)
+        _removed.AddRange(added.OrderBy(service => NameOf(service.Spec), StringComparer.Ordinal));
+        foreach (var service in _removed)
         {
             Record(Action.Remove, service.Id, service.Spec, next: null);
         }
 
-        return new StackPlan([], [], _services, removed, _changes) { RollbackTo = target.Number };
+        return new StackPlan([], [], _services, _removed, _changes) { RollbackTo = target.Number };
     }
 
     private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
@@ -64,12 +71,35 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private static IEnumerable<Service> DeployedOf(StoreView view, Release release) => view.All<Service>()
         .Where(service => !service.PendingDelete && StackLabels.BelongsTo(release.Stack, service.Spec.Annotations));
 
+    // It may have outlasted its monitor period, and so have completed only after its release.
+    private static bool HasCompleted(StoreView view, ReleasedSpec released) =>
+        view.Tasks.OfService(released.ServiceId).Any(task => task.Observed() == TaskState.Complete
+            && task.HasEndedItself()
+            && !task.HasFailed()
+            && NormalSpec.Equal(task.Spec, released.Spec.Task));
+
+    // A migration that still waits for its dependencies would run as soon as the rollback has restored them.
+    private void Cancel(Service migration)
+    {
+        if (migration.PreviousSpec is not { } previous)
+        {
+            _removed.Add(migration);
+            return;
+        }
+
+        var runs = view.Tasks.OfService(migration.Id).Select(task => task.JobIteration?.Index ?? 0);
+        var cancelled = ServiceChange.CancelHeld(migration, lastIteration: runs.DefaultIfEmpty().Max());
+        _services.Add(new PlannedService(migration, previous, migration.Id) { Cancelled = cancelled });
+        Record(Action.Update, migration.Id, migration.Spec, previous).Note = CancellationNote;
+    }
+
     private void Restore(ReleasedSpec released, Service? stored, HashSet<string> migrations)
     {
         var spec = released.Spec.Clone();
         foreach (var dependency in released.Spec.DependsOn.Where(dependency => migrations.Contains(dependency.Service)))
         {
-            if (view.FindByName<Service>(dependency.Service) is not { PendingDelete: false })
+            var migration = view.FindByName<Service>(dependency.Service);
+            if (migration is null or { PendingDelete: true } or { DependencyWait: not null, PreviousSpec: null })
             {
                 spec.DependsOn.Remove(dependency);
             }
@@ -86,7 +116,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         // A service that comes back has its id again, and so its anonymous volumes.
         var id = stored?.Id ?? released.ServiceId;
-        if (spec.Equals(stored?.Spec))
+        if (stored is { DependencyWait: null } && spec.Equals(stored.Spec))
         {
             Record(Action.Keep, id, spec, spec);
             return;
@@ -100,7 +130,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private ServiceSpec KeepingStateOf(Service stored, ServiceSpec released)
     {
         var spec = released.Autoscale is null ? released : RollbackTarget.AtScaleOf(stored.Spec, released);
-        spec.Task.ForceUpdate = stored.Spec.Task.ForceUpdate;
+        spec.Task.ForceUpdate = stored.ActiveSpec().Task.ForceUpdate;
         if (spec.Task.Container is { } container && stored.Spec.Task.Container?.PullOptions is { } registryAuth)
         {
             container.PullOptions = registryAuth.Clone();

@@ -33,6 +33,11 @@ internal static class SafeDefaults
             Monitor = unset.Monitor && !(isFromEarlierVersion && stored!.Spec.Equals(spec)),
         };
         Set(spec, chosen);
+        if (stored is not null && MustTryNewPort(spec, stored.Spec))
+        {
+            spec.Task.ForceUpdate++;
+        }
+
         return isFromEarlierVersion ? Suggest(spec, unset) : Explain(spec);
     }
 
@@ -51,6 +56,15 @@ internal static class SafeDefaults
             Monitor = defaults.Monitor && Equals(update.Monitor, old.Monitor),
         };
         Set(spec, chosen);
+    }
+
+    // Running tasks would get the requests at once, whether or not they listen there. New ones must be ready first.
+    private static bool MustTryNewPort(ServiceSpec spec, ServiceSpec stored)
+    {
+        var added = spec.Routes.Select(route => route.TargetPort).Except(stored.Routes.Select(r => r.TargetPort));
+        return spec.Update is { Defaults.Order: true, Order: Order.StartFirst }
+            && added.Any()
+            && RolloutRules.HaveSameTasks(spec, stored);
     }
 
     private static void Set(ServiceSpec spec, UpdateDefaults chosen)

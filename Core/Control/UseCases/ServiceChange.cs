@@ -81,6 +81,19 @@ internal static class ServiceChange
         return next;
     }
 
+    /// <summary>A service whose rollout waits for dependencies, as it was before that update. Nothing runs.</summary>
+    public static Service CancelHeld(Service stored, ulong lastIteration)
+    {
+        var next = stored.Clone();
+        next.Spec = next.PreviousSpec;
+        next.SpecVersion = next.PreviousSpecVersion;
+        next.PreviousSpec = null;
+        next.PreviousSpecVersion = null;
+        next.DependencyWait = null;
+        next.JobStatus?.JobIteration = new ObjectVersion { Index = lastIteration };
+        return next;
+    }
+
     /// <summary>The rule for the rollout of a request. One that only scales or relabels keeps the rule.</summary>
     public static RolloutStatus? RolloutOf(Service stored, Service next, UpdateServiceRequest request)
     {

@@ -99,6 +99,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             MustComplete = IsMigration || service.IsJob(),
             Monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config),
             Deadline = config.ProgressDeadline.Or(RolloutRules.DefaultDeadline),
+            RunLimit = config.ProgressDeadline.Or(TimeSpan.Zero),
         };
         var verdict = slots.Decide();
         if (verdict.Outcome != Outcome.Succeeded)

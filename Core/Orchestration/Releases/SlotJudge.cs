@@ -29,6 +29,9 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
     /// <summary>How long a task may take to become ready; zero for no limit.</summary>
     public required TimeSpan Deadline { get; init; }
 
+    /// <summary>How long a task that must complete may run; zero for no limit.</summary>
+    public required TimeSpan RunLimit { get; init; }
+
     /// <summary>All tasks of the service have exited with 0, and are not restarted.</summary>
     public static bool HasCompleted(Workspace work)
     {
@@ -125,11 +128,19 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
         }
 
         var isReady = task.IsWanted() && task.IsServing() && task.Status.ClosedPorts is null;
+        if (isReady && MustComplete)
+        {
+            var isOverdue = RunLimit > TimeSpan.Zero && work.Now >= task.StateTime() + RunLimit;
+            return isOverdue
+                ? ServiceVerdict.Failed("it has not completed within its progress deadline", task)
+                : ServiceVerdict.Pending;
+        }
+
         if (isReady)
         {
             var isStable = work.Now - task.StateTime() >= Monitor
                 && task.Lifecycle() is not { ConsecutiveFailures: > 0 };
-            return isStable && !MustComplete ? ServiceVerdict.Succeeded : ServiceVerdict.Pending;
+            return isStable ? ServiceVerdict.Succeeded : ServiceVerdict.Pending;
         }
 
         if (task.HasEnded() && failures.Length == 0)

@@ -146,12 +146,20 @@ public sealed class ReleaseOutcomeTests
         Assert.Equal((Outcome.Succeeded, "good:2"), (fix.Outcome, _world.Images("web")));
     }
 
-    [Fact]
-    public async Task LongMigration_HasNoDeadline()
+    [Theory]
+    [InlineData(null, Outcome.Running)]
+    [InlineData("1m", Outcome.Failed)]
+    public async Task LongMigration_HasNoDeadline_UnlessItSetsOne(string? deadline, Outcome outcome)
     {
-        await _world.StartAsync(Migrated("good:1", "good:1"));
+        var specs = Migrated("good:1", "good:1");
+        if (deadline is not null)
+        {
+            specs[0].Annotations.Labels["swarmorleans.update-progress-deadline"] = deadline;
+        }
+
+        await _world.StartAsync(specs);
         await _world.PassAsync(400);
-        Assert.Equal(Outcome.Running, _world.History[^1].Outcome);
+        Assert.Equal(outcome, _world.History[^1].Outcome);
     }
 
     [Fact]

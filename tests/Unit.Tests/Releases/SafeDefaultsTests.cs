@@ -65,6 +65,20 @@ public sealed class SafeDefaultsTests
         Assert.Equal(Order.StopFirst, Update.Order);
     }
 
+    [Theory]
+    [InlineData("shop.internal:81", true)]
+    [InlineData("store.internal:80", false)]
+    public async Task NewRoutedPort_IsTriedOnANewTask(string route, bool isReplaced)
+    {
+        await _world.DeployAsync(Routed("good:1"));
+        var old = _world.Serving("web").Single().Id;
+        var spec = Routed("good:1");
+        spec.Annotations.Labels["swarmorleans.route"] = route;
+        await _world.DeployAsync(spec);
+        Assert.Equal(isReplaced, _world.Serving("web").Single().Id != old);
+        Assert.Null((await _world.StartAsync(spec)).Release);
+    }
+
     [Fact]
     public async Task OrderThatAnUpdateSets_Stays()
     {

@@ -88,6 +88,36 @@ public sealed class StackRollbackTests
     }
 
     [Fact]
+    public async Task Rollback_RunsNoOneOffServiceAgain_ThatCompletedAfterItsRelease()
+    {
+        await _world.DeployAsync(Migrated("good:1", "")[0]);
+        var task = _world.Serving("migrate").Single().Clone();
+        task.Status.State = TaskState.Complete;
+        _world.Commit(new StoreTransaction().Update(task));
+        await _world.DeployAsync(Migrated("done:2", "")[0]);
+        Assert.Null((await _world.StartRollbackAsync()).Release);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Rollback_CancelsAMigrationThatStillWaitsForItsDatabase(bool isJob)
+    {
+        await _world.DeployAsync(WithDatabase("good:1", version: 1, isJob));
+        var runs = TaskIdsOf("migrate");
+        var failed = await _world.DeployAsync(WithDatabase("missing:2", version: 2, isJob));
+        Assert.Equal(Outcome.Failed, failed.Outcome);
+
+        Assert.Equal(Outcome.Succeeded, (await _world.RollBackAsync()).Outcome);
+        await _world.PassAsync(20);
+        Assert.Equal(("good:1", "good:1"), (_world.Images("db"), _world.Images("web")));
+        Assert.Equal(runs, TaskIdsOf("migrate"));
+
+        await _world.DeployAsync(WithDatabase("good:1", version: 2, isJob));
+        Assert.NotEqual(runs, TaskIdsOf("migrate"));
+    }
+
+    [Fact]
     public async Task Rollback_RemovesAddedServices_AndBringsRemovedOnesBackWithTheirVolumes()
     {
         await _world.DeployAsync(WithVolume("cache", "good:1"));
@@ -182,6 +212,19 @@ public sealed class StackRollbackTests
         var error = await Record.ExceptionAsync(() => call.RunAsync(() => _world.StartRollbackAsync()));
         Assert.Equal(hadBindMount ? UseCaseError.PermissionDenied : null, (error as UseCaseException)?.Error);
         Assert.Equal(hadBindMount ? "local" : "ci", _world.History[^1].User);
+    }
+
+    private static ServiceSpec[] WithDatabase(string image, int version, bool isJob)
+    {
+        var specs = Migrated($"done:{version}", $"good:{version}");
+        var healthy = ServiceDependency.Types.Condition.Healthy;
+        specs[0].DependsOn.Add(new ServiceDependency { Service = "shop_db", Condition = healthy });
+        if (isJob)
+        {
+            specs[0].ReplicatedJob = new ReplicatedJob { MaxConcurrent = 1, TotalCompletions = 1 };
+        }
+
+        return [Spec("db", image), .. specs];
     }
 
     private static ServiceSpec WithVolume(string name, string image)

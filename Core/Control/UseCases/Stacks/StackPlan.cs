@@ -22,4 +22,8 @@ internal sealed record StackPlan(
 /// <param name="Stored">Null for a new one.</param>
 /// <param name="Spec">What it is to be.</param>
 /// <param name="Id">Of the service.</param>
-internal sealed record PlannedService(Service? Stored, ServiceSpec Spec, string Id);
+internal sealed record PlannedService(Service? Stored, ServiceSpec Spec, string Id)
+{
+    /// <summary>What is stored instead of an update, if a rollback cancels a migration that has not begun.</summary>
+    public Service? Cancelled { get; init; }
+}

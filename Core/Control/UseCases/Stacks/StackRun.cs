@@ -133,6 +133,11 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
     private static Service Write(PlannedService planned, ulong rollbackTo, Timestamp now)
     {
+        if (planned.Cancelled is { } cancelled)
+        {
+            return cancelled;
+        }
+
         if (planned.Stored is { } stored)
         {
             return rollbackTo > 0
