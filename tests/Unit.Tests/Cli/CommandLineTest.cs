@@ -2,11 +2,13 @@ using System.Text;
 using SwarmOrleans.Cli;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Deploying;
 using SwarmOrleans.Silo.Explaining;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
+using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Tests.Unit.Control;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
@@ -61,9 +63,11 @@ public abstract class CommandLineTest : IAsyncDisposable
             World.Extensions, World.Resources);
         using var planner = new ServicePlanner(World.Store, new RandomIdSource(new Random(3)), World.Time);
         var explainer = new ExplainerService(World.Explanations, planner);
-        var stacks = new StackService(new StackDeployments(World.Store, _stackIds, World.Time), new StackRemovals(World.Store), planner);
+        var deployments = new StackDeployments(World.Store, _stackIds, World.Time);
+        var stacks = new StackService(deployments, new StackRemovals(World.Store), planner);
+        var releases = new ReleaseService(new StackReleases(World.Store, _stackIds, World.Time), deployments, planner);
         var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), null!);
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, ingress, Logs, Directories, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, releases, ingress, Logs, Directories, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();

@@ -24,6 +24,19 @@ public sealed class LogCommandTests : CommandLineTest
     }
 
     [Fact]
+    public async Task ServiceLogs_AreMergedByTime_AndNameOldTasksByTheirIds()
+    {
+        var service = await World.CreateServiceAsync();
+        await World.CreateAsync(
+            ControlWorld.TaskOf(service, "t1", TaskState.Shutdown, TaskState.Shutdown, nodeId: "n1"),
+            ControlWorld.TaskOf(service, "t2", TaskState.Running, nodeId: "n1"));
+        Logs.Say("t2", LogStream.Stdout, "new\n", second: 2);
+        Logs.Say("t1", LogStream.Stdout, "old\n");
+        Assert.Equal("web.1.t1@n1❯ old\nweb.1@n1❯ new", await DoAsync("service", "logs", "web"));
+        Assert.Equal("web.1@n1❯ new\nweb.1@n1❯ old", await DoAsync("service", "logs", "web", "--no-merge"));
+    }
+
+    [Fact]
     public async Task TaskLogs_PassTheirOptionsOn()
     {
         await World.CreateAsync(ControlWorld.TaskOf(await World.CreateServiceAsync(), "t1", TaskState.Running, nodeId: "n1"));
@@ -51,11 +64,11 @@ public sealed class TestLogs : Logs.LogsBase
     /// <summary>What the stream ends with; null for a good end.</summary>
     public string? Failure { get; set; }
 
-    public void Say(string task, LogStream stream, string text) => _messages.Messages.Add(new LogMessage
+    public void Say(string task, LogStream stream, string text, int second = 1) => _messages.Messages.Add(new LogMessage
     {
         Context = new LogContext { TaskId = task, NodeId = "n1" },
         Stream = stream,
-        Timestamp = new Timestamp { Seconds = 1893456001 },
+        Timestamp = new Timestamp { Seconds = 1893456000 + second },
         Data = ByteString.CopyFromUtf8(text),
         Attrs = { new LogAttr { Key = "a", Value = "b" } },
     });

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Lifecycle;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.Lifecycle;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
@@ -9,7 +10,7 @@ namespace SwarmOrleans.Tests.Unit.CommandLine;
 
 /// <summary>
 /// Stands in for the reconciler and the agent: before the client lists tasks, each service has one, and that has
-/// carried out the last command.
+/// carried out the last command. The leader judges a release when the client reads it.
 /// </summary>
 public abstract class RunningProjectTest : ComposeTest
 {
@@ -17,7 +18,12 @@ public abstract class RunningProjectTest : ComposeTest
     {
         OtherServices.Add(new LifecycleService(new ServiceCommandWrites(World.Store)));
         OtherServices.Add(Volumes);
-        BeforeCall = method => method == "ListTasks" ? ReconcileAsync() : Task.CompletedTask;
+        BeforeCall = method => method switch
+        {
+            "ListTasks" => ReconcileAsync(),
+            "GetRelease" => JudgeAsync(),
+            _ => Task.CompletedTask,
+        };
     }
 
     private protected TestVolumes Volumes { get; } = new();
@@ -48,6 +54,19 @@ public abstract class RunningProjectTest : ComposeTest
         var task = World.Store.Current.Find<SwarmTask>(key)!.Clone();
         change(task);
         return CommitAsync(new StoreTransaction().Update(task));
+    }
+
+    private async Task JudgeAsync()
+    {
+        var view = World.Store.Current;
+        foreach (var release in view.RunningReleases())
+        {
+            var ids = new RandomIdSource(new Random(1));
+            if (ReleaseDecisions.Next(view, release, ids, World.Time.GetUtcNow()) is { } next)
+            {
+                await CommitAsync(new StoreTransaction().Update(next));
+            }
+        }
     }
 
     private async Task ReconcileAsync()
