@@ -46,10 +46,14 @@ public static class OperationSteps
         }
 
         var names = string.Join(", ", users.Select(LocalVolumeQueries.NameOf).Distinct().Order(StringComparer.Ordinal).Take(5));
-        return waited > StopTimeout + users.Max(t => t.Spec.Container.StopGracePeriod.Or(TaskFacts.DefaultStopGrace))
+        return waited > StopTimeout + users.Max(StopTimeOf)
             ? RolledBack(operation, $"{names} did not stop")
             : new(operation) { Note = $"waiting for {names} to stop", ServiceIds = { users.Select(t => t.ServiceId).Where(id => id.Length > 0).Except(operation.ServiceIds) } };
     }
+
+    // A routed task may drain for one grace period before it gets its signal.
+    private static TimeSpan StopTimeOf(SwarmTask task) =>
+        task.Spec.Container.StopGracePeriod.Or(TaskFacts.DefaultStopGrace) * (task.IsRouted() ? 2 : 1);
 
     private static VolumeOperation AwaitStart(VolumeOperation operation, StoreView view, TimeSpan waited)
     {

@@ -69,6 +69,9 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
     private static DateTimeOffset CreationOf(SwarmTask task) =>
         task.Meta?.CreatedAt?.ToDateTimeOffset() ?? DateTimeOffset.MinValue;
 
+    private static ServiceVerdict KeepsFailing(SwarmTask task) =>
+        ServiceVerdict.Failed($"{TaskFailures.Describe(task)}, and keeps failing", task);
+
     private ulong WantedCount(int? openNodes)
     {
         var service = work.Service;
@@ -148,8 +151,14 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
             return ServiceVerdict.Pending;
         }
 
+        if (failures.InTime().LastOrDefault() is { } last)
+        {
+            var isOverdue = UntilDeadline(_since, task).Outcome == Outcome.Failed;
+            return isOverdue ? KeepsFailing(last) : ServiceVerdict.Pending;
+        }
+
         var unreadySince = task.Observed() == TaskState.Running ? task.StateTime() : CreationOf(task);
-        return UntilDeadline(failures.Length > 0 || unreadySince < _since ? _since : unreadySince, task);
+        return UntilDeadline(unreadySince < _since ? _since : unreadySince, task);
     }
 
     private ServiceVerdict JudgeEnd(SwarmTask task)
@@ -171,10 +180,11 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
 
     private ServiceVerdict? FindCrashLoop(SwarmTask task, SwarmTask[] failures)
     {
-        var first = failures.InTime().FirstOrDefault() ?? task;
+        // The history drops the oldest tasks first.
+        var last = failures.InTime().LastOrDefault() ?? task;
         if (task.Observed() < TaskState.Starting && failures.Count(IsRejected) >= MaxRejections)
         {
-            return ServiceVerdict.Failed("its tasks cannot start", first);
+            return ServiceVerdict.Failed("its tasks cannot start", last);
         }
 
         var isRestarting = task.LivePhase() == Phase.Restarting;
@@ -184,8 +194,7 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
         var failsQuickly = isRestarting && task.Lifecycle()!.ConsecutiveFailures >= MaxFailuresInARow;
         if (failsQuickly || (failsLate && count >= MaxLateFailures))
         {
-            var shown = isRestarting ? task : first;
-            return ServiceVerdict.Failed($"{TaskFailures.Describe(shown)}, and keeps failing", shown);
+            return KeepsFailing(isRestarting ? task : last);
         }
 
         return null;
