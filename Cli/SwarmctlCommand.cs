@@ -93,7 +93,8 @@ public sealed class SwarmctlCommand
 
             return await parsed.InvokeAsync(configuration);
         }
-        catch (RpcException e) when (e is { StatusCode: StatusCode.Cancelled, Status.DebugException: OperationCanceledException })
+        catch (RpcException e)
+            when (e is { StatusCode: StatusCode.Cancelled, Status.DebugException: OperationCanceledException })
         {
             await _globals.Error.WriteLineAsync("Error: interrupted");
             return Failure;

@@ -86,7 +86,8 @@ internal sealed class LogCommands
             {
                 await merge.RunAsync();
             }
-            catch (Exception e) when (cancellationToken.IsCancellationRequested && e is RpcException or OperationCanceledException)
+            catch (Exception e)
+                when (cancellationToken.IsCancellationRequested && e is RpcException or OperationCanceledException)
             {
                 // Logs that are followed end when the user has seen enough: that is no failure.
             }

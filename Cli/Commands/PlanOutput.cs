@@ -28,7 +28,7 @@ internal static class PlanOutput
         }
     }
 
-    /// <summary>Plans an update of a service whose spec is <paramref name="old"/>, and lists what would change.</summary>
+    /// <summary>Plans an update, and lists the differences from the <paramref name="old"/> spec.</summary>
     public static async Task PlanUpdateAsync(
         GlobalOptions globals,
         ParseResult result,

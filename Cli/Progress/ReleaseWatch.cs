@@ -16,16 +16,15 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
     public bool IsAbandoned { get; set; }
 
     /// <summary>The services that the managers have found to have failed.</summary>
-    public IEnumerable<ServiceFailure> Failures => Current.Services.Where(HasFailed).Select(FailureOf);
+    public IEnumerable<ServiceFailure> Failures => Current.Services
+        .Where(HasFailed)
+        .Select(entry => new ServiceFailure(entry.Name, entry.Reason, Task: null) { TaskId = entry.FailedTaskId });
 
     public static bool HasFailed(ReleasedService entry) =>
         entry.Outcome is ReleaseOutcome.Failed or ReleaseOutcome.RolledBack || IsRollingBack(entry);
 
     public static bool IsRollingBack(ReleasedService entry) =>
         entry is { Outcome: ReleaseOutcome.Running, Reason.Length: > 0 };
-
-    public static ServiceFailure FailureOf(ReleasedService entry) =>
-        new(entry.Name, entry.Reason, Task: null) { TaskId = entry.FailedTaskId };
 
     /// <summary>Null for a service that is not the release's business.</summary>
     public ReleasedService? EntryOf(string serviceId) =>

@@ -75,7 +75,8 @@ internal sealed class ProjectDeployment(
         request.ResolveTimeout = Duration.FromTimeSpan(RegistryTimeout);
         request.RetainedServices.AddRange(NamesOf(project.Services.All));
         request.RestartLinks.AddRange(ProjectLinks.RestartLinksOf(project.Name, project.Model));
-        request.Note = new ReleaseNote { GitCommit = await NoteFlag.CommitOfAsync(project.FirstFile, cancellationToken) };
+        var commit = await NoteFlag.CommitOfAsync(project.FirstFile, cancellationToken);
+        request.Note = new ReleaseNote { GitCommit = commit };
         var defaults = ProjectUpdateDefaults.Of(project.Name, project.Model);
         foreach (var name in request.Services.Select(NameOf).Where(defaults.ContainsKey))
         {
@@ -85,7 +86,7 @@ internal sealed class ProjectDeployment(
         return request;
     }
 
-    /// <summary>The services of a request that need a start command, unless the deployment replaces their tasks.</summary>
+    /// <summary>The services that need a start command, unless the request replaces their tasks.</summary>
     public IEnumerable<string> ToStartBefore(DeployStackRequest request, Revivals revivals) => deployed
         .Where(state => revivals.MustStart(state, state))
         .Select(state => state.Name)

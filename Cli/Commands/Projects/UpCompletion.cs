@@ -76,7 +76,8 @@ internal sealed class UpCompletion(
         catch (CommandException e) when (cancellationToken.IsCancellationRequested && toStart.Count > 0)
         {
             // Managers go on with a rollout, but only this client sends the start commands.
-            throw new CommandException($"{e.Message}; run \"up\" again if these are down: {string.Join(", ", toStart)}");
+            var names = string.Join(", ", toStart);
+            throw new CommandException($"{e.Message}; run \"up\" again if these are down: {names}");
         }
     }
 }

@@ -46,7 +46,8 @@ internal sealed class HistoryCommand(GlobalOptions globals, ProjectInput? projec
         }
         else
         {
-            var table = new TextTable("Release", "Started", "User", "Outcome", "Changed", "Commit", "Message", "Reason");
+            var table = new TextTable(
+                "Release", "Started", "User", "Outcome", "Changed", "Commit", "Message", "Reason");
             releases.ForEach(release => table.Add(ReleaseTexts.Row(release)));
             table.WriteTo(globals.Output);
         }

@@ -54,13 +54,16 @@ internal static class ReleaseTexts
             $"{release.Number}",
             Text.Time(release.StartedAt),
             release.User,
-            release.Outcome == ReleaseOutcome.RolledBack ? "rolled back" : release.Outcome.ToString().ToLowerInvariant(),
+            NameOf(release.Outcome),
             string.Join(", ", changed.Select(entry => NameOf(entry, release.Stack))),
             ShortCommit(release.GitCommit),
             MessageOf(release),
             release.Reason,
         ];
     }
+
+    private static string NameOf(ReleaseOutcome outcome) =>
+        outcome == ReleaseOutcome.RolledBack ? "rolled back" : outcome.ToString().ToLowerInvariant();
 
     private static string NameOf(ReleasedService entry, string stack)
     {

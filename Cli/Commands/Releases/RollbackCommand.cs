@@ -13,7 +13,8 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
     private readonly StackArgument _stack = new(project);
     private readonly Argument<string?> _number = new("RELEASE")
     {
-        Description = "number from \"history\"; by default the last release that succeeded, other than the deployed one",
+        Description =
+            "number from \"history\"; by default the last release that succeeded, other than the deployed one",
         Arity = ArgumentArity.ZeroOrOne,
     };
 

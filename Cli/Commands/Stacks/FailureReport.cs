@@ -64,7 +64,8 @@ internal sealed class FailureReport(GlobalOptions globals, ParseResult result)
         var status = task.Status;
         var state = status.Err.Length > 0 ? status.Err : Output.Text.Of(status.State);
         await globals.Error.WriteLineAsync($"  task {task.Id}{(task.Slot > 0 ? $" (slot {task.Slot})" : "")}: {state}");
-        if (status.ClosedPorts?.Describe() is { } closed && !$"{reason} {state}".Contains(closed, StringComparison.Ordinal))
+        var closed = status.ClosedPorts?.Describe() ?? "";
+        if (!$"{reason} {state}".Contains(closed, StringComparison.Ordinal))
         {
             await globals.Error.WriteLineAsync($"  {closed}");
         }

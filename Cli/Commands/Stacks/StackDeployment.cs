@@ -72,7 +72,11 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
 
     /// <summary>Sends the request, and prints its warnings.</summary>
     public async Task<DeployStackResponse> SendAsync(
-        ParseResult result, StackScope scope, DeployStackRequest request, Stack stack, CancellationToken cancellationToken)
+        ParseResult result,
+        StackScope scope,
+        DeployStackRequest request,
+        Stack stack,
+        CancellationToken cancellationToken)
     {
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
         var needed = specs.SelectMany(s => CapabilityCheck.NeededFor(null, s));

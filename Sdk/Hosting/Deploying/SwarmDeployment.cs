@@ -5,7 +5,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Hosting.Deploying;
 
 /// <summary>Pushes the images of a published project, creates its generated secrets, and deploys it.</summary>
-internal sealed class SwarmDeployment(SwarmctlProcess swarmctl, ComposeProject project, string sourceDirectory, ILogger logger)
+internal sealed class SwarmDeployment(
+    SwarmctlProcess swarmctl, ComposeProject project, string sourceDirectory, ILogger logger)
 {
     private static readonly JsonParser Json = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Compose;
 
@@ -7,6 +8,11 @@ namespace SwarmOrleans.Tests.Unit.CommandLine;
 /// <summary>Command lines for the project shop, on a swarm with the node n1.</summary>
 public abstract class ComposeTest : CommandLineTest, IAsyncLifetime
 {
+    private TimeSpan _judgedFor;
+
+    private protected ComposeTest() =>
+        BeforeCall = method => method == "GetRelease" ? JudgeAsync() : Task.CompletedTask;
+
     private protected ProjectDirectory Files { get; } = new();
 
     private protected string[] Compose => ["compose", "--project-directory", Files.Root];
@@ -31,6 +37,21 @@ public abstract class ComposeTest : CommandLineTest, IAsyncLifetime
     }
 
     private protected static void Says(string expected, string output) => Assert.Contains(expected, output, StringComparison.Ordinal);
+
+    /// <summary>Stands in for the leader. Its clock runs fast, so that no wait lasts for a monitor period.</summary>
+    private protected async Task JudgeAsync()
+    {
+        _judgedFor += TimeSpan.FromSeconds(10);
+        var view = World.Store.Current;
+        foreach (var release in view.RunningReleases())
+        {
+            var ids = new RandomIdSource(new Random(1));
+            if (ReleaseDecisions.Next(view, release, ids, World.Time.GetUtcNow() + _judgedFor) is { } next)
+            {
+                await World.CommitAsync(new StoreTransaction().Update(next));
+            }
+        }
+    }
 
     private protected string Services(string services, string rest = "") => Files.Write("compose.yaml", $"services: {{{services}}}\n{rest}");
 

@@ -28,6 +28,23 @@ public sealed class RolloutCommandTests : CommandLineTest
     }
 
     [Fact]
+    public async Task Rollback_SkipsAPreviousSpecThatHasNotFinished()
+    {
+        var id = await DoAsync("service", "create", "--name", "web", "--image", "v1");
+        await ReconcileAsync(id);
+        foreach (var image in new[] { "v2", "v3" })
+        {
+            await DoAsync("service", "update", "web", "--image", image);
+            await ReconcileAsync(id);
+        }
+
+        await DoAsync("service", "rollback", "web");
+
+        Assert.EndsWith("rolling back to revision 1.\n", LastError, StringComparison.Ordinal);
+        Assert.Equal("v1", World.Store.Current.Find<Service>(id)!.Spec.Task.Container.Image);
+    }
+
+    [Fact]
     public async Task Revisions_AreListed_AndGoneBackTo()
     {
         var id = await DoAsync("service", "create", "--name", "web", "--image", "v1");
@@ -43,8 +60,8 @@ public sealed class RolloutCommandTests : CommandLineTest
         var shown = (await DoAsync("service", "revisions", "web")).Split('\n');
         Assert.Matches("^Revision +Since +Image +Replicas", shown[0]);
         Assert.Matches("^1 +2030-01-01T00:00:00Z +v1 +1$", shown[2]);
-        Assert.Matches("^2 .+ v2 +1$", shown[3]);
-        Assert.Matches("^3 .+ v3 +4 +present$", shown[4]);
+        Assert.Matches("^2 .+ v2 +1 +unfinished$", shown[3]);
+        Assert.Matches("^3 .+ v3 +4 +present, unfinished$", shown[4]);
         Assert.Equal(5, shown.Length);
         Assert.Equal(3, (await DoAsync("service", "revisions", "web", "--output", "json")).Split('\n').Length);
 

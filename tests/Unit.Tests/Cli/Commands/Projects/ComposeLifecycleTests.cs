@@ -101,8 +101,9 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
     public async Task Up_DoesNotReplaceAContainerWhoseSlowStartHasPausedItsUpdate()
     {
         Services("db: {image: x}");
-        Unhealthy.Add("db");
         await UpAsync();
+        await JudgeAsync();
+        await ChangeTaskAsync("db", task => task.Status.Container.Lifecycle.Phase = ContainerLifecycle.Types.Phase.Unhealthy);
         var paused = new UpdateStatus { State = UpdateStatus.Types.UpdateState.Paused };
         await CommitAsync(new StoreTransaction().Update(new Service(Stored("db")) { UpdateStatus = paused }));
 

@@ -1,6 +1,5 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Lifecycle;
-using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.Lifecycle;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
@@ -54,19 +53,6 @@ public abstract class RunningProjectTest : ComposeTest
         var task = World.Store.Current.Find<SwarmTask>(key)!.Clone();
         change(task);
         return CommitAsync(new StoreTransaction().Update(task));
-    }
-
-    private async Task JudgeAsync()
-    {
-        var view = World.Store.Current;
-        foreach (var release in view.RunningReleases())
-        {
-            var ids = new RandomIdSource(new Random(1));
-            if (ReleaseDecisions.Next(view, release, ids, World.Time.GetUtcNow()) is { } next)
-            {
-                await CommitAsync(new StoreTransaction().Update(next));
-            }
-        }
     }
 
     private async Task ReconcileAsync()

@@ -17,7 +17,7 @@ public sealed class ReleaseCommandTests : ComposeTest
     {
         Services("web: {image: 'app:1', restart: always}");
         EndWhenRead(ReleaseOutcome.Succeeded);
-        Assert.EndsWith("Release 1 is running.\nRelease 1 has succeeded.", await DoAsync(WaitingUp), StringComparison.Ordinal);
+        Says("Release 1 is running.\nRelease 1 has succeeded.", await DoAsync(WaitingUp));
 
         Services("web: {image: 'app:2', restart: always}");
         EndWhenRead(ReleaseOutcome.Failed, "it crashes");
@@ -69,13 +69,17 @@ public sealed class ReleaseCommandTests : ComposeTest
     [Fact]
     public async Task ExplicitUpdateSettings_AreToldFromAbsentOnes()
     {
-        Services($"web: {{image: app, restart: always, deploy: {{{Route}, update_config: {{failure_action: pause}}}}}}");
+        var node = World.Store.Current.Find<Node>("node1")!.Clone();
+        node.Description.NetworkOffer = new NetworkOffer();
+        await World.CommitAsync(new StoreTransaction().Update(node));
+        await World.CreateIngressAsync();
+        Services($"web: {{image: app, deploy: {{{Route}, update_config: {{failure_action: pause}}}}}}");
         await DoAsync(Up);
         var update = Stored("web").Spec.Update;
         Assert.Equal(new UpdateDefaults { Order = true, Monitor = true }, update.Defaults);
         Assert.Equal((Order.StartFirst, UpdateConfig.Types.FailureAction.Pause), (update.Order, update.FailureAction));
 
-        Services($"web: {{image: app, restart: always, deploy: {{{Route}, update_config: {{order: stop-first}}}}}}");
+        Services($"web: {{image: app, deploy: {{{Route}, update_config: {{order: stop-first}}}}}}");
         await DoAsync(Up);
         Assert.Equal(Order.StopFirst, Stored("web").Spec.Update.Order);
     }

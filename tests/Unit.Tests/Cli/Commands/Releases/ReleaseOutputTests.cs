@@ -13,7 +13,8 @@ public sealed class ReleaseOutputTests
     [InlineData("# branch.oid 0a1b\n1 .M N... 100644 100644 100644 aa aa app.js\n", "0a1b-dirty")]
     [InlineData("# branch.oid (initial)\n", "")]
     [InlineData("", "")]
-    public void Commit_IsReadFromTheStatus(string status, string commit) => Assert.Equal(commit, GitCommit.Parse(status));
+    public void Commit_IsReadFromTheStatus(string status, string commit) =>
+        Assert.Equal(commit, GitCommit.Parse(status));
 
     [Fact]
     public async Task MissingRepository_HasNoCommit() =>

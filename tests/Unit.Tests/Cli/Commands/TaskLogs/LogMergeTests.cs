@@ -77,11 +77,12 @@ public sealed class LogMergeTests : IDisposable
         _thread.Advance(TimeSpan.FromSeconds(seconds));
     }
 
-    private Task Run(bool isFollowed) => new LogMerge(ReadAsync, Print, _thread.Time) { IsFollowed = isFollowed }.RunAsync();
+    private Task Run(bool isFollowed) =>
+        new LogMerge(ReadAsync, Print, _thread.Time) { IsFollowed = isFollowed }.RunAsync();
 
     private async Task<IReadOnlyList<LogMessage>?> ReadAsync()
     {
-        await _stream.Reader.WaitToReadAsync();
+        await _stream.Reader.WaitToReadAsync(TestContext.Current.CancellationToken);
         if (!_stream.Reader.TryRead(out var message))
         {
             throw new RpcException(new Status(StatusCode.Unknown, "a node is not available"));
