@@ -52,7 +52,7 @@ internal sealed record ReleasedStatus(
             return seen;
         }
 
-        var isFinal = IsMigration || seen.Progress.IsJob || seen.Progress.HasCompleted;
+        var isFinal = seen.Progress.IsJob || seen.Progress.HasCompleted;
         return seen with { Note = isFinal ? seen.Note : ConvergenceWatch.Verifying, Outcome = Outcome.None };
     }
 

@@ -77,7 +77,8 @@ internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnch
     {
         var status = _convergence.Observe(now.Service, now.UpToDate);
         var spec = now.Service.Spec;
-        if (status.Outcome != Outcome.Done || spec.Schedule is not null)
+        var isMonitored = IsMigration && status.Note == ConvergenceWatch.Verifying;
+        if ((status.Outcome != Outcome.Done && !isMonitored) || spec.Schedule is not null)
         {
             return status;
         }
@@ -91,7 +92,7 @@ internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnch
                 return status with { Note = "waiting for it to exit", Outcome = Outcome.None };
             }
 
-            return canExit ? status with { Note = "the migration has succeeded" } : status;
+            return canExit && !isMonitored ? status with { Note = "the migration has succeeded" } : status;
         }
 
         if (goal != WaitGoal.Converged && !status.Progress.IsJob && status.Progress.Exited is { } exited)

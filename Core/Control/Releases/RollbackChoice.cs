@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
@@ -72,6 +73,6 @@ internal static class RollbackChoice
         return false;
     }
 
-    private static IEnumerable<ReleasedSpec> SpecsOf(StoreView view, Release release) =>
+    private static RepeatedField<ReleasedSpec> SpecsOf(StoreView view, Release release) =>
         view.Find<ReleaseSpecs>(release.Id)?.Services ?? [];
 }
