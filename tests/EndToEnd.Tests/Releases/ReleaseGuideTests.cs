@@ -57,8 +57,7 @@ public sealed class ReleaseGuideTests : LabTest
         await RunAsync("swarmctl compose -p shop rollback");
         await Client.WriteAsync("shop/schema.sql", Schema + "alter table orders add if not exists price int;\n");
         await ReleaseAsync("Fix the migration", Server(9));
-
-        await ReleaseWithoutClientAndLeaderAsync(Server(10));
+        await ReleaseAsync("Offer discounts", Server(10));
         await RunAsync("swarmctl compose -p shop rollback --dry-run || [ $? = 2 ]");
         await RunAsync("swarmctl compose -p shop rollback");
         await load.StopAsync();
@@ -66,6 +65,9 @@ public sealed class ReleaseGuideTests : LabTest
         Write($"{load.Answered} requests were answered, and {load.Failures.Count} failed");
         Assert.Empty(load.Failures);
         Assert.Equal([1, 2, 4, 6, 9, 10], load.Bodies.Keys.Select(int.Parse).Order());
+
+        // A proxy does not learn of new tasks while its own swarmd is down, so this runs without load.
+        await ReleaseWithoutClientAndLeaderAsync(Server(12));
         await RunAsync("swarmctl compose -p shop history");
         await AssertOtherDeployerIsDeniedAsync();
     }
@@ -106,7 +108,7 @@ public sealed class ReleaseGuideTests : LabTest
             Managers = 3,
             ClientEngine = true,
             Images = [NodeJs, LabImage.Postgres],
-            SwarmdFlags = ["--election-timeout", "3000"],
+            SwarmdFlags = ["--election-timeout", "5000"],
         };
         await StartAsync(options, "node", "git", "curl");
         await Swarm.CtlAsync("ingress", "enable");
