@@ -4,6 +4,7 @@ using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Control.Releases;
 
@@ -56,7 +57,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             Services = { entries.Values },
         };
         transaction.RequireKeyFree(ObjectKind.Release, StoreKeys.ReleaseNumber(release.Stack, release.Number));
-        transaction.Create(release).Create(SpecsOf(id, written));
+        transaction.Create(release).Create(SpecsOf(id, written, entries));
         if (last?.Outcome == Outcome.Running)
         {
             var reason = FormattableString.Invariant($"release {release.Number} has taken its place");
@@ -131,7 +132,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
                 && view.Find<Service>(entry.ServiceId) is { PendingDelete: false } service
                 && RolloutRules.HaveSameTasks(service.Spec, released[entry.ServiceId].Spec))
             {
-                var isRolling = service.UpdateStatus?.State == UpdateStatus.Types.UpdateState.Updating;
+                var isRolling = service.UpdateStatus?.State == UpdateState.Updating;
                 yield return EntryOf(service, isUndecided && isRolling ? Change.Updated : Change.None);
             }
         }
@@ -152,21 +153,32 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         }
     }
 
-    private ReleaseSpecs SpecsOf(string id, IReadOnlyList<Service> written)
+    private ReleaseSpecs SpecsOf(
+        string id, IReadOnlyList<Service> written, SortedDictionary<string, ReleasedService> entries)
     {
         var staying = view.All<Service>().Where(service => IsOfStack(service) && !IsRemoved(service));
         var specs = new ReleaseSpecs { Id = id };
         foreach (var service in written.UnionBy(staying, s => s.Id).OrderBy(s => s.Id, StringComparer.Ordinal))
         {
+            var earlier = entries.ContainsKey(service.Spec.Annotations.Name) ? null : LastThatWorked(service);
             specs.Services.Add(new ReleasedSpec
             {
                 ServiceId = service.Id,
-                Spec = service.Spec.Clone(),
-                SpecVersion = service.SpecVersion?.Clone(),
+                Spec = earlier is null ? service.Spec.Clone() : RollbackTarget.AtScaleOf(service.Spec, earlier.Spec),
+                SpecVersion = (earlier?.SpecVersion ?? service.SpecVersion)?.Clone(),
             });
         }
 
         return specs;
+    }
+
+    // The release says nothing about a service that it does not judge. Null if its current spec has worked, or none.
+    private Revision? LastThatWorked(Service service)
+    {
+        var revisions = view.Find<ServiceProgress>(service.Id)?.Revisions ?? [];
+        var hasFailed = service.DependencyWait is not null
+            || service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused;
+        return hasFailed ? RevisionChoice.LastFinished(service, revisions) : null;
     }
 
     private bool IsOfStack(Service service) =>

@@ -11,6 +11,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 {
     private const string MigrationNote = "a rollback does not run it again";
     private const string CancellationNote = "its run has not begun, and is cancelled";
+    private const string RunningNote = "it is still running or retrying, and a rollback does not interrupt it";
 
     private readonly List<StackChange> _changes = [];
     private readonly List<PlannedService> _services = [];
@@ -51,13 +52,26 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             else if (stored is not null)
             {
                 var change = Record(Action.Keep, stored.Id, stored.Spec, stored.Spec);
-                change.Note = RolloutRules.HaveSameTasks(stored.Spec, released.Spec) ? "" : MigrationNote;
+                var note = RolloutRules.HaveSameTasks(stored.Spec, released.Spec) ? "" : MigrationNote;
+                change.Note = IsRunning(stored) ? RunningNote : note;
             }
         }
 
         var names = specs.Services.Select(service => NameOf(service.Spec)).ToHashSet(StringComparer.Ordinal);
         var added = DeployedOf(view, target).Where(service => !names.Contains(NameOf(service.Spec)));
-        _removed.AddRange(added.OrderBy(service => NameOf(service.Spec), StringComparer.Ordinal));
+        foreach (var service in added.OrderBy(service => NameOf(service.Spec), StringComparer.Ordinal))
+        {
+            var isJob = service.IsJob() && service.Spec.Schedule is null;
+            if ((isJob || migrations.Contains(NameOf(service.Spec))) && IsRunning(service))
+            {
+                Record(Action.Keep, service.Id, service.Spec, service.Spec).Note = RunningNote;
+            }
+            else
+            {
+                _removed.Add(service);
+            }
+        }
+
         foreach (var service in _removed)
         {
             Record(Action.Remove, service.Id, service.Spec, next: null);
@@ -77,6 +91,9 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             && task.HasEndedItself()
             && !task.HasFailed()
             && NormalSpec.Equal(task.Spec, released.Spec.Task));
+
+    private bool IsRunning(Service migration) =>
+        view.Tasks.OfService(migration.Id).Any(task => task.IsWanted() && !task.HasEnded());
 
     // A migration that still waits for its dependencies would run as soon as the rollback has restored them.
     private void Cancel(Service migration)

@@ -14,9 +14,11 @@ internal sealed record RollbackTarget(ServiceSpec Spec, ObjectVersion? Version)
         var skipsUnfinished = service.Rollout is { Rule: not RolloutStatus.Types.Rule.Docker }
             && RevisionChoice.IsPreviousUnfinished(service, progress.Revisions);
         var others = progress.Revisions.Where(r => !RevisionStep.IsSameRollout(r.Spec, service.Spec));
-        if (skipsUnfinished && RevisionChoice.LastFinished(service, others) is { } finished)
+        if (skipsUnfinished)
         {
-            return new RollbackTarget(AtScaleOf(service.Spec, finished.Spec), finished.SpecVersion);
+            return RevisionChoice.LastFinished(service, others) is { } finished
+                ? new RollbackTarget(AtScaleOf(service.Spec, finished.Spec), finished.SpecVersion)
+                : null;
         }
 
         if (service.PreviousSpec is { } previous && !RevisionStep.IsSameRollout(previous, service.Spec))

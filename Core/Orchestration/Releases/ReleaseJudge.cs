@@ -31,6 +31,10 @@ public static class ReleaseJudge
                 var deadline = config.ProgressDeadline.Or(RolloutRules.DefaultDeadline);
                 var isOverdue = deadline > TimeSpan.Zero && now >= release.StartedAt.ToDateTimeOffset() + deadline;
                 verdicts[entry.Name] = OfWait(wait, verdicts.GetValueOrDefault(wait.Service), isOverdue);
+                if (verdicts[entry.Name].Outcome == Outcome.Failed && wait.Service.Length > 0)
+                {
+                    entry.Warning = $"its rollout still waits, and starts if {wait.Service} recovers";
+                }
             }
 
             if (verdicts[entry.Name].Outcome != Outcome.Succeeded)

@@ -14,9 +14,14 @@ internal static class RevisionMarks
             return earlier.IsUnfinished;
         }
 
-        if (revisions.Count == 0 || work.Service.IsJob())
+        if (work.Service.IsJob())
         {
             return false;
+        }
+
+        if (revisions.Count == 0)
+        {
+            return work.Service.Rollout?.Rule == RolloutStatus.Types.Rule.Release && work.Service.HasSafeDefaults;
         }
 
         return revisions[^1].IsUnfinished || !RolloutRules.HaveSameTasks(revisions[^1].Spec, spec);
@@ -25,10 +30,18 @@ internal static class RevisionMarks
     /// <summary>The rollout of the current spec has ended well.</summary>
     public static void Finish(Workspace work)
     {
-        if (work.Progress.Revisions is [.., var last] && last.SpecVersion.Index == work.SpecVersion)
+        var revisions = work.Progress.Revisions;
+        if (revisions is not [.., { IsUnfinished: true } last] || last.SpecVersion.Index != work.SpecVersion)
         {
-            last.IsUnfinished = false;
+            return;
         }
+
+        // Without an update, nothing has shown yet that its tasks work.
+        last.IsUnfinished = work.Service is { UpdateStatus: null, Spec.Replicated: not { Replicas: 0 } }
+            && !work.Tasks.Any(HasWorked);
+
+        bool HasWorked(SwarmTask task) =>
+            (task.IsServing() || task.Observed() == TaskState.Complete) && !work.IsDirty(task);
     }
 
     /// <summary>The index of the revision that a full history drops: never the last one that has run.</summary>

@@ -140,6 +140,7 @@ public sealed class ReleaseOutcomeTests
         Assert.Equal((Outcome.Failed, "good:1"), (release.Outcome, _world.Images("web")));
         Assert.StartsWith("shop_migrate: a new task has failed", release.Reason, StringComparison.Ordinal);
         Assert.EndsWith("its dependency shop_migrate has failed", release.Reason, StringComparison.Ordinal);
+        Assert.Equal("its rollout still waits, and starts if shop_migrate recovers", release.Services[1].Warning);
 
         // The dependant's spec is the same, and the release still waits for it.
         var fix = await _world.DeployAsync(Migrated("done:3", "good:2"));
@@ -206,6 +207,25 @@ public sealed class ReleaseOutcomeTests
         await _world.PassAsync(5);
         var release = await _world.DeployAsync(Routed("crash5:3"));
         Assert.Equal((Outcome.RolledBack, "good:1"), (release.Outcome, _world.Images("web")));
+    }
+
+    [Fact]
+    public async Task FirstReleaseThatNeverServed_IsNotRolledBackTo()
+    {
+        await _world.DeployAsync(Routed("deaf:1"));
+        Assert.Equal(Outcome.Failed, (await _world.DeployAsync(Routed("missing:2"))).Outcome);
+        Assert.Equal("missing:2", _world.Service("web").Spec.Task.Container.Image);
+    }
+
+    [Fact]
+    public async Task RenamedRoutedService_GetsAWarning()
+    {
+        await _world.DeployAsync(Routed("good:1"));
+        var renamed = Routed("good:1");
+        renamed.Annotations.Name = "shop_app";
+        var warnings = _world.Deployments.WarningsOf((await _world.StartAsync(renamed)).Changes);
+        Assert.Contains(
+            "route shop.internal moves to the new service shop_app, and is down until that is ready", warnings);
     }
 
     [Fact]

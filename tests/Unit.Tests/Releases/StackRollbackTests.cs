@@ -118,6 +118,35 @@ public sealed class StackRollbackTests
     }
 
     [Fact]
+    public async Task Rollback_LetsAMigrationFinish_ThatTheReleaseHasAdded()
+    {
+        await _world.DeployAsync(Routed("good:1"));
+        await _world.StartAsync(Migrated("good:2", "good:2"));
+        await _world.PassAsync(5);
+        var started = await _world.StartRollbackAsync();
+        Assert.Contains(started.Changes, change => change.Note.StartsWith("it is still", StringComparison.Ordinal));
+        Assert.Equal(Outcome.Succeeded, (await _world.EndAsync(started)).Outcome);
+        Assert.Equal(("good:2", "good:1"), (_world.Images("migrate"), _world.Images("web")));
+    }
+
+    [Theory]
+    [InlineData("crash1:2", "good:2")]
+    [InlineData("done:2", "crash1:2")]
+    public async Task ReleaseOfAnotherService_DoesNotVouchForAFailedSpec(string migration, string image)
+    {
+        await _world.DeployAsync(Migrated("done:1", "good:1"));
+        var failing = Migrated(migration, image);
+        failing[1].Update = new UpdateConfig { Parallelism = 1 };
+        await _world.DeployAsync(failing);
+        var partial = Request(Spec("worker", "good:3"));
+        partial.Prune = false;
+        await _world.EndAsync(await _world.Deployments.ReleaseAsync(partial, Stop));
+
+        Assert.Equal(Outcome.Succeeded, (await _world.RollBackAsync(3)).Outcome);
+        Assert.Equal("good:1", _world.Images("web"));
+    }
+
+    [Fact]
     public async Task Rollback_RemovesAddedServices_AndBringsRemovedOnesBackWithTheirVolumes()
     {
         await _world.DeployAsync(WithVolume("cache", "good:1"));
