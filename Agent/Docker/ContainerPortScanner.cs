@@ -57,7 +57,8 @@ internal sealed class ContainerPortScanner(
     {
         try
         {
-            return File.ReadAllText($"/proc/{container.State?.Pid}/{file}").Contains(container.ID, StringComparison.Ordinal);
+            var text = File.ReadAllText($"/proc/{container.State?.Pid}/{file}");
+            return text.Contains(container.ID, StringComparison.Ordinal);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -31,7 +31,7 @@ public interface IExecutor : IAsyncDisposable
 /// <summary>Runs one task. Calls come one at a time; each can be cancelled, and made again after that or after a restart.</summary>
 public interface ITaskController : IAsyncDisposable
 {
-    /// <summary>Takes the place of the start and the wait for a task that restarts in place; null if none can.</summary>
+    /// <summary>Replaces the start and the wait for a task that restarts in place; null if none can.</summary>
     Restarting.IRestartableContainer? Restartable => null;
 
     /// <summary>Settings of the task that could not be applied.</summary>

@@ -33,7 +33,9 @@ internal sealed class RestartGuard(StartGuard guard, IGuardedEngine engine, Swar
         }
         catch (TaskException e)
         {
-            var check = StartGuard.Guards(task) ? "to check its volumes" : "for a manager to confirm that it should run";
+            var check = StartGuard.Guards(task)
+                ? "to check its volumes"
+                : "for a manager to confirm that it should run";
             return new GuardDecision($"waiting {check}: {e.Message}; see \"swarmctl doctor\"", []);
         }
     }

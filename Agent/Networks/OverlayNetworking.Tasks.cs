@@ -7,7 +7,8 @@ namespace SwarmOrleans.Agent.Networks;
 /// <content>The steps in the life of a local task.</content>
 public sealed partial class OverlayNetworking
 {
-    // The first covers a manager that lags behind the one that stopped the task; the second, connections of load balancers.
+    // The first covers a manager that lags behind the one that stopped the task; the second, connections of load
+    // balancers.
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(2), DrainTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, bool> _checkedNetworks = [];

@@ -96,7 +96,8 @@ internal static class RestartRules
 
         var isInterrupted = cause == Cause.EngineRestart;
         var hasFailed = container.ExitCode != 0 || cause == Cause.Unhealthy || (isInterrupted && mayHaveRebooted);
-        var isWanted = ConditionOf(policy) == Condition.Any || (ConditionOf(policy) == Condition.OnFailure && hasFailed);
+        var isWanted = ConditionOf(policy) == Condition.Any
+            || (ConditionOf(policy) == Condition.OnFailure && hasFailed);
         if (!isWanted)
         {
             return (next, !isInterrupted);

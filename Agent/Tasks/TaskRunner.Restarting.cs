@@ -84,7 +84,8 @@ internal sealed partial class TaskRunner : ISupervisedTask
 
     private ContainerSupervisor? CreateSupervisor(SwarmTask task, ITaskController controller)
     {
-        if (task.JobIteration is not null || !task.Spec.RestartsInPlace() || controller.Restartable is not { } container)
+        var restartsInPlace = task.JobIteration is null && task.Spec.RestartsInPlace();
+        if (!restartsInPlace || controller.Restartable is not { } container)
         {
             return null;
         }

@@ -60,7 +60,8 @@ internal sealed partial class TaskRunner
     /// <exception cref="TaskException">Its runtime has nothing to read.</exception>
     public async IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token, _retired.Token);
+        using var either =
+            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token, _retired.Token);
         if (options.Follow)
         {
             await _resolved.Task.OrCancelledAsync(either.Token);

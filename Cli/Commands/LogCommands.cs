@@ -16,7 +16,11 @@ internal sealed class LogCommands
     private readonly Option<string?> _since = new("--since") { Description = "show logs since a timestamp (2030-01-01T12:00:00+02:00) or relative time (10m)" };
     private readonly Option<bool> _timestamps = new("--timestamps", "-t") { Description = "show timestamps" };
     private readonly Option<bool> _details = new("--details") { Description = "show extra attributes from the log driver" };
-    private readonly Option<bool> _noPrefix = new("--no-log-prefix") { Description = "do not print the task and node before each line" };
+    private readonly Option<bool> _noPrefix = new("--no-log-prefix")
+    {
+        Description = "do not print the task and node before each line",
+    };
+
     private readonly Option<bool> _noMerge = new("--no-merge")
     {
         Description = "print lines as they arrive, and give all tasks of a slot the same name",
@@ -59,7 +63,10 @@ internal sealed class LogCommands
         var command = logs.Create(
             "Show the logs of the project's services", async (result, names, stop) => new LogSelector { ServiceIds = { (await find(result, names, stop)).Select(s => s.Id) } });
         command.Add(logs._noPrefix);
-        command.Add(new Option<bool>("--no-color") { Description = "no effect, accepted for Compose compatibility: swarmctl adds no colour" });
+        command.Add(new Option<bool>("--no-color")
+        {
+            Description = "no effect, accepted for Compose compatibility: swarmctl adds no colour",
+        });
         return command;
     }
 

@@ -21,7 +21,11 @@ internal static class RolloutCommands
     public static Command RollBack(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var to = new Option<string>("--to") { Description = "revision number from \"service revisions\"; by default the previous spec, unless its rollout has failed" };
+        var to = new Option<string>("--to")
+        {
+            Description = "revision number from \"service revisions\"; "
+                + "by default the previous spec, unless its rollout has failed",
+        };
         var wait = new WaitFlags();
         var command = new Command("rollback", "Roll a service back to an earlier spec") { name, to };
         wait.AddTo(command);
@@ -69,16 +73,20 @@ internal static class RolloutCommands
             foreach (var revision in response.Revisions)
             {
                 var isPresent = Equals(revision.SpecVersion, response.Service.SpecVersion);
-                string[] marks = [isPresent ? "present" : "", revision.IsUnfinished ? "unfinished" : ""];
                 table.Add(
                     revision.Number.ToString(CultureInfo.InvariantCulture),
                     Text.Time(revision.Since),
                     globals.ImageOf(result, revision.Spec.Task.Container),
                     revision.Spec.Replicated?.Replicas.ToString(CultureInfo.InvariantCulture) ?? "",
-                    string.Join(", ", marks.Where(mark => mark.Length > 0)));
+                    isPresent ? "present" : "");
             }
 
             table.WriteTo(globals.Output);
+            var unfinished = response.Revisions.Where(r => r.IsUnfinished).Select(r => r.Number).ToList();
+            if (unfinished.Count > 0)
+            {
+                await globals.Error.WriteLineAsync($"Unfinished, so a rollback skips: {string.Join(", ", unfinished)}");
+            }
         });
         return command;
     }

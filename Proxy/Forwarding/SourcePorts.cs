@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Proxy;
 
-/// <summary>The source ports by which an agent tells our connections to a task at its node's address from others.</summary>
+/// <summary>The source ports by which an agent recognizes our connections to a task at its node's address.</summary>
 internal sealed class SourcePorts(int start)
 {
     private const int Count = IPEndPoint.MaxPort + 1 - ProxyProtocol.FirstSourcePort;

@@ -43,12 +43,12 @@ internal sealed class DeploymentWait
     // Standard output is kept for JSON if that was asked for.
     private TextWriter Output => _globals.IsJson(_result) ? _globals.Error : _globals.Output;
 
-    /// <summary>Prints the release's number.</summary>
+    /// <summary>Prints the release's number, as progress.</summary>
     public void Announce()
     {
         if (Release is not null)
         {
-            Output.WriteLine($"Release {Release.Current.Number} is running.");
+            _globals.Error.WriteLine($"Release {Release.Current.Number} is running.");
             WarnOfRelease();
         }
     }
@@ -84,7 +84,8 @@ internal sealed class DeploymentWait
 
         if (Release is not null)
         {
-            await Output.WriteLineAsync(ReleaseTexts.Success(Release.Current, _stack));
+            var writer = AwaitsRelease ? Output : _globals.Error;
+            await writer.WriteLineAsync(ReleaseTexts.Success(Release.Current, _stack));
         }
 
         await new RouteReport(_globals, _result).WriteAsync(Output, _response, cancellationToken);

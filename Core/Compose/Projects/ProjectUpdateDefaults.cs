@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Compose.Projects;
 
-/// <summary>Finds the update settings that the files leave to the managers. A spec cannot tell them from zero.</summary>
+/// <summary>Finds the update settings that the files leave out. A spec cannot tell them from zero.</summary>
 internal static class ProjectUpdateDefaults
 {
     /// <summary>By the services' names in the swarm. One that sets all three is left out.</summary>

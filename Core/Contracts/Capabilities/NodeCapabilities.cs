@@ -74,8 +74,8 @@ public static class NodeCapabilities
     public static NodeCapability VolumeGuard { get; } = new("volume-guard", "the volume guard");
 
     /// <summary>
-    /// Managers know stopped services and the tasks of projects, and the agent restarts containers in place. A project's
-    /// tasks also go to other nodes, with a warning, because they may have their data there.
+    /// Managers know stopped services and the tasks of projects, and the agent restarts containers in place. A
+    /// project's tasks also go to other nodes, with a warning, because they may have their data there.
     /// </summary>
     public static NodeCapability Lifecycle { get; } = new("container-lifecycle", "restart in place")
     {

@@ -76,6 +76,7 @@ internal static class ImageVolumeStep
             return false;
         }
 
-        return !AnonymousVolumes.Unmounted(container, targets).SequenceEqual(AnonymousVolumes.ImageTargetsOf(container));
+        var declared = AnonymousVolumes.Unmounted(container, targets);
+        return !declared.SequenceEqual(AnonymousVolumes.ImageTargetsOf(container));
     }
 }

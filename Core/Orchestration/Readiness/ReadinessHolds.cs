@@ -41,7 +41,8 @@ internal static class ReadinessHolds
     // A task that has ended speaks for its slot until a successor serves.
     private static bool FailsItsCheck(Workspace work, SwarmTask task)
     {
-        if (task.Status is not { HealthOutput.Length: > 0 } || task.DesiredState == TaskState.Remove || work.IsDirty(task))
+        var hasOutput = task.Status is { HealthOutput.Length: > 0 };
+        if (!hasOutput || task.DesiredState == TaskState.Remove || work.IsDirty(task))
         {
             return false;
         }

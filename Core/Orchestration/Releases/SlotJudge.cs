@@ -174,8 +174,8 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
             return UntilDeadline(_since, task);
         }
 
-        var end = task.HasFailed() ? TaskFailures.Describe(task) : "a task has ended";
-        return ServiceVerdict.Failed($"{end}, and is not restarted", task);
+        var cause = task.HasFailed() ? $"; {TaskFailures.Describe(task)}" : "";
+        return ServiceVerdict.Failed($"its tasks are not restarted{cause}", task);
     }
 
     private ServiceVerdict? FindCrashLoop(SwarmTask task, SwarmTask[] failures)

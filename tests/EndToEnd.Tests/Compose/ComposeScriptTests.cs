@@ -68,7 +68,7 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
 
         await ComposeAsync("up -d");
         await Client.ShellAsync("docker image rm handmade");
-        Assert.StartsWith("Nothing has changed.\n", await ComposeAsync("up -d"), StringComparison.Ordinal);
+        Assert.Equal("Nothing has changed.\n", await ComposeAsync("up -d"));
         await ComposeAsync("down");
 
         Assert.Equal("by hand", await ComposeAsync("run -T --no-deps tool cat /out/saved"));

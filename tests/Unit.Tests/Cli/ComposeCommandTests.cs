@@ -16,7 +16,7 @@ public sealed class ComposeCommandTests : ComposeTest
 
         Assert.Equal(("x:2", "shop", VolumeAffinity.Require), (TaskOf("web").Container.Image, TaskOf("web").Container.User, TaskOf("web").Placement.VolumeAffinity));
         Assert.Equal("Nothing has changed.", await DoAsync([.. Up, "--dry-run"]));
-        Assert.Equal("Nothing has changed.\nRelease 1 is running.", await StoreAsync(await DoAsync([.. Compose, "config"]), "compose", "up", "-f", "-", "--no-wait"));
+        Assert.Equal("Nothing has changed.", await StoreAsync(await DoAsync([.. Compose, "config"]), "compose", "up", "-f", "-", "--no-wait"));
         Says("image x:2 is not pinned", LastError);
     }
 
@@ -41,7 +41,7 @@ public sealed class ComposeCommandTests : ComposeTest
         await DoAsync(Up);
         Says("keep running: shop_old;", LastError);
 
-        Assert.Equal("Removed service shop_old\nRelease 2 is running.", await DoAsync([.. Up, "--remove-orphans"]));
+        Assert.Equal("Removed service shop_old", await DoAsync([.. Up, "--remove-orphans"]));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class ComposeCommandTests : ComposeTest
 
         await RunAsync("", status, deploy);
 
-        Says(status == 0 ? "the service has converged" : "shop_job has failed: a new task has failed", LastError);
+        Says(status == 0 ? "the service has converged" : "shop_job has failed: its tasks are not restarted", LastError);
         Says("--resolve-image always", LastError);
     }
 
@@ -120,7 +120,7 @@ public sealed class ComposeCommandTests : ComposeTest
         await DoAsync(Up);
         Services("web: {image: x}", "networks: {default: {internal: true}}");
 
-        Assert.Matches("^Not applied to network shop_default: cannot change internal .*\nRelease 1 is running.$", await DoAsync(Up));
+        Assert.Matches("^Not applied to network shop_default: cannot change internal .*$", await DoAsync(Up));
     }
 
     [Theory]
@@ -146,7 +146,7 @@ public sealed class ComposeCommandTests : ComposeTest
 
         Assert.All(["env_file: quotes", "without shm_size, /dev/shm", "bridge network connects only", "listens only on 127.0.0.1", "c is a network alias"], w => Says(w, LastError));
         Assert.Equal(["127.0.0.1", "db", "c", "EMPTY="], [Stored("db").Spec.Endpoint.Ports[0].HostIp, .. TaskOf("db").Networks[0].Aliases, TaskOf("db").Container.Env[0]]);
-        Assert.Equal("Nothing has changed.\nRelease 1 is running.", await StoreAsync(await DoAsync("stack", "config", "-c", file), "stack", "deploy", "-d", "-c", "-", "shop"));
+        Assert.Equal("Nothing has changed.", await StoreAsync(await DoAsync("stack", "config", "-c", file), "stack", "deploy", "-d", "-c", "-", "shop"));
     }
 
     [Fact]

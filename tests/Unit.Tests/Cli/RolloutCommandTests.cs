@@ -60,8 +60,9 @@ public sealed class RolloutCommandTests : CommandLineTest
         var shown = (await DoAsync("service", "revisions", "web")).Split('\n');
         Assert.Matches("^Revision +Since +Image +Replicas", shown[0]);
         Assert.Matches("^1 +2030-01-01T00:00:00Z +v1 +1$", shown[2]);
-        Assert.Matches("^2 .+ v2 +1 +unfinished$", shown[3]);
-        Assert.Matches("^3 .+ v3 +4 +present, unfinished$", shown[4]);
+        Assert.Matches("^2 .+ v2 +1$", shown[3]);
+        Assert.Matches("^3 .+ v3 +4 +present$", shown[4]);
+        Assert.EndsWith("a rollback skips: 2, 3", LastError.TrimEnd(), StringComparison.Ordinal);
         Assert.Equal(5, shown.Length);
         Assert.Equal(3, (await DoAsync("service", "revisions", "web", "--output", "json")).Split('\n').Length);
 

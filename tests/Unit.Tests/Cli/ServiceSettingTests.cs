@@ -18,7 +18,7 @@ public sealed class ServiceSettingTests : CommandLineTest
     {
         await DeployAsync($"{Rebalance}-max-moving=2");
         Assert.Equal(2U, Spec.Rebalance.MaxMoving);
-        Assert.Equal("Nothing has changed.\nRelease 1 is running.", await DeployAsync($"{Rebalance}-max-moving=2"));
+        Assert.Equal("Nothing has changed.", await DeployAsync($"{Rebalance}-max-moving=2"));
         await DeployAsync("");
         Assert.Null(Spec.Rebalance);
     }

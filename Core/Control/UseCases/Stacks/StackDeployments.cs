@@ -23,7 +23,8 @@ public sealed class StackDeployments(
     /// </summary>
     /// <returns>What has changed, and what has stayed.</returns>
     /// <exception cref="UseCaseException">It is refused, or fails: the running stack is as it was.</exception>
-    public async Task<IReadOnlyList<StackChange>> DeployAsync(DeployStackRequest request, CancellationToken cancellationToken) =>
+    public async Task<IReadOnlyList<StackChange>> DeployAsync(
+        DeployStackRequest request, CancellationToken cancellationToken) =>
         (await ReleaseAsync(request, cancellationToken)).Changes;
 
     /// <summary>As <see cref="DeployAsync"/>, and returns the release too.</summary>

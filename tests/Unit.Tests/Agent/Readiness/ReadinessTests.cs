@@ -180,7 +180,8 @@ public sealed class ReadinessTests : IDisposable
     {
         _ports.Open.Add(80);
         Start(isInPlace: true, 80);
-        _runner.Update(new SwarmTask(_runner.Assigned) { Command = new ServiceCommand { Action = action, Sequence = 1 } });
+        var command = new ServiceCommand { Action = action, Sequence = 1 };
+        _runner.Update(new SwarmTask(_runner.Assigned) { Command = command });
         Pass(1);
         Assert.Equal([RunState.Running], _container.Drains);
     }

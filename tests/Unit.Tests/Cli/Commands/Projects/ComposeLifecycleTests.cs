@@ -103,7 +103,8 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
         Services("db: {image: x}");
         await UpAsync();
         await JudgeAsync();
-        await ChangeTaskAsync("db", task => task.Status.Container.Lifecycle.Phase = ContainerLifecycle.Types.Phase.Unhealthy);
+        await ChangeTaskAsync(
+            "db", task => task.Status.Container.Lifecycle.Phase = ContainerLifecycle.Types.Phase.Unhealthy);
         var paused = new UpdateStatus { State = UpdateStatus.Types.UpdateState.Paused };
         await CommitAsync(new StoreTransaction().Update(new Service(Stored("db")) { UpdateStatus = paused }));
 

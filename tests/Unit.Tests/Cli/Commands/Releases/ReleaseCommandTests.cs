@@ -17,7 +17,8 @@ public sealed class ReleaseCommandTests : ComposeTest
     {
         Services("web: {image: 'app:1', restart: always}");
         EndWhenRead(ReleaseOutcome.Succeeded);
-        Says("Release 1 is running.\nRelease 1 has succeeded.", await DoAsync(WaitingUp));
+        Says("Release 1 has succeeded.", await DoAsync(WaitingUp));
+        Says("Release 1 is running.", LastError);
 
         Services("web: {image: 'app:2', restart: always}");
         EndWhenRead(ReleaseOutcome.Failed, "it crashes");
