@@ -15,6 +15,9 @@ internal sealed class ProxyState(TimeProvider time)
 
     public AddressList TrustedProxies { get; private set; } = new([]);
 
+    /// <summary>It gets no entries while the settings turn it off.</summary>
+    public IAccessLog? AccessLog { get; set; }
+
     /// <summary>Unchanged items keep their connections and TLS sessions.</summary>
     public void Apply(ProxyRequest request)
     {

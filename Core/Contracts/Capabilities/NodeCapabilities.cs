@@ -90,6 +90,18 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Update?.Defaults is not null,
     };
 
+    /// <summary>Managers and proxies know redirects, wildcard hosts and compression.</summary>
+    public static NodeCapability RouteOptions { get; } = new("route-options", "redirect, compress and wildcard routes")
+    {
+        IsUsedByService = spec => spec.Routes.Any(RouteSyntax.NeedsRouteOptions),
+    };
+
+    /// <summary>Proxies keep an access log, agents serve it, and managers merge those.</summary>
+    public static NodeCapability AccessLog { get; } = new("access-log", "the access log");
+
+    /// <summary>Managers bind ACME accounts, and keep valid certificates when the directory changes.</summary>
+    public static NodeCapability AcmeOptions { get; } = new("acme-options", "external account binding and reissuing");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -108,6 +120,9 @@ public static class NodeCapabilities
         VolumeGuard,
         Lifecycle,
         Releases,
+        RouteOptions,
+        AccessLog,
+        AcmeOptions,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },

@@ -113,6 +113,7 @@ public static class ProxyItems
         ListenAddress = config.Spec.ListenAddress,
         TrustedProxies = { config.Spec.TrustedProxies },
         AcmeThumbprint = config.AcmeThumbprint,
+        DisableAccessLog = config.Spec.DisableAccessLog,
     };
 
     private static ProxyItem Certificate(string id, IEnumerable<string> names, string pem, long priority) =>
