@@ -156,6 +156,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             StreamHandlers =
             {
                 [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,
+                [AccessLogFormat.Stream] = new AccessLogServer(state.Path).ServeAsync,
                 [DirectoryProbe.Protocol] = docker.ServeDirectoryProbeAsync,
                 [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
             },

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compares the ingress proxy with Traefik, Caddy and nginx over TLS, in a private network namespace. As root; needs those three, wrk, curl and openssl.
 #   benchmarks/routes.sh [ROUNDS [SECONDS]]
+# The row log-off is the process of routes-5 with its access log turned off. With ONLY_LOG=1, only these two run.
 # The proxy under test has CPU 0. The client and the backend, an nginx that returns 1 KB, share CPU 1.
 set -euo pipefail
 # shellcheck source=tests/lib.sh
@@ -53,40 +54,85 @@ measure() { # NAME SECONDS
   tail -n 1 wrk.log | awk -v cpu=$((($(ticks "$1") - before) * 1000000 / $(getconf CLK_TCK))) '{ printf "%d %.1f %d\n", $1 * 1e6 / $2, $3 / 1000, cpu / $1 }'
 }
 
+ctl5() { swarmctl --socket "$work/routes-5/swarmd.sock" "$@"; }
+
+# Whether a new request makes the log more than its header.
+is_logging() {
+  curl -fsS --noproxy '*' --cacert cert.pem -o /dev/null "https://$host:${ports[routes-5]}/"
+  [ "$(stat -c %s routes-5/worker/access-log)" -gt 100 ]
+}
+
+is_not_logging() { ! is_logging; }
+
+set_log() { # NAME
+  if [ "$1" = log-off ]; then
+    ctl5 ingress enable --access-log=false
+    await 'the log to be off' is_not_logging
+  else
+    ctl5 ingress enable --access-log=true
+    await 'the log to be on' is_logging
+  fi
+} > /dev/null
+
+# A log that drops entries would look faster than it is.
+check_log() { # NAME
+  if [ "$1" = log-off ]; then
+    is_not_logging || fail 'the log was not off'
+  else
+    ctl5 route logs --tail 1 > tail.log 2>&1
+    grep -q " GET $host / " tail.log || fail 'the log is empty'
+    ! grep -q Warning tail.log || fail 'the log is incomplete'
+  fi
+}
+
 median() { cut -d' ' -f"$2" "$1.results" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
 
 echo 'done = function(all, latency) print(all.requests, all.duration, latency:percentile(99)) end' > report.lua
 nginx_config backend "server { listen 9000; return 200 $(printf '%01024d' 0); }"
 taskset -c 1 nginx -p "$work" -e stderr -c backend.conf &
 
-nginx_config nginx "upstream app { server 127.0.0.1:9000; keepalive 64; keepalive_requests 100000000; }
-  server { listen 8001 ssl; ssl_protocols TLSv1.3; ssl_certificate cert.pem; ssl_certificate_key key.pem;
-    location / { proxy_pass http://app; proxy_http_version 1.1; proxy_set_header Connection ''; proxy_set_header Host \$host; proxy_set_header X-Forwarded-For \$remote_addr; } }"
-start nginx 8001 nginx -p "$work" -e stderr -c nginx.conf
+start_swarm routes-5 8004 1 5
+pids[log-off]=${pids[routes-5]} ports[log-off]=${ports[routes-5]}
+others=()
 
-cat > routers.yml << YAML
+if [ -z "${ONLY_LOG:-}" ]; then
+  others=(routes-5000 traefik caddy nginx)
+  start_swarm routes-5000 8005 50 100
+
+  nginx_config nginx "upstream app { server 127.0.0.1:9000; keepalive 64; keepalive_requests 100000000; }
+    server { listen 8001 ssl; ssl_protocols TLSv1.3; ssl_certificate cert.pem; ssl_certificate_key key.pem;
+      location / { proxy_pass http://app; proxy_http_version 1.1; proxy_set_header Connection ''; proxy_set_header Host \$host; proxy_set_header X-Forwarded-For \$remote_addr; } }"
+  start nginx 8001 nginx -p "$work" -e stderr -c nginx.conf
+
+  cat > routers.yml << YAML
 http:
   routers: {app: {rule: 'Host("$host")', service: app, tls: {}}}
   services: {app: {loadBalancer: {servers: [url: 'http://127.0.0.1:9000']}}}
 tls: {certificates: [{certFile: cert.pem, keyFile: key.pem}]}
 YAML
-start traefik 8002 traefik --global.checkNewVersion=false --global.sendAnonymousUsage=false --entryPoints.tls.address=:8002 --providers.file.filename=routers.yml
+  start traefik 8002 traefik --global.checkNewVersion=false --global.sendAnonymousUsage=false --entryPoints.tls.address=:8002 --providers.file.filename=routers.yml
 
-printf '%s\n' '{' 'admin off' 'auto_https off' '}' "https://$host:8003 {" 'tls cert.pem key.pem' 'reverse_proxy 127.0.0.1:9000' '}' > Caddyfile
-start caddy 8003 caddy run
+  printf '%s\n' '{' 'admin off' 'auto_https off' '}' "https://$host:8003 {" 'tls cert.pem key.pem' 'reverse_proxy 127.0.0.1:9000' '}' > Caddyfile
+  start caddy 8003 caddy run
+fi
 
-start_swarm routes-5 8004 1 5
-start_swarm routes-5000 8005 50 100
-
-names=(routes-5 routes-5000 traefik caddy nginx)
-for name in "${names[@]}"; do
+for name in routes-5 "${others[@]}"; do
   await "$name" curl -fsS --noproxy '*' --cacert cert.pem "https://$host:${ports[$name]}/"
   # The JIT compiler needs the longer warm-up.
   measure "$name" "$([[ $name == routes-* ]] && echo 20 || echo 2)" > /dev/null
 done
-for _ in $(seq "$rounds"); do
-  for name in "${names[@]}"; do measure "$name" "$seconds" >> "$name.results"; done
+for round in $(seq "$rounds"); do
+  # Neither setting always runs first.
+  pair=(routes-5 log-off)
+  ((round % 2)) || pair=(log-off routes-5)
+  for name in "${pair[@]}"; do
+    set_log "$name"
+    measure "$name" "$seconds" >> "$name.results"
+    check_log "$name"
+  done
+  for name in "${others[@]}"; do measure "$name" "$seconds" >> "$name.results"; done
 done
+names=(routes-5 log-off "${others[@]}")
 
 row='%-12s %10s %7s %14s %8s  %s\n'
 # shellcheck disable=SC2059
@@ -96,3 +142,6 @@ row='%-12s %10s %7s %14s %8s  %s\n'
     printf "$row" "$name" "$(median "$name" 1)" "$(median "$name" 2)" "$(median "$name" 3)" $(($(ps -o rss= -p "${pids[$name]}") / 1024)) "$(cut -d' ' -f1 "$name.results" | xargs)"
   done
 }
+
+paste -d' ' routes-5.results log-off.results | awk '{ printf "%.3f %.3f\n", $1 / $4, $3 / $6 }' > ratios.results
+echo "access log on / off, medians of the rounds' ratios: requests/s $(median ratios 1), CPU per request $(median ratios 2)"

@@ -14,6 +14,7 @@ internal static class IngressServices
         services.AddSingleton<IngressSettings>();
         services.AddSingleton<IngressDiagnostics>();
         services.AddRpc<IngressService>();
+        services.AddRpc<AccessLogService>();
         services.AddLeaderLoop((store, s) => new RouteCertificateLoop(
             store, s.Get<IProxyStatuses>(), AcmeClient.HandlerFor, s.Time(), s.Logger<RouteCertificateLoop>()));
     }

@@ -9,7 +9,12 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary><c>swarmctl route</c>: the routes of all services.</summary>
 internal static class RouteCommands
 {
-    public static Command Create(GlobalOptions globals) => new("route", "Show HTTP routes and their certificates") { List(globals), Retry(globals) };
+    public static Command Create(GlobalOptions globals) => new("route", "Show HTTP routes, their certificates and requests")
+    {
+        List(globals),
+        new RouteLogsCommand(globals).Create(),
+        Retry(globals),
+    };
 
     private static Command List(GlobalOptions globals) => ListCommand.Create<RouteStatus>(
         globals,

@@ -62,6 +62,7 @@ public static class AuditRecords
             PushImageRequest r => $"image {r.Name}:{r.Tag}",
             RemoveImageRequest r => $"image {r.Reference}",
             UpdateIngressRequest => "ingress",
+            ReadAccessLogRequest => "access log",
             RetryCertificateRequest r => $"certificate {r.Host}",
             CreateLoginRequest r => $"login {r.Name}",
             RevokeLoginRequest r => $"login {r.Login}",

@@ -15,6 +15,7 @@ public static class RpcOperations
         (Operation.Read, SwarmKit + "CA", "GetRootCACertificate"),
         (Operation.Read, SwarmKit + "Health", "Check"),
         (Operation.Read, SwarmKit + "Logs", "SubscribeLogs"),
+        (Operation.Read, Ours + "AccessLogs", "ReadAccessLog"),
         (Operation.Read, Ours + "ClusterStatus", "GetClusterStatus"),
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
         (Operation.Read, Ours + "Grants", "ListGrants"),

@@ -28,6 +28,9 @@ public static class DeployerRequests
         ListServicesRequest or ListServiceStatusesRequest or ListTasksRequest or ListNetworksRequest or ListSecretsRequest or ListConfigsRequest => null,
         ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest or ListImagesRequest => null,
 
+        // AccessLogScope filters the stream.
+        ReadAccessLogRequest => null,
+
         // UserCall.BeginSessionAsync checks the target.
         null when action is "Exec" or "Run" or "Copy" or "PortForward" => null,
 

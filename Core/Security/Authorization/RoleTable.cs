@@ -32,6 +32,7 @@ public static class RoleTable
         ["swarmorleans.v1.Grants/"] = Callers.Manager,
         ["swarmorleans.v1.Backups/"] = Callers.Manager,
         ["swarmorleans.v1.IngressControl/"] = Callers.Manager,
+        ["swarmorleans.v1.AccessLogs/"] = Callers.Manager,
         ["swarmorleans.v1.Locking/"] = Callers.Manager,
         ["swarmorleans.v1.Logins/"] = Callers.Manager,
         ["swarmorleans.v1.ClusterStatus/"] = Callers.Manager,

@@ -40,6 +40,13 @@ public sealed class RouteTests(SharedLab shared) : SharedLabTest(shared)
 
         await update;
         Assert.True(containers.Count > 2, "the requests did not reach both an old and a new task");
+
+        var log = await CtlAsync("route logs SHOP.test");
+        foreach (var host in Hosts)
+        {
+            Assert.Matches($@"Z {host.Name} \S+ GET shop.test /cgi-bin/who 200 \S+ms shop\.[12]\.\w+ [0-9a-f]{{16}}", log);
+        }
+
         await Swarm.CtlAsync("ingress", "disable");
     }
 }

@@ -104,7 +104,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     {
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
-        ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec", _) => true,
+        ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec" or "AccessLogs", _) => true,
         (_, var name) => name is "ListGrants" or "ListLocalVolumes" or "LocateDirectory" or "GetNodeUsage" or "ListUsage" or "ListRoutes" or "ListImages" or "WriteBlob" or "FinishBlob",
     };
 
@@ -116,7 +116,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
-        ("Health" or "Logs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
+        ("Health" or "Logs" or "AccessLogs" or "ClusterStatus" or "Usages", _) or (_, "GetRootCACertificate") => CallerRole.ReadOnly,
         ("Stacks" or "Locking" or "Watch" or "VolumeAttachments" or "ProjectDirectories", _) or (_, "GetUnlockKey" or "Diagnose") => CallerRole.Operator,
         (_, "ListGrants" or "GetIngress" or "ListRoutes" or "ListProxies") => CallerRole.ReadOnly,
         (_, "ListAuditRecords" or "RetryCertificate") => CallerRole.Operator,

@@ -29,7 +29,7 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
     private readonly PeerChannels _peers;
     private readonly List<GrpcChannel> _channels = [];
 
-    public RemoteApi()
+    public RemoteApi(Action<IServiceCollection>? replaceServices = null)
     {
         (var manager, _root) = Identities.Issue("m1", NodeRole.Manager);
         WorkerToken = JoinToken.Create(_root.CertificatePem);
@@ -53,6 +53,7 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
             ManagerHost.AddFeatures(services);
             services.AddSingleton(Dispatcher);
             services.AddSingleton<IManagerHealth>(this);
+            replaceServices?.Invoke(services);
         });
     }
 
