@@ -15,6 +15,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
     private readonly CancellationTokenSource _life = new();
     private readonly string _directory;
     private readonly ProxyLauncher _launcher;
+    private readonly ProxyReplacement _replacement;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Task _running;
@@ -27,6 +28,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
     public IngressAgent(string stateDirectory, TimeProvider time, ILogger logger)
     {
         (_directory, _time, _logger, _launcher) = (stateDirectory, time, logger, new ProxyLauncher(stateDirectory, time));
+        _replacement = new ProxyReplacement(time);
         _running = RunAsync(_life.Token);
     }
 
@@ -121,19 +123,51 @@ public sealed partial class IngressAgent : IAsyncDisposable
         }
 
         // Without root, a proxy cannot open other ports.
-        if (_proxy is null || (isNew && _proxy.Status.Build != ProxyProtocol.Build) || HasOtherPorts(_proxy.Status.Settings, settings))
+        var mustRestart = _proxy is null || HasOtherPorts(_proxy.Status.Settings, settings);
+        var reason = mustRestart ? null : _replacement.ReasonFor(_proxy!.Status);
+        if (mustRestart || (reason is not null && !_proxy!.Status.HandsOverPorts))
         {
             using var old = _proxy;
             (_proxy, isNew) = (await _launcher.StartAsync(cancellationToken), true);
             await _proxy.CallAsync(new ProxyRequest(), cancellationToken);
             await (old?.StopAsync() ?? Task.CompletedTask);
+            _replacement.NoteStart(_proxy.Status);
+        }
+        else if (reason is not null)
+        {
+            await TryReplaceAsync(reason, cancellationToken);
+            isNew = true;
         }
 
-        var status = await _proxy.CallAsync(_config.TakeRequest(isNew), cancellationToken);
+        var status = await _proxy!.CallAsync(_config.TakeRequest(isNew), cancellationToken);
         _config.Confirm(status.DrainingTaskIds);
         _metrics.Add(status.Requests);
         OnRequests?.Invoke(status.Requests);
         SetStatus(new ProxyStatus { Problem = status.Problem, Settings = status.Settings, Build = status.Build });
+    }
+
+    // The successor serves before its predecessor stops, and one that cannot leaves the predecessor serving.
+    private async Task TryReplaceAsync(string reason, CancellationToken cancellationToken)
+    {
+        LogReplacing(reason);
+        ProxyConnection? spare = null;
+        try
+        {
+            spare = await _launcher.StartAsync(cancellationToken);
+            await spare.CallAsync(_config.TakeRequest(isComplete: true), cancellationToken);
+            _replacement.NoteStart(spare.Status);
+            spare = Interlocked.Exchange(ref _proxy, spare)!;
+            await spare.StopAsync();
+        }
+        catch (IOException e)
+        {
+            _replacement.NoteFailure();
+            LogNotReplaced(e.Message);
+        }
+        finally
+        {
+            spare?.Dispose();
+        }
     }
 
     private async Task StopProxyAsync()
@@ -142,6 +176,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         await (proxy?.StopAsync() ?? Task.CompletedTask);
         File.Delete(ProxyProtocol.PidFileIn(_directory));
         File.Delete(ProxyProtocol.SocketIn(_directory));
+        File.Delete(ProxyProtocol.HandoverSocketIn(_directory));
         Interlocked.Exchange(ref _metrics, null)?.Dispose();
         _status = new ProxyStatus { Problem = "it is starting" };
     }
@@ -168,4 +203,10 @@ public sealed partial class IngressAgent : IAsyncDisposable
 
     [LoggerMessage(6952, LogLevel.Error, "the ingress proxy does not serve: {Reason}")]
     private partial void LogProblem(string reason);
+
+    [LoggerMessage(6953, LogLevel.Information, "replacing the ingress proxy: {Reason}")]
+    private partial void LogReplacing(string reason);
+
+    [LoggerMessage(6954, LogLevel.Warning, "the outdated ingress proxy stays, since its successor failed: {Reason}")]
+    private partial void LogNotReplaced(string reason);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -12,14 +13,10 @@ namespace SwarmOrleans.Proxy;
 /// </summary>
 internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider time)
 {
-    private const int TcpUserTimeout = 18;
-    private const int SourcePortAttempts = 16;
-
     private static readonly TimeSpan FailurePenalty = TimeSpan.FromSeconds(5);
-    private static readonly SourcePorts HostSourcePorts = new(Environment.ProcessId);
 
-    private readonly Lazy<HttpMessageInvoker> _client = new(() => CreateClient(spec.IsOverlay, time));
-    private Origin? _origin;
+    private readonly Lazy<HttpMessageInvoker> _grpcClient = new(() => CreateGrpcClient(spec.IsOverlay, time));
+    private readonly ConcurrentDictionary<uint, ConnectionPool> _pools = new(concurrencyLevel: 1, capacity: 1);
     private long _failedAt;
 
     // The route table holds one reference, and each request in flight another.
@@ -35,16 +32,17 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
     /// <summary>The value of a sticky cookie, the same on every node.</summary>
     public string Token { get; } = TokenOf(taskId);
 
-    public HttpMessageInvoker Client => _client.Value;
+    public HttpMessageInvoker GrpcClient => _grpcClient.Value;
 
     /// <summary>A connection to it failed recently.</summary>
     public bool IsFailing => _failedAt != 0 && time.GetElapsedTime(_failedAt) < FailurePenalty;
 
     public static string TokenOf(string id) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 12);
 
-    public string UrlFor(uint targetPort) => (_origin is { } known && known.TargetPort == targetPort
-        ? known
-        : _origin = new Origin(targetPort, $"http://{new IPEndPoint(IPAddress.Parse(spec.Address), spec.PortFor(targetPort))}")).Url;
+    public IPEndPoint EndPointFor(uint targetPort) => new(IPAddress.Parse(spec.Address), spec.PortFor(targetPort));
+
+    public ConnectionPool PoolFor(uint targetPort) =>
+        _pools.GetOrAdd(targetPort, static (port, backend) => backend.CreatePool(port), this);
 
     public void MarkFailing() => _failedAt = time.GetTimestamp();
 
@@ -64,13 +62,23 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
     public void Release()
     {
-        if (Interlocked.Decrement(ref _references) == 0 && _client.IsValueCreated)
+        if (Interlocked.Decrement(ref _references) > 0)
         {
-            Client.Dispose();
+            return;
+        }
+
+        foreach (var (_, pool) in _pools)
+        {
+            pool.Dispose();
+        }
+
+        if (_grpcClient.IsValueCreated)
+        {
+            GrpcClient.Dispose();
         }
     }
 
-    private static HttpMessageInvoker CreateClient(bool isOverlay, TimeProvider time) => new(new SocketsHttpHandler
+    private static HttpMessageInvoker CreateGrpcClient(bool isOverlay, TimeProvider time) => new(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
@@ -83,53 +91,13 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
         // The client's trace context passes unchanged.
         ActivityHeadersPropagator = null,
-        ConnectCallback = (context, cancellationToken) => isOverlay
-            ? ConnectAsync(context.DnsEndPoint, source: null, time, cancellationToken)
-            : ConnectToHostAsync(context.DnsEndPoint, time, cancellationToken),
+        ConnectCallback = async (context, cancellationToken) =>
+        {
+            var endpoint = new IPEndPoint(IPAddress.Parse(context.DnsEndPoint.Host), context.DnsEndPoint.Port);
+            var socket = await BackendSockets.OpenAsync(endpoint, isOverlay, time, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        },
     });
 
-    private static async ValueTask<Stream> ConnectToHostAsync(
-        DnsEndPoint endpoint, TimeProvider time, CancellationToken cancellationToken)
-    {
-        for (var attempt = 0; attempt < SourcePortAttempts; attempt++)
-        {
-            try
-            {
-                return await ConnectAsync(endpoint, HostSourcePorts, time, cancellationToken);
-            }
-            catch (SocketException e) when (SourcePorts.IsTaken(e))
-            {
-                // The next one may be free.
-            }
-        }
-
-        return await ConnectAsync(endpoint, source: null, time, cancellationToken);
-    }
-
-    private static async ValueTask<Stream> ConnectAsync(
-        DnsEndPoint endpoint, SourcePorts? source, TimeProvider time, CancellationToken cancellationToken)
-    {
-        var address = IPAddress.Parse(endpoint.Host);
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var timeout = new CancellationTokenSource(ProxyLimits.ConnectTimeout, time);
-        await using var link = cancellationToken.Register(timeout.Cancel);
-        try
-        {
-            // A node that loses power closes no connection.
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, ProxyLimits.DeadPeerSeconds / 3);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, ProxyLimits.DeadPeerSeconds / 3);
-            socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpUserTimeout, BitConverter.GetBytes(ProxyLimits.DeadPeerSeconds * 1000));
-            source?.Bind(socket);
-            await socket.ConnectAsync(address, endpoint.Port, timeout.Token);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (Exception e) when (e is SocketException or OperationCanceledException)
-        {
-            socket.Dispose();
-            throw e as SocketException ?? new SocketException((int)SocketError.TimedOut);
-        }
-    }
-
-    private sealed record Origin(uint TargetPort, string Url);
+    private ConnectionPool CreatePool(uint targetPort) => new(EndPointFor(targetPort), spec.IsOverlay, time);
 }

@@ -1,123 +1,110 @@
-using System.Net;
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Yarp.ReverseProxy.Forwarder;
 
 namespace SwarmOrleans.Proxy;
 
-/// <summary>Forwards one request to a backend of its route, and to another if that is safe after a failure.</summary>
-internal sealed class Exchange(Route route, string target, ClientInfo client, TimeProvider time) : HttpTransformer
+/// <summary>One request, and what the proxy has learned and decided about it.</summary>
+internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, TimeProvider time)
 {
-    private static readonly UriCreationOptions RawPath = new() { DangerousDisablePathAndQueryCanonicalization = true };
-    private static readonly ForwarderRequestConfig Http1 = ConfigOf(HttpVersion.Version11), Http2 = ConfigOf(HttpVersion.Version20);
+    public const string IdHeader = "X-Request-Id";
 
     private readonly long _start = time.GetTimestamp();
-    private Backend? _backend;
-    private string? _cookie;
-    private bool _hasResponse;
+    private volatile bool _isBodyRead;
+    private bool _isCompleted;
 
-    public async Task ForwardAsync(HttpContext context, IHttpForwarder forwarder)
+    public HttpContext Context => context;
+
+    public ulong Id => id;
+
+    public string IdText => id.ToString("x16", CultureInfo.InvariantCulture);
+
+    public TimeSpan Elapsed => time.GetElapsedTime(_start);
+
+    /// <summary>The requested host, without its port.</summary>
+    public string Host { get; } = new HostString(context.Request.Headers.Host).Host.TrimEnd('.');
+
+    /// <summary>The path and query as the client sent them, with one character for each byte.</summary>
+    public string Target { get; set; } = "";
+
+    public ClientInfo Client { get; set; }
+
+    public Route? Route { get; set; }
+
+    /// <summary>The task of the current attempt.</summary>
+    public Backend? Backend { get; set; }
+
+    /// <summary>The client's sticky cookie.</summary>
+    public string? Cookie { get; set; }
+
+    /// <summary>Why the request was refused, or not forwarded whole.</summary>
+    public string? Cause { get; set; }
+
+    /// <summary>It can outlast the response.</summary>
+    public Upload? Upload { get; set; }
+
+    /// <summary>The task's response has been accepted and counted.</summary>
+    public bool IsAnswered { get; private set; }
+
+    public bool IsHttp2 { get; } = HttpProtocol.IsHttp2(context.Request.Protocol);
+
+    public bool HasBody { get; } = context.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody;
+
+    /// <summary>Sending it a second time has no effect. Methods are case-sensitive.</summary>
+    public bool IsRepeatable => !HasBody && context.Request.Method is ("GET" or "HEAD");
+
+    /// <summary>The target that the task gets, or that a redirect keeps.</summary>
+    public string ForwardedTarget =>
+        Route!.Spec.StripPrefix ? RequestTarget.WithoutPrefix(Target, Route.Spec.Path) : Target;
+
+    public void MarkBodyRead() => _isBodyRead = true;
+
+    /// <summary>Counts the task's response, and adds the proxy's headers to it.</summary>
+    public void AcceptResponse(int status)
     {
-        _cookie = route.Spec.Sticky ? context.Request.Cookies[route.CookieName] : null;
-        List<Backend>? tried = null;
-        for (_backend = Acquire(tried); _backend is { } backend; _backend = Acquire(tried))
+        IsAnswered = true;
+        Count(status);
+        if (Route!.Spec.Sticky && Cookie != Backend!.Token)
         {
-            ForwarderError error;
-            try
-            {
-                error = await forwarder.SendAsync(context, backend.UrlFor(route.Spec.TargetPort), backend.Client, IsGrpc(context.Request) ? Http2 : Http1, this);
-            }
-            finally
-            {
-                backend.Release();
-            }
-
-            if (_hasResponse || !ShouldRetry(context, error, backend, tried ??= []))
-            {
-                return;
-            }
-
-            context.Response.StatusCode = StatusCodes.Status200OK;
+            var secure = Client.IsHttps ? "; Secure" : "";
+            var cookie = $"{Route.CookieName}={Backend.Token}; Path=/; HttpOnly; SameSite=Lax{secure}";
+            context.Response.Headers.Append("Set-Cookie", cookie);
         }
 
-        context.Response.StatusCode = tried is null ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status502BadGateway;
-        Count(context.Response.StatusCode);
+        DecideKeepAlive();
     }
 
-    public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
+    /// <summary>
+    /// An HTTP/1 connection ends with this response if the process is being replaced, or if the rest of the body may
+    /// never come. <see cref="RequestLineReader"/> relies on the latter.
+    /// </summary>
+    public void DecideKeepAlive()
     {
-        await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
-        proxyRequest.RequestUri = new Uri(destinationPrefix + (route.Spec.StripPrefix ? RequestTarget.WithoutPrefix(target, route.Spec.Path) : target), RawPath);
-        ForwardingHeaders.Set(proxyRequest.Headers, httpContext.Request, client, route.Spec);
-    }
-
-    public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
-    {
-        if (proxyResponse is null)
+        var hasUnreadBody = HasBody && !_isBodyRead;
+        if (!IsHttp2 && (hasUnreadBody || state.IsClosing))
         {
-            return false;
-        }
-
-        _hasResponse = true;
-        Count((int)proxyResponse.StatusCode);
-        await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
-        var response = httpContext.Response;
-        if (route.Spec.Sticky && _cookie != _backend!.Token)
-        {
-            response.Headers.Append("Set-Cookie", $"{route.CookieName}={_backend.Token}; Path=/; HttpOnly; SameSite=Lax{(client.IsHttps ? "; Secure" : "")}");
-        }
-
-        // YARP sends headers with the first bytes of the body, and a stream's client may wait for them long before that.
-        if (response.ContentType?.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase) == true || (IsGrpc(httpContext.Request) && response.Headers.GrpcStatus.Count == 0))
-        {
-            await response.Body.FlushAsync(cancellationToken);
-        }
-
-        return true;
-    }
-
-    private static ForwarderRequestConfig ConfigOf(Version version) =>
-        new() { Version = version, VersionPolicy = HttpVersionPolicy.RequestVersionExact, ActivityTimeout = ProxyLimits.SilenceTimeout };
-
-    // Not gRPC-Web, which works over HTTP/1.1.
-    private static bool IsGrpc(HttpRequest request) => request.ContentType is { } type && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
-        && !type.StartsWith("application/grpc-", StringComparison.OrdinalIgnoreCase);
-
-    private static bool IsSafe(HttpRequest request) =>
-        (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) && !request.HttpContext.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody;
-
-    private Backend? Acquire(List<Backend>? tried)
-    {
-        while (true)
-        {
-            var backend = (tried is null ? route.Balancer.Find(_cookie) : null) ?? route.Balancer.Pick(tried);
-            if (backend is null || backend.TryAcquire())
-            {
-                return backend;
-            }
+            context.Response.Headers.Connection = "close";
         }
     }
 
-    private bool ShouldRetry(HttpContext context, ForwarderError error, Backend backend, List<Backend> tried)
+    /// <summary>Sends the rest of the response, whether or not the request's body has ended.</summary>
+    public async ValueTask CompleteResponseAsync()
     {
-        var isUnsent = context.GetForwarderErrorFeature()?.Exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
-        if (isUnsent)
+        if (_isCompleted || context.RequestAborted.IsCancellationRequested)
         {
-            backend.MarkFailing();
+            return;
         }
 
-        // A request that may have crashed its task gets only one more.
-        tried.Add(backend);
-        var retries = error == ForwarderError.Request && (isUnsent ? tried.Count < ProxyLimits.Attempts : tried.Count == 1 && IsSafe(context.Request));
-
-        // A retry must not hide a canary's failure.
-        if (!retries || backend.Spec.CanaryId != 0)
+        // Otherwise Kestrel keeps the last piece of a body whose length is known.
+        _isCompleted = true;
+        if (!IsHttp2 && context.Response.HasStarted && context.Response.ContentLength is not null)
         {
-            Count(context.RequestAborted.IsCancellationRequested ? StatusCodes.Status499ClientClosedRequest : context.Response.StatusCode);
+            await context.Response.BodyWriter.FlushAsync();
         }
 
-        return retries;
+        await context.Response.CompleteAsync();
     }
 
-    private void Count(int status) => route.Count(_backend?.Spec.CanaryId ?? 0, status >= StatusCodes.Status500InternalServerError, time.GetElapsedTime(_start));
+    public void Count(int status) =>
+        Route!.Count(Backend?.Spec.CanaryId ?? 0, status >= StatusCodes.Status500InternalServerError, Elapsed);
 }

@@ -1,38 +1,54 @@
 using System.Globalization;
-using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
-using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Proxy;
 
 /// <summary>The headers that tell a task about the client.</summary>
 internal static class ForwardingHeaders
 {
-    // Some servers read an underscore as a hyphen.
     private static readonly string[] Reserved = ["X-Forwarded-", "X-Real-IP", "Forwarded"];
 
-    /// <summary>Replaces those that the client sent.</summary>
-    public static void Set(HttpRequestHeaders headers, HttpRequest request, ClientInfo client, ServiceRoute route)
+    /// <summary>True for a header that a client must not set.</summary>
+    public static bool IsReserved(string name)
     {
-        foreach (var (name, _) in request.Headers)
+        if (name is not ['X' or 'x' or 'F' or 'f', ..])
         {
-            if (name is ['X' or 'x' or 'F' or 'f', ..] && IsReserved(name.Replace('_', '-')) && headers.NonValidated.Contains(name))
+            return false;
+        }
+
+        // Some servers read an underscore as a hyphen.
+        var hyphenated = name.Replace('_', '-');
+        foreach (var prefix in Reserved)
+        {
+            if (hyphenated.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
             {
-                headers.Remove(name);
+                return true;
             }
         }
 
-        var host = request.Headers.Host.ToString();
-        headers.TryAddWithoutValidation(ClientInfo.ForHeader, client.ForwardedFor);
-        headers.TryAddWithoutValidation(ClientInfo.ProtoHeader, client.IsHttps ? "https" : "http");
-        headers.TryAddWithoutValidation("X-Forwarded-Host", host);
-        headers.TryAddWithoutValidation("X-Forwarded-Port", new HostString(host).Port?.ToString(CultureInfo.InvariantCulture) ?? (client.IsHttps ? "443" : "80"));
-        headers.TryAddWithoutValidation("X-Real-IP", client.Address.ToString());
-        if (route.StripPrefix)
-        {
-            headers.TryAddWithoutValidation("X-Forwarded-Prefix", route.Path);
-        }
+        return false;
     }
 
-    private static bool IsReserved(string name) => Array.Exists(Reserved, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+    /// <summary>Calls <paramref name="add"/> with the name and value of each.</summary>
+    public static void Add<T>(Exchange exchange, T headers, Action<T, string, string> add)
+    {
+        var client = exchange.Client;
+        var received = exchange.Context.Request.Headers;
+        var host = received.Host.ToString();
+        var port = new HostString(host).Port?.ToString(CultureInfo.InvariantCulture);
+        add(headers, ClientInfo.ForHeader, client.ForwardedFor);
+        add(headers, ClientInfo.ProtoHeader, client.IsHttps ? "https" : "http");
+        add(headers, "X-Forwarded-Host", host);
+        add(headers, "X-Forwarded-Port", port ?? (client.IsHttps ? "443" : "80"));
+        add(headers, "X-Real-IP", client.Address.ToString());
+        if (exchange.Route!.Spec.StripPrefix)
+        {
+            add(headers, "X-Forwarded-Prefix", exchange.Route.Spec.Path);
+        }
+
+        if (!received.ContainsKey(Exchange.IdHeader))
+        {
+            add(headers, Exchange.IdHeader, exchange.IdText);
+        }
+    }
 }

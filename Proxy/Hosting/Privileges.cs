@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.ComponentModel;
 using System.Reflection;
 using System.Runtime.InteropServices;
@@ -21,6 +22,7 @@ internal static partial class Privileges
     public static void Preload()
     {
         _ = SHA256.HashData([]);
+        new Compressor(new ArrayBufferWriter<byte>()).Dispose();
         var seen = new HashSet<string?> { "netstandard" };
         for (var pending = new Queue<Assembly>([typeof(Privileges).Assembly]); pending.TryDequeue(out var assembly);)
         {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Win32.SafeHandles;
 using SwarmOrleans.Contracts;
 
@@ -11,16 +11,27 @@ namespace SwarmOrleans.Proxy;
 public sealed class ProxyDaemon
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1), HandoverTimeout = TimeSpan.FromSeconds(1), BindInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan SettingsTimeout = TimeSpan.FromMinutes(1);
 
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ProxyState _state;
     private readonly uint[] _ids;
     private readonly TimeProvider _time;
-    private WebApplication? _server;
+    private readonly string _directory;
+    private readonly ReplacedLibraries _libraries;
+    private SafeFileHandle? _pidFile;
+    private RunningServer? _server;
     private ProxySettings? _bound;
     private string _problem = "";
 
-    private ProxyDaemon(uint[] ids, TimeProvider time) => (_ids, _time, _state) = (ids, time, new ProxyState(time));
+    private ProxyDaemon(string stateDirectory, uint[] ids, TimeProvider time)
+    {
+        _directory = stateDirectory;
+        _ids = ids;
+        _time = time;
+        _state = new ProxyState(time);
+        _libraries = new ReplacedLibraries(() => File.ReadLines("/proc/self/maps"), time);
+    }
 
     /// <summary>Runs until the agent stops it, its PID file is deleted, or it gets SIGTERM.</summary>
     /// <param name="stateDirectory">The node's.</param>
@@ -30,8 +41,8 @@ public sealed class ProxyDaemon
     {
         try
         {
-            var daemon = new ProxyDaemon(ids is [] or [_, _] ? Array.ConvertAll(ids, id => uint.Parse(id, CultureInfo.InvariantCulture)) : throw new FormatException("expected UID and GID"), time);
-            await daemon.RunAsync(stateDirectory);
+            var daemon = new ProxyDaemon(stateDirectory, ids is [] or [_, _] ? Array.ConvertAll(ids, id => uint.Parse(id, CultureInfo.InvariantCulture)) : throw new FormatException("expected UID and GID"), time);
+            await daemon.RunAsync();
             return 0;
         }
         catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException or FormatException or OverflowException)
@@ -44,9 +55,11 @@ public sealed class ProxyDaemon
     // Replacing the file also ends a predecessor that no agent has stopped.
     private static SafeFileHandle CreatePidFile(string path)
     {
-        File.Delete(path);
-        var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
+        var draft = $"{path}.new";
+        File.Delete(draft);
+        var file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
         RandomAccess.Write(file, Encoding.ASCII.GetBytes($"{Environment.ProcessId}\n"), 0);
+        File.Move(draft, path, overwrite: true);
         return file;
     }
 
@@ -64,21 +77,23 @@ public sealed class ProxyDaemon
         return socket;
     }
 
-    private async Task RunAsync(string stateDirectory)
+    private async Task RunAsync()
     {
         Privileges.Preload();
-        using var pidFile = CreatePidFile(ProxyProtocol.PidFileIn(stateDirectory));
-        var serving = ServeAgentsAsync(Listen(ProxyProtocol.SocketIn(stateDirectory)));
-        await WaitForStopAsync(pidFile).UnlessAsync(serving);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => _server?.Hurry());
+        var serving = ServeAgentsAsync(Listen(ProxyProtocol.SocketIn(_directory)));
+        await WaitForStopAsync().UnlessAsync(serving);
         await (_server?.StopAsync() ?? Task.CompletedTask);
     }
 
     // One more interval after the deletion leaves a successor time to get ready.
-    private async Task WaitForStopAsync(SafeFileHandle pidFile)
+    private async Task WaitForStopAsync()
     {
-        for (var isDeleted = false; !await _stop.Task.WithinAsync(CheckInterval, _time, CancellationToken.None) && !isDeleted;)
+        var start = _time.GetTimestamp();
+        var isUnwanted = false;
+        while (!await _stop.Task.WithinAsync(CheckInterval, _time, CancellationToken.None) && !isUnwanted)
         {
-            isDeleted = IsDeleted(pidFile);
+            isUnwanted = _pidFile is { } file ? IsDeleted(file) : _time.GetElapsedTime(start) > SettingsTimeout;
         }
     }
 
@@ -110,17 +125,9 @@ public sealed class ProxyDaemon
         {
             _stop.TrySetResult();
         }
-        else if (_server is null && _state.Settings is { } settings && await TryListenAsync(settings) is { } listeners)
+        else if (_server is null && _state.Settings is { } settings)
         {
-            if (_ids is [var user, var group])
-            {
-                Privileges.Drop(user, group);
-            }
-
-            var server = ProxyServer.Create(_state, listeners, _time);
-            server.Lifetime.ApplicationStopping.Register(() => _stop.TrySetResult());
-            await server.StartAsync();
-            (_server, _bound, _problem) = (server, settings, "");
+            await TryServeAsync(settings);
         }
 
         // The agent replaces a process that listens on other ports than it should.
@@ -133,7 +140,40 @@ public sealed class ProxyDaemon
             Settings = served,
             Requests = { _state.Routes.TakeCounts() },
             DrainingTaskIds = { _state.Routes.DrainingTasks() },
+            HandsOverPorts = _server is not null,
+            ReplacedLibraries = { _libraries.Check() },
         };
+    }
+
+    private async Task TryServeAsync(ProxySettings settings)
+    {
+        var handoverPath = ProxyProtocol.HandoverSocketIn(_directory);
+        var listeners = await PortHandover.TakeAsync(handoverPath, settings, _time);
+        var server = listeners is null ? null : new RunningServer(_state, listeners, _time);
+
+        // Until here, a failure leaves the predecessor serving.
+        _pidFile ??= CreatePidFile(ProxyProtocol.PidFileIn(_directory));
+        if (server is null && await TryListenAsync(settings) is { } opened)
+        {
+            server = new RunningServer(_state, opened, _time);
+        }
+
+        if (server is null)
+        {
+            return;
+        }
+
+        _ = server.Handover.OfferAsync(Listen(handoverPath));
+        if (_ids is [var user, var group])
+        {
+            Privileges.Drop(user, group);
+        }
+
+        server.Application.Lifetime.ApplicationStopping.Register(() => _stop.TrySetResult());
+        await server.Application.StartAsync();
+        _server = server;
+        _bound = settings;
+        _problem = "";
     }
 
     // The first attempt waits for a predecessor to close the ports.

@@ -10,15 +10,37 @@ internal static class ProxyLimits
 
     public const int BufferBytes = 64 << 10, StreamWindowBytes = 512 << 10, DeadPeerSeconds = 60;
 
-    // Below the 5 seconds after which Node.js and Apache close an idle connection, which would fail a request that is sent at that moment.
+    /// <summary>Per port of a task.</summary>
+    public const int IdleConnections = 1000;
+
+    // HTTP/2 sends each cookie as a field of its own.
+    private const int HeaderFields = 1000;
+
+    // Below the 5 seconds after which Node.js and Apache close an idle connection.
     public static readonly TimeSpan BackendIdleTimeout = TimeSpan.FromSeconds(3);
+
+    // Below the shortest keep-alive timeout that servers offer.
+    public static readonly TimeSpan UnrepeatableIdleTimeout = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The wait for a task's answer to <c>Expect: 100-continue</c>.</summary>
+    public static readonly TimeSpan ContinueTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time for which the rest of an answered upload is discarded.</summary>
+    public static readonly TimeSpan LingeringTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>After a replacement, the time for which an idle connection can still bring one request.</summary>
+    public static readonly TimeSpan ClosingTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>After a replacement, the time that requests in flight have.</summary>
+    public static readonly TimeSpan ReplacedTimeout = TimeSpan.FromMinutes(10);
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2), HeaderTimeout = TimeSpan.FromSeconds(10);
     public static readonly TimeSpan SilenceTimeout = TimeSpan.FromHours(1), ShutdownTimeout = TimeSpan.FromSeconds(30);
 
     public static void ApplyTo(KestrelServerLimits limits)
     {
         limits.MaxConcurrentConnections = limits.MaxConcurrentUpgradedConnections = 10_000;
-        (limits.MaxRequestLineSize, limits.MaxRequestHeadersTotalSize, limits.MaxRequestHeaderCount) = (16 << 10, 32 << 10, 100);
+        (limits.MaxRequestLineSize, limits.MaxRequestHeadersTotalSize, limits.MaxRequestHeaderCount) = (16 << 10, BufferBytes, HeaderFields);
+        limits.Http2.MaxRequestHeaderFieldSize = BufferBytes;
         (limits.MaxRequestBodySize, limits.MaxRequestBufferSize) = (null, BufferBytes);
         (limits.RequestHeadersTimeout, limits.KeepAliveTimeout) = (HeaderTimeout, TimeSpan.FromSeconds(75));
         limits.MinRequestBodyDataRate = limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(30));

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -11,13 +12,13 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace SwarmOrleans.Proxy;
 
-/// <summary>Kestrel in front of YARP's forwarder.</summary>
+/// <summary>Kestrel in front of the request handler.</summary>
 internal static class ProxyServer
 {
     public static WebApplication Create(ProxyState state, Listeners listeners, TimeProvider time)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = "/" });
-        builder.Services.AddHttpForwarder().Configure<HostOptions>(o => o.ShutdownTimeout = ProxyLimits.ShutdownTimeout);
+        builder.Services.AddHttpForwarder().Configure<HostOptions>(o => o.ShutdownTimeout = ProxyLimits.ReplacedTimeout);
         builder.WebHost.UseKestrelCore().UseSockets(sockets =>
         {
             (sockets.MaxReadBufferSize, sockets.Backlog) = (ProxyLimits.BufferBytes, Listeners.Backlog);
@@ -30,17 +31,32 @@ internal static class ProxyServer
             kestrel.AddServerHeader = false;
 
             // Latin-1 passes every byte of a header unchanged.
-            kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = _ => Encoding.Latin1;
+            kestrel.RequestHeaderEncodingSelector = name => name == ":path" ? PathEncoding.Instance : Encoding.Latin1;
+            kestrel.ResponseHeaderEncodingSelector = _ => Encoding.Latin1;
+
+            // The host of an absolute target wins, as RFC 9112 says.
+            kestrel.AllowHostHeaderOverride = true;
             ProxyLimits.ApplyTo(kestrel.Limits);
-            kestrel.Listen(listeners.Http.LocalEndPoint!, o => o.Protocols = HttpProtocols.Http1);
-            kestrel.Listen(listeners.Https.LocalEndPoint!, o => o.UseHttps(new TlsHandshakeCallbackOptions
+            kestrel.Listen(listeners.Http.LocalEndPoint!, options =>
             {
-                HandshakeTimeout = ProxyLimits.HeaderTimeout,
-                OnConnection = context => ValueTask.FromResult(TlsOptionsOf(state, context.ClientHelloInfo.ServerName)),
-            }));
+                options.Protocols = HttpProtocols.Http1;
+                options.Use(listeners.CountAsync);
+                options.Use(RequestLineReader.UseAsync);
+            });
+            kestrel.Listen(listeners.Https.LocalEndPoint!, options =>
+            {
+                options.Use(listeners.CountAsync);
+                options.UseHttps(new TlsHandshakeCallbackOptions
+                {
+                    HandshakeTimeout = ProxyLimits.HeaderTimeout,
+                    OnConnection = tls => ValueTask.FromResult(TlsOptionsOf(state, tls.ClientHelloInfo.ServerName)),
+                });
+                options.Use(RequestLineReader.UseAsync);
+            });
         });
         var app = builder.Build();
-        app.Run(new RequestHandler(state, app.Services.GetRequiredService<IHttpForwarder>(), time).HandleAsync);
+        var forwarder = new Forwarder(app.Services.GetRequiredService<IHttpForwarder>(), time);
+        app.Run(new RequestHandler(state, forwarder, Random.Shared, time).HandleAsync);
         return app;
     }
 

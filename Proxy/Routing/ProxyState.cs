@@ -18,6 +18,9 @@ internal sealed class ProxyState(TimeProvider time)
     /// <summary>It gets no entries while the settings turn it off.</summary>
     public IAccessLog? AccessLog { get; set; }
 
+    /// <summary>A successor has the ports, so each connection ends with its next response.</summary>
+    public bool IsClosing { get; set; }
+
     /// <summary>Unchanged items keep their connections and TLS sessions.</summary>
     public void Apply(ProxyRequest request)
     {

@@ -6,7 +6,7 @@ internal static class RequestTarget
     /// <summary>The target in origin form; null if it cannot be forwarded unchanged.</summary>
     public static string? Parse(string raw)
     {
-        if (raw.AsSpan().ContainsAnyExceptInRange('!', '~') || raw.Contains('#', StringComparison.Ordinal))
+        if (raw.AsSpan().ContainsAnyInRange('\0', ' ') || raw.Contains('\x7F', StringComparison.Ordinal))
         {
             return null;
         }
@@ -20,22 +20,9 @@ internal static class RequestTarget
     }
 
     public static bool HasPrefix(string target, string prefix) =>
-        target.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) && (target.Length == prefix.Length || target[prefix.Length] is '/' or '?');
+        target.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) && (target.Length == prefix.Length || target[prefix.Length] is '/' or '?' or '#');
 
     public static string WithoutPrefix(string target, string prefix) => Rooted(target[prefix.Length..]);
-
-    /// <summary>The path as the most lenient server reads it: decoded, without empty segments and parameters. Null if it has a dot segment.</summary>
-    public static string? Normalize(string target)
-    {
-        var path = target.AsSpan(0, target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query ? query : target.Length);
-        if (!path.ContainsAny('%', '\\', ';') && !path.Contains("//", StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal))
-        {
-            return target;
-        }
-
-        var segments = Uri.UnescapeDataString(path).Split('/', '\\').Select(s => s.Split(';')[0]).Where(s => s.Length > 0).ToList();
-        return segments.Exists(s => s is "." or "..") ? null : $"/{string.Join('/', segments)}";
-    }
 
     private static string Rooted(string target) => target.StartsWith('/') ? target : $"/{target}";
 }

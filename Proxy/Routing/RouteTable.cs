@@ -12,8 +12,9 @@ internal sealed class RouteTable(TimeProvider time)
     private readonly Dictionary<string, Backend> _backends = [];
     private readonly List<Backend> _draining = [];
 
-    /// <summary>The host's routes, longest path first.</summary>
-    public Route[] Of(string host) => _hosts.TryGetValue(host, out var routes) ? routes : [];
+    /// <summary>The host's routes, or else those of its wildcard, longest path first.</summary>
+    public Route[] Of(string host) =>
+        _hosts.GetValueOrDefault(host) ?? _hosts.GetValueOrDefault(RouteSyntax.WildcardOf(host)) ?? [];
 
     /// <summary>The route with the longest prefix of the target.</summary>
     public static Route? Match(Route[] routes, string target)
@@ -91,7 +92,7 @@ internal sealed class RouteTable(TimeProvider time)
             Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported));
         }
 
-        List<Route> Draft(string host) => hosts.GetValueOrDefault(host) ?? (hosts[host] = [.. Of(host)]);
+        List<Route> Draft(string host) => hosts.GetValueOrDefault(host) ?? (hosts[host] = [.. _hosts.GetValueOrDefault(host) ?? []]);
     }
 
     private void Publish(HashSet<string> services, Dictionary<string, List<Route>> hosts)

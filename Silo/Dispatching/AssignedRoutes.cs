@@ -42,7 +42,7 @@ internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscri
 
         foreach (var key in (keys ?? [new NetworkKey(ObjectKind.Network, Topic)]).SelectMany(k => Expand(view, k)).Distinct().ToList())
         {
-            var item = ProxyItems.Of(view, view.Find(key.Kind, key.Id));
+            var item = OlderProxies.ItemFor(node, ProxyItems.Of(view, view.Find(key.Kind, key.Id)));
             Send(key, item is { Backend.IsOverlay: true } && !node.UsesSwarmdOverlay() ? null : item, changes);
         }
     }

@@ -24,7 +24,8 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
         var isDefault = port == 0 || port == (route.PlainHttp ? HttpPort : HttpsPort);
         var url = $"{scheme}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
         var certificate = status.Certificate is null ? "" : $" ({StateOf(status.Certificate)})";
-        return $"Route to {status.ServiceName}: {url}{certificate}";
+        var destination = route.IsForwarded ? $"Route to {status.ServiceName}" : $"Redirect to {route.Redirect}";
+        return $"{destination}: {url}{certificate}";
     }
 
     /// <summary>The deployment has succeeded, so a failure here is only a warning.</summary>

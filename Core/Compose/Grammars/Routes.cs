@@ -6,21 +6,38 @@ namespace SwarmOrleans.Compose.Grammars;
 /// <summary>HTTP routes: <c>HOST[/PATH]:PORT[,OPTION...]</c>, several separated by white space.</summary>
 internal static class Routes
 {
-    public const string Form = "HOST[/PATH]:PORT[,sticky][,strip-prefix][,plain-http][,allow=CIDR]";
+    public const string Form = "HOST[/PATH]:PORT[,sticky][,strip-prefix][,plain-http][,allow=CIDR]"
+        + "[,compress][,redirect=HOST]";
+
+    private const string UnknownOption = "is not a route option: use sticky, strip-prefix, plain-http, compress, "
+        + "redirect=HOST or allow=CIDR, and separate routes with spaces";
 
     public static IEnumerable<ServiceRoute> Parse(string field, string text) =>
         [.. string.Join(',', text.Split(',', StringSplitOptions.TrimEntries)).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty("").Select(r => ParseOne(field, r))];
 
-    public static string Format(ServiceRoute route) => $"{route.Name}:{route.TargetPort}"
-        + (route.Sticky ? ",sticky" : "") + (route.StripPrefix ? ",strip-prefix" : "") + (route.PlainHttp ? ",plain-http" : "") + string.Concat(route.Allow.Select(a => $",allow={a}"));
+    public static string Format(ServiceRoute route) => route.Name
+        + (route.TargetPort == 0 ? "" : $":{route.TargetPort}")
+        + (route.Sticky ? ",sticky" : "")
+        + (route.StripPrefix ? ",strip-prefix" : "")
+        + (route.PlainHttp ? ",plain-http" : "")
+        + (route.Compress ? ",compress" : "")
+        + (route.IsForwarded ? "" : $",redirect={route.Redirect}")
+        + string.Concat(route.Allow.Select(range => $",allow={range}"));
 
     /// <summary>The host and path at the start of a route, in their stored form.</summary>
-    public static string NameOf(string text) => text.Split(':')[0].TrimEnd('/').ToLowerInvariant();
+    public static string NameOf(string text) => text.Split(':', ',')[0].TrimEnd('/').ToLowerInvariant();
 
     private static ServiceRoute ParseOne(string field, string text)
     {
         var parts = text.Split(',');
-        if (parts[0].Split(':') is not [_, var number] || !uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+        var isRedirect = parts.Skip(1).Any(option => option.Split('=')[0] == "redirect");
+        var number = parts[0].Split(':') switch
+        {
+            [_, var given] => given,
+            [_] when isRedirect => "0",
+            _ => "",
+        };
+        if (!uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var port))
         {
             throw new InvalidValueException(field, text, "is not of the form HOST[/PATH]:PORT, such as shop.example.com/api:8080");
         }
@@ -44,8 +61,18 @@ internal static class Routes
                 case ["allow", var range]:
                     route.Allow.Add(range);
                     break;
+                case ["compress"]:
+                    route.Compress = true;
+                    break;
+                case ["redirect", ""] or ["redirect"]:
+                    throw new InvalidValueException(field, text, $"is invalid: {RouteSyntax.RedirectRule}");
+                case ["redirect", _] when !route.IsForwarded:
+                    throw new InvalidValueException(field, text, "is invalid: redirect is given twice");
+                case ["redirect", var destination]:
+                    route.Redirect = destination.ToLowerInvariant();
+                    break;
                 default:
-                    throw new InvalidValueException(field, option, "is not a route option: use sticky, strip-prefix, plain-http or allow=CIDR, and separate routes with spaces");
+                    throw new InvalidValueException(field, option, UnknownOption);
             }
         }
 

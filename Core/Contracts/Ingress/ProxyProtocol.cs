@@ -29,6 +29,9 @@ public static class ProxyProtocol
     /// <summary>The proxy's control socket.</summary>
     public static string SocketIn(string stateDirectory) => Path.Combine(stateDirectory, "proxy.sock");
 
+    /// <summary>The socket on which a proxy gives its listening sockets to its successor.</summary>
+    public static string HandoverSocketIn(string stateDirectory) => Path.Combine(stateDirectory, "ports.sock");
+
     /// <summary>The proxy exits when this file is deleted, as it is when the node leaves its swarm.</summary>
     public static string PidFileIn(string stateDirectory) => Path.Combine(stateDirectory, "worker", "proxy.pid");
 

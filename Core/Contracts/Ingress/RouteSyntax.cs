@@ -6,16 +6,38 @@ namespace SwarmOrleans.Contracts;
 /// <summary>The rules for the hosts, paths and address ranges of routes.</summary>
 public static class RouteSyntax
 {
+    /// <summary>The rule for the value of <see cref="ServiceRoute.Redirect"/>.</summary>
+    public const string RedirectRule = "redirect must be a host name such as example.com, without scheme, port or path";
+
     /// <summary>The rule that the route breaks; null if it is valid.</summary>
     public static string? ErrorOf(ServiceRoute route)
     {
         ArgumentNullException.ThrowIfNull(route);
-        return !IsHost(route.Host) ? "host must be a DNS name in lower-case ASCII such as shop.example.com, not a wildcard or an IP address"
-            : !IsPath(route.Path) ? "path must be a prefix such as /api/v1: at most 256 lower-case letters, digits and -._~, with no empty or dot segment"
-            : route.TargetPort is 0 or > ushort.MaxValue ? "target port must be from 1 to 65535"
-            : route.StripPrefix && route.Path.Length == 0 ? "strip-prefix needs a path"
-            : route.Allow.Any(a => ParseRange(a) is null) ? "allow must be an IP address or a CIDR range such as 10.0.0.0/8"
-            : null;
+        if (!IsHost(IsWildcard(route.Host) ? route.Host[2..] : route.Host))
+        {
+            return "host must be a DNS name in lower-case ASCII such as shop.example.com or *.example.com, "
+                + "not an IP address";
+        }
+
+        if (!IsPath(route.Path))
+        {
+            return "path must be a prefix such as /api/v1: at most 256 lower-case letters, digits and -._~, "
+                + "with no empty or dot segment";
+        }
+
+        return route switch
+        {
+            { TargetPort: > ushort.MaxValue } or { TargetPort: 0, IsForwarded: true } =>
+                "target port must be from 1 to 65535",
+            { StripPrefix: true, Path: "" } => "strip-prefix needs a path",
+            _ when route.Allow.Any(range => ParseRange(range) is null) =>
+                "allow must be an IP address or a CIDR range such as 10.0.0.0/8",
+            { IsForwarded: true } => null,
+            _ when !IsHost(route.Redirect) => RedirectRule,
+            _ when route.Redirect == route.Host => "redirect must name another host",
+            { Sticky: true } or { Compress: true } => "a redirect reaches no task, so it cannot be sticky or compress",
+            _ => null,
+        };
     }
 
     /// <summary>True for a DNS name with at least two labels, and for localhost.</summary>

@@ -17,6 +17,9 @@ public sealed partial class ServiceRoute
 {
     /// <summary>Host and path, which identify the route in the swarm.</summary>
     public string Name => Host + Path;
+
+    /// <summary>Its requests go to the service's tasks: it is no redirect.</summary>
+    public bool IsForwarded => Redirect.Length == 0;
 }
 
 public sealed partial class ProxyBackend

@@ -28,9 +28,9 @@ public static class ProxyItems
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(service);
-        var ports = service.Spec.Routes.Concat(service.PreviousSpec?.Routes ?? []).Select(r => r.TargetPort).Distinct().ToList();
-        return EarlierSpecs(view, service).SelectMany(spec => spec.Routes).All(r => ports.Contains(r.TargetPort)) ? ports
-            : ports.Union(view.Tasks.OfService(service.Id).Where(t => !t.HasEnded()).DistinctBy(t => t.SpecVersion?.Index).SelectMany(t => SpecOf(view, service, t).Routes).Select(r => r.TargetPort).Order());
+        var ports = service.Spec.ForwardedRoutes().Concat(service.PreviousSpec.ForwardedRoutes()).Select(r => r.TargetPort).Distinct().ToList();
+        return EarlierSpecs(view, service).SelectMany(spec => spec.ForwardedRoutes()).All(r => ports.Contains(r.TargetPort)) ? ports
+            : ports.Union(view.Tasks.OfService(service.Id).Where(t => !t.HasEnded()).DistinctBy(t => t.SpecVersion?.Index).SelectMany(t => SpecOf(view, service, t).ForwardedRoutes()).Select(r => r.TargetPort).Order());
     }
 
     /// <summary>Null for an object that does not concern proxies.</summary>
@@ -83,7 +83,7 @@ public static class ProxyItems
         TargetPortIn(SpecOf(view, service, task), route);
 
     private static uint TargetPortIn(ServiceSpec spec, ServiceRoute route) =>
-        (spec.Routes.FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
+        (spec.ForwardedRoutes().FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
 
     // An update may change the image and its port together: each task keeps the port of its own version.
     private static ServiceSpec SpecOf(StoreView view, Service service, SwarmTask task) =>
@@ -97,7 +97,7 @@ public static class ProxyItems
     private static Dictionary<uint, uint>? PortsOf(StoreView view, Service service, SwarmTask task, bool isMapped)
     {
         var (own, ports) = (SpecOf(view, service, task), new Dictionary<uint, uint>());
-        foreach (var route in RoutesOf(service).DistinctBy(r => r.TargetPort))
+        foreach (var route in RoutesOf(service).Where(r => r.IsForwarded).DistinctBy(r => r.TargetPort))
         {
             var target = TargetPortIn(own, route);
             ports[route.TargetPort] = isMapped ? task.Status.PortStatus?.Ports.FirstOrDefault(p => RouteSettings.IsOnHost(p) && p.TargetPort == target)?.PublishedPort ?? 0 : target;

@@ -39,6 +39,15 @@ public static class RouteQueries
             return new RouteCertificate { Source = Source.Secret, NotAfter = notAfter };
         }
 
+        if (RouteSyntax.IsWildcard(host) && !RouteSyntax.IsLocal(host))
+        {
+            // http-01 cannot prove a wildcard.
+            return new RouteCertificate
+            {
+                LastError = $"a wildcard needs a certificate for {host}: run swarmctl ingress enable --certificate",
+            };
+        }
+
         var row = view.Find<HostCertificate>(host);
         var source = RouteSyntax.IsLocal(host) ? Source.LocalCa : config?.Spec.Acme is null ? Source.None : Source.Acme;
         return source == Source.None
@@ -55,6 +64,7 @@ public static class RouteQueries
             : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
             : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null)
+                .Concat(spec.Routes.Select(r => OlderProxies.ProblemOf(view, r) is { } p ? $"route {r.Name}: {p}" : null))
                 .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 
@@ -78,10 +88,14 @@ public static class RouteQueries
             ServiceId = service.Id,
             ServiceName = service.Spec.Annotations.Name,
             Certificate = route.PlainHttp ? null : CertificateOf(view, route.Host),
-            Problems = { ProblemsOf(view, service, route) },
+            Problems =
+            {
+                route.IsForwarded ? ProblemsOf(view, service, route) : [],
+                OlderProxies.ProblemOf(view, route) is { } problem ? [problem] : Array.Empty<string>(),
+            },
             Backends =
             {
-                backends.Select(b => new RouteBackend
+                backends.Where(_ => route.IsForwarded).Select(b => new RouteBackend
                 {
                     TaskId = b.Task.Id,
                     NodeId = b.Task.NodeId,

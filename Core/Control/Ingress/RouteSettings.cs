@@ -14,13 +14,17 @@ internal static class RouteSettings
     /// <exception cref="UseCaseException">A route is invalid, or no proxy could reach the tasks.</exception>
     public static void Resolve(StoreView view, ServiceSpec spec, ServiceSpec? stored)
     {
-        if (spec.Routes.Count == 0)
+        if (spec.Routes.Count > 0)
+        {
+            Validate(spec);
+        }
+
+        if (!spec.IsRouted())
         {
             spec.Endpoint?.RouteTransport = RouteTransport.None;
             return;
         }
 
-        Validate(spec);
         (spec.Endpoint ??= new EndpointSpec()).RouteTransport = TransportOf(view, spec, stored);
     }
 
@@ -53,6 +57,11 @@ internal static class RouteSettings
             if (error is not null || !names.Add(route.Name))
             {
                 throw UseCaseException.Invalid($"routes[{index}]: {error ?? $"{route.Name} is listed twice"}");
+            }
+
+            if (RedirectLoops.StartsAt(route, spec.Routes))
+            {
+                throw UseCaseException.Invalid($"routes[{index}]: the redirects from {route.Name} form a loop");
             }
         }
     }
@@ -89,7 +98,7 @@ internal static class RouteSettings
 
     // A route whose port a container does not have at its node's address.
     private static ServiceRoute? UnpublishedRoute(StoreView view, ServiceSpec spec) =>
-        HasDriver(view, spec, NetworkFacts.Host) ? null : spec.Routes.FirstOrDefault(r => !spec.Endpoint.Ports.Any(p => IsOnHost(p) && p.TargetPort == r.TargetPort));
+        HasDriver(view, spec, NetworkFacts.Host) ? null : spec.ForwardedRoutes().FirstOrDefault(r => !spec.Endpoint.Ports.Any(p => IsOnHost(p) && p.TargetPort == r.TargetPort));
 
     private static bool HasDriver(StoreView view, ServiceSpec spec, string driver) => spec.Networks().Any(n => view.Find<Network>(n.Target)?.DriverName() == driver);
 }

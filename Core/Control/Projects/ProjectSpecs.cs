@@ -79,7 +79,7 @@ internal static class ProjectSpecs
         }
 
         var isScaled = spec.Replicated?.Replicas > 1 || spec.Autoscale is not null;
-        project.PrefersAnonymousVolumes = isScaled || spec.Routes.Count > 0;
+        project.PrefersAnonymousVolumes = isScaled || spec.IsRouted();
         if (isDeployer)
         {
             project.ContainerName = stored?.Task?.Project?.ContainerName ?? "";

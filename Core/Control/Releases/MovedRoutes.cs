@@ -11,7 +11,7 @@ internal static class MovedRoutes
         var served = changes.SelectMany(change => change.OldSpec?.Routes ?? []).Select(route => route.Name).ToHashSet();
         foreach (var change in changes.Where(change => change.Action == Action.Create))
         {
-            foreach (var route in (change.NewSpec?.Routes ?? []).Where(route => served.Contains(route.Name)))
+            foreach (var route in change.NewSpec.ForwardedRoutes().Where(route => served.Contains(route.Name)))
             {
                 yield return $"route {route.Name} moves to the new service {change.Name}, "
                     + "and is down until that is ready";

@@ -18,7 +18,7 @@ internal static class SafeDefaults
     /// <returns>Which order applies and why; empty unless the service is routed.</returns>
     public static string Apply(ServiceSpec spec, Service? stored, UpdateDefaults? unset)
     {
-        if (unset is null || spec.Routes.Count == 0)
+        if (unset is null || !spec.IsRouted())
         {
             return "";
         }
@@ -61,11 +61,14 @@ internal static class SafeDefaults
     // Running tasks would get the requests at once, whether or not they listen there. New ones must be ready first.
     private static bool MustTryNewPort(ServiceSpec spec, ServiceSpec stored)
     {
-        var added = spec.Routes.Select(route => route.TargetPort).Except(stored.Routes.Select(r => r.TargetPort));
+        var added = RoutedPortsOf(spec).Except(RoutedPortsOf(stored));
         return spec.Update is { Defaults.Order: true, Order: Order.StartFirst }
             && added.Any()
             && RolloutRules.HaveSameTasks(spec, stored);
     }
+
+    private static IEnumerable<uint> RoutedPortsOf(ServiceSpec spec) =>
+        spec.ForwardedRoutes().Select(route => route.TargetPort);
 
     private static void Set(ServiceSpec spec, UpdateDefaults chosen)
     {

@@ -19,7 +19,7 @@ internal static class CanaryValidator
             { Duration: { Seconds: < 1 or > 720 * 3600 } or { Nanos: < 0 or > 999_999_999 } } => "the duration must be from 1s to 720h",
             { HasMaxErrorPercent: false, Duration: null, MinRequests: 0 } => null,
             { HasMaxErrorPercent: false } or { Duration: null } => "an automatic decision needs both a maximum error rate and a duration",
-            _ => spec.Routes.Count == 0 ? "an error rate needs a route, because the proxy measures it" : null,
+            _ => !spec.IsRouted() ? "an error rate needs a route, because the proxy measures it" : null,
         };
         if (error is not null)
         {

@@ -34,5 +34,5 @@ internal static class RoutedPortsStep
 
     /// <summary>The target ports of the routes, in order. Jobs have no routes.</summary>
     public static uint[] PortsOf(ServiceSpec? spec) =>
-        spec is { Routes.Count: > 0 } ? [.. spec.Routes.Select(route => route.TargetPort).Distinct().Order()] : [];
+        spec.IsRouted() ? [.. spec.ForwardedRoutes().Select(route => route.TargetPort).Distinct().Order()] : [];
 }

@@ -57,7 +57,7 @@ internal static class ScaleStep
 
     // As in Compose, the highest slots go where each has a host name and data of its own.
     private static bool HasIdentities(ServiceSpec spec) =>
-        spec is { Task.Project: not null, Routes.Count: 0, Autoscale: null } && LocalMounts.Any(spec.Task);
+        spec is { Task.Project: not null, Autoscale: null } && !spec.IsRouted() && LocalMounts.Any(spec.Task);
 
     // A replica that keeps failing goes before one that serves, however crowded that one's node is.
     private static int RankOf(Workspace work, SlotView slot, Dictionary<string, int> perNode)

@@ -15,7 +15,7 @@ internal static class RolloutRules
     {
         var isRollback = service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused;
         var config = isRollback ? RollbackOf(service.Spec) : UpdateOf(service.Spec);
-        var hasDefaultDeadline = service.Rollout?.Rule == Rule.Release || service.Spec.Routes.Count > 0;
+        var hasDefaultDeadline = service.Rollout?.Rule == Rule.Release || service.Spec.IsRouted();
         if (config.ProgressDeadline is null && hasDefaultDeadline)
         {
             return new UpdateConfig(config) { ProgressDeadline = Duration.FromTimeSpan(DefaultDeadline) };

@@ -114,7 +114,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
                 : verdict with { Reason = "its canary runs, and waits for \"service promote\"" };
         }
 
-        var mayHaveClosedPort = service.Spec.Routes.Count > 0
+        var mayHaveClosedPort = service.Spec.IsRouted()
             && work.Now < release.StartedAt.ToDateTimeOffset() + PortCheckTime;
         return mayHaveClosedPort ? ServiceVerdict.Pending : verdict;
     }

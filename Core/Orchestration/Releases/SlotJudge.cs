@@ -165,7 +165,7 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
     {
         if (task.Observed() == TaskState.Complete)
         {
-            var mustServe = !MustComplete && work.Service.Spec.Routes.Count > 0;
+            var mustServe = !MustComplete && work.Service.Spec.IsRouted();
             return mustServe ? ServiceVerdict.Failed("its task has exited with 0", task) : ServiceVerdict.Succeeded;
         }
 

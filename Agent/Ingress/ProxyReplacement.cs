@@ -1,0 +1,33 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Ingress;
+
+/// <summary>Decides when a proxy that works is replaced.</summary>
+internal sealed class ProxyReplacement(TimeProvider time)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
+
+    private string _installedBuild = ProxyProtocol.Build;
+    private long? _failedAt;
+
+    /// <summary>Null if the proxy stays.</summary>
+    public string? ReasonFor(ProxyStatus status)
+    {
+        if (_failedAt is { } failedAt && time.GetElapsedTime(failedAt) < RetryInterval)
+        {
+            return null;
+        }
+
+        if (status.Build != _installedBuild)
+        {
+            return "it is of another build";
+        }
+
+        return status.ReplacedLibraries.Count > 0 ? $"updated: {string.Join(", ", status.ReplacedLibraries)}" : null;
+    }
+
+    /// <summary>The program on disk can be newer than this agent, and another start would give the same.</summary>
+    public void NoteStart(ProxyStatus status) => _installedBuild = status.Build;
+
+    public void NoteFailure() => _failedAt = time.GetTimestamp();
+}

@@ -1,0 +1,112 @@
+using Yarp.ReverseProxy.Forwarder;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>Forwards a request to a backend of its route, and to another if that is safe after a failure.</summary>
+internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
+{
+    /// <summary>Null if the client has the task's whole response.</summary>
+    public async ValueTask<Failure?> ForwardAsync(Exchange exchange)
+    {
+        var route = exchange.Route!;
+        exchange.Cookie = route.Spec.Sticky ? exchange.Context.Request.Cookies[route.CookieName] : null;
+        var backend = Acquire(exchange, tried: null);
+        if (backend is null)
+        {
+            exchange.Count(Failure.NoBackend.Status);
+            return Failure.NoBackend;
+        }
+
+        List<Backend>? tried = null;
+        var wasSent = false;
+        while (true)
+        {
+            exchange.Backend = backend;
+            var failure = await AttemptAsync(exchange, backend, mayReuse: !wasSent);
+            if (failure is null || exchange.IsAnswered)
+            {
+                return failure;
+            }
+
+            if (failure.Stage == FailureStage.NotSent)
+            {
+                backend.MarkFailing();
+            }
+
+            tried ??= [];
+            tried.Add(backend);
+            var mayRetry = MayRetry(failure.Stage, tried.Count, exchange.IsRepeatable && !wasSent);
+            var next = mayRetry ? AcquireNext(exchange, failure, tried) : null;
+
+            // A retry must not hide a canary's failure.
+            if (next is null || backend.Spec.CanaryId != 0)
+            {
+                exchange.Count(failure.Status);
+            }
+
+            if (next is null)
+            {
+                return failure;
+            }
+
+            wasSent |= failure.Stage != FailureStage.NotSent;
+            backend = next;
+        }
+    }
+
+    // A request that may have crashed its task gets only one more.
+    private static bool MayRetry(FailureStage stage, int attempts, bool mayRepeat) => stage switch
+    {
+        FailureStage.NotSent => attempts < ProxyLimits.Attempts,
+        FailureStage.Unanswered => mayRepeat,
+        _ => false,
+    };
+
+    // A task that may only have closed an idle connection gets a new one if the client is tied to it, or it is alone.
+    private static Backend? AcquireNext(Exchange exchange, Failure failure, List<Backend> tried)
+    {
+        var last = tried[^1];
+        if (failure.IsOnReusedConnection && exchange.Cookie == last.Token && last.TryAcquire())
+        {
+            return last;
+        }
+
+        if (Acquire(exchange, tried) is { } other)
+        {
+            return other;
+        }
+
+        return failure.IsOnReusedConnection && last.TryAcquire() ? last : null;
+    }
+
+    private static Backend? Acquire(Exchange exchange, List<Backend>? tried)
+    {
+        var balancer = exchange.Route!.Balancer;
+        while (true)
+        {
+            var backend = (tried is null ? balancer.Find(exchange.Cookie) : null) ?? balancer.Pick(tried);
+            if (backend is null || backend.TryAcquire())
+            {
+                return backend;
+            }
+        }
+    }
+
+    private async ValueTask<Failure?> AttemptAsync(Exchange exchange, Backend backend, bool mayReuse)
+    {
+        try
+        {
+            if (GrpcAttempt.IsGrpc(exchange.Context.Request))
+            {
+                return await new GrpcAttempt(exchange).RunAsync(yarp, backend);
+            }
+
+            var pool = backend.PoolFor(exchange.Route!.Spec.TargetPort);
+            return await new Http1Attempt(exchange, pool, time).RunAsync(mayReuse);
+        }
+        finally
+        {
+            backend.Release();
+        }
+    }
+}

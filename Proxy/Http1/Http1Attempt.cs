@@ -1,0 +1,164 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>Sends a request to one task over HTTP/1.1, exactly once, and passes its response on.</summary>
+internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeProvider time)
+{
+    private const int MaxInterimResponses = 100;
+
+    private static readonly Failure Unanswered = Failure.Unanswered("the task closed the connection without a response");
+
+    private bool _hasReceived;
+
+    /// <summary>Null if the client has the whole response.</summary>
+    /// <param name="mayReuse">Whether an idle connection will do.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Failure?> RunAsync(bool mayReuse)
+    {
+        var aborted = exchange.Context.RequestAborted;
+        var connection = mayReuse ? pool.Take(exchange.IsRepeatable) : null;
+        var idleTime = connection?.IdleTime;
+        try
+        {
+            connection ??= await pool.OpenAsync(aborted);
+        }
+        catch (SocketException e)
+        {
+            return aborted.IsCancellationRequested ? Failure.ClientLeft : Failure.NotSent(e.Message);
+        }
+
+        var isReusable = false;
+        try
+        {
+            isReusable = await ExchangeAsync(connection);
+            return null;
+        }
+        catch (ForwardingException e)
+        {
+            exchange.Upload?.Stop();
+            return Refine(e.Failure, idleTime);
+        }
+        finally
+        {
+            if (isReusable && !connection.IsAborted && connection.Received.IsEmpty)
+            {
+                pool.Return(connection);
+            }
+            else
+            {
+                connection.Dispose();
+            }
+        }
+    }
+
+    private Failure Refine(Failure failure, TimeSpan? idleTime)
+    {
+        if (failure.Stage != FailureStage.Unanswered)
+        {
+            return failure;
+        }
+
+        if (_hasReceived)
+        {
+            return failure with { Stage = FailureStage.Final };
+        }
+
+        if (idleTime is { } idle)
+        {
+            pool.NoteClosed(idle);
+        }
+
+        return failure with { IsOnReusedConnection = idleTime is not null };
+    }
+
+    // Returns whether the connection can take another request.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> ExchangeAsync(BackendConnection connection)
+    {
+        using var clientLeft = exchange.Context.RequestAborted.UnsafeRegister(
+            static state => ((BackendConnection)state!).Abort(Failure.ClientLeft), connection);
+        var upgrade = Tunnel.ProtocolOf(exchange);
+        await StartRequestAsync(connection, upgrade);
+        var head = await ReceiveHeadAsync(connection);
+        if (head.Status == StatusCodes.Status101SwitchingProtocols)
+        {
+            if (upgrade is null)
+            {
+                throw ForwardingException.InvalidResponse("it switches protocols unasked");
+            }
+
+            // The last bytes of a client that leaves must still reach the task.
+            clientLeft.Unregister();
+            await new Tunnel(exchange, connection).RunAsync(head);
+            return false;
+        }
+
+        var upload = exchange.Upload;
+        var isRefusal = head.Status >= StatusCodes.Status300MultipleChoices;
+        upload?.OnResponse(isRefusal);
+        var isReusable = await new ResponseRelay(exchange, connection, head).RunAsync();
+        if (upload is null)
+        {
+            return isReusable;
+        }
+
+        if (!isRefusal && !upload.Sent.IsCompleted)
+        {
+            await exchange.CompleteResponseAsync();
+            await upload.Sent;
+        }
+
+        return isReusable && upload.IsWhole;
+    }
+
+    private async ValueTask StartRequestAsync(BackendConnection connection, string? upgrade)
+    {
+        var buffer = new SendBuffer();
+        RequestHead.Write(buffer, exchange, upgrade);
+        if (exchange.HasBody && upgrade is null)
+        {
+            exchange.Upload = new Upload(exchange, connection, time);
+            exchange.Upload.Start(buffer);
+            return;
+        }
+
+        // After a failure, the read tells what has happened.
+        await connection.TrySendAsync(buffer.Written);
+        buffer.Dispose();
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ResponseHead> ReceiveHeadAsync(BackendConnection connection)
+    {
+        for (var interim = 0; interim < MaxInterimResponses;)
+        {
+            if (ResponseHead.Parse(connection.Received.Span, out var length) is not { } head)
+            {
+                if (!await connection.ReceiveAsync())
+                {
+                    throw new ForwardingException(Unanswered);
+                }
+
+                _hasReceived = true;
+                continue;
+            }
+
+            connection.Consume(length);
+            if (head.Status is >= StatusCodes.Status200OK or StatusCodes.Status101SwitchingProtocols)
+            {
+                return head;
+            }
+
+            interim++;
+            if (head.Status == StatusCodes.Status100Continue)
+            {
+                exchange.Upload?.Continue();
+            }
+        }
+
+        throw ForwardingException.InvalidResponse("it has too many interim responses");
+    }
+}
