@@ -102,6 +102,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // With an empty request, which names none of the deployer's stacks, volumes or logs.
     private static bool IsForDeployers(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
+        ("ServiceLifecycle", _) or ("ReleaseControl", "GetRelease") => true,
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
         ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec", _) => true,
@@ -111,6 +112,8 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // Stated independently of the table under test.
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
+        ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
+        ("ReleaseControl", _) => CallerRole.ReadOnly,
         ("TaskExec", _) => CallerRole.Operator,
         ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
