@@ -25,6 +25,10 @@ public abstract class ProxyWorld : IAsyncLifetime
 
     private protected ProxyState State { get; } = new(TimeProvider.System);
 
+    private protected int HttpPort => ((IPEndPoint)_listeners.Http.LocalEndPoint!).Port;
+
+    private protected int HttpsPort => ((IPEndPoint)_listeners.Https.LocalEndPoint!).Port;
+
     private protected HttpClient Client => field ??= new(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -54,6 +58,7 @@ public abstract class ProxyWorld : IAsyncLifetime
     {
         Client.Dispose();
         await Task.WhenAll(_servers.Select(s => s.DisposeAsync().AsTask()));
+        _listeners.Dispose();
         GC.SuppressFinalize(this);
     }
 

@@ -12,13 +12,23 @@ namespace SwarmOrleans.Tests.Unit.HttpRoutes;
 /// <summary>Routes and ingress settings as users give them.</summary>
 public sealed class RouteSettingTests : CommandLineTest
 {
-    private static readonly string[] Pieces = ["a.test:80", "B.test/Api/:1", " ", "\r\n", ",sticky", ", strip-prefix", ",allow=::1", ",allow=10.0.0.0/8", ",", "/", ":", "é", "9"];
+    private static readonly string[] Pieces =
+    [
+        "a.test:80", "B.test/Api/:1", "*.", "w.test", " ", "\r\n", ",sticky", ", strip-prefix", ",allow=::1",
+        ",allow=10.0.0.0/8", ",compress", ",redirect=C.test", ",", "/", ":", "é", "9",
+    ];
 
     [Theory]
     [InlineData("shop.test", "HOST[/PATH]:PORT")]
     [InlineData("https://shop.test:80", "HOST[/PATH]:PORT")]
-    [InlineData("*.shop.test:80", "not a wildcard")]
-    [InlineData("192.0.2.1:80", "or an IP address")]
+    [InlineData("a.*.test:80", "or *.example.com")]
+    [InlineData("*.test:80", "or *.example.com")]
+    [InlineData("192.0.2.1:80", "not an IP address")]
+    [InlineData("www.test,redirect=https://shop.test", "without scheme, port or path")]
+    [InlineData("www.test:80,redirect=", "without scheme, port or path")]
+    [InlineData("www.test,redirect=WWW.test", "another host")]
+    [InlineData("www.test,redirect=shop.test,compress", "reaches no task")]
+    [InlineData("a.test,redirect=b.test b.test,redirect=a.test", "form a loop")]
     [InlineData("shop.test/a/../b:80", "dot segment")]
     [InlineData("shop.test:65536", "from 1 to 65535")]
     [InlineData("shop.test:80,strip-prefix", "needs a path")]

@@ -1,0 +1,48 @@
+using System.Net;
+using Microsoft.Extensions.Time.Testing;
+using SwarmOrleans.Proxy;
+
+namespace SwarmOrleans.Tests.Unit.HttpRoutes;
+
+/// <summary>Real sockets in virtual time.</summary>
+public sealed class ConnectionPoolTests : IDisposable
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly WireBackend _backend = WireBackend.Answering(WireBackend.Ok);
+    private readonly ConnectionPool _pool;
+
+    public ConnectionPoolTests() =>
+        _pool = new ConnectionPool(new IPEndPoint(IPAddress.Loopback, _backend.Port), isOverlay: true, _time);
+
+    public void Dispose()
+    {
+        _pool.Dispose();
+        _backend.Dispose();
+    }
+
+    [Theory]
+    [InlineData(400, false, true)]
+    [InlineData(600, false, false)]
+    [InlineData(2900, true, true)]
+    [InlineData(3100, true, false)]
+    public async Task IdleConnection_IsReused_OnlyWhileThatIsSafe(int milliseconds, bool isRepeatable, bool isReused)
+    {
+        using var connection = await _pool.OpenAsync(TestContext.Current.CancellationToken);
+        _pool.Return(connection);
+        _time.Advance(TimeSpan.FromMilliseconds(milliseconds));
+        Assert.Equal(isReused, _pool.Take(isRepeatable) == connection);
+    }
+
+    [Fact]
+    public async Task SilentTask_Is504_AnHourAfterTheLastByte()
+    {
+        using var connection = await _pool.OpenAsync(TestContext.Current.CancellationToken);
+        var read = connection.ReceiveAsync().AsTask();
+        _time.Advance(TimeSpan.FromMinutes(30));
+        Assert.True(await connection.TrySendAsync("G"u8.ToArray()));
+        _time.Advance(TimeSpan.FromMinutes(59));
+        Assert.False(connection.IsAborted);
+        _time.Advance(TimeSpan.FromMinutes(2));
+        Assert.Equal(504, (await Assert.ThrowsAsync<ForwardingException>(() => read)).Failure.Status);
+    }
+}

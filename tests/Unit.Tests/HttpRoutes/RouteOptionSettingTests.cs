@@ -1,0 +1,62 @@
+using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using SwarmOrleans.Tests.Unit.CommandLine;
+using Source = SwarmOrleans.Contracts.RouteCertificate.Types.Source;
+
+namespace SwarmOrleans.Tests.Unit.HttpRoutes;
+
+/// <summary>What managers make of redirects and wildcard hosts.</summary>
+public sealed class RouteOptionSettingTests : CommandLineTest
+{
+    private ServiceSpec Spec => World.Store.Current.FindByName<Service>("a")!.Spec;
+
+    [Fact]
+    public async Task Redirect_HasACertificate_ButNoPortThatTasksMustOpen()
+    {
+        await DoAsync("ingress", "enable", "-d", "--acme-email", "ops@shop.test");
+        await CreateAsync("shop.test:80 www.shop.test,redirect=shop.test old.test:81,redirect=shop.test");
+        Assert.Equal([80u], RoutedPortsStep.PortsOf(Spec));
+        Assert.Equal(["old.test", "shop.test", "www.shop.test"], RouteQueries.TlsHosts(World.Store.Current).Order());
+        Assert.Matches("www.shop.test,redirect=shop.test +a +- ", await DoAsync("route", "ls"));
+
+        await DoAsync("service", "update", "a", "--route-rm", "shop.test", "--route-rm", "old.test,redirect=shop.test");
+        Assert.Equal("www.shop.test", Assert.Single(Spec.Routes).Host);
+        Assert.Equal(RouteTransport.None, Spec.Endpoint.RouteTransport);
+    }
+
+    [Fact]
+    public async Task Wildcard_CausesNoOrder_AndSaysWhatItNeeds()
+    {
+        await DoAsync("ingress", "enable", "-d", "--acme-email", "ops@shop.test");
+        await CreateAsync("*.shop.test:80 *.shop.internal:80");
+        Assert.Contains("needs a certificate for *.shop.test", LastError, StringComparison.Ordinal);
+        Assert.Equal(Source.None, RouteQueries.CertificateOf(World.Store.Current, "*.shop.test").Source);
+        Assert.Equal(Source.LocalCa, RouteQueries.CertificateOf(World.Store.Current, "*.shop.internal").Source);
+    }
+
+    [Fact]
+    public async Task OlderProxyNode_GetsNoRedirect_AndIsNamed()
+    {
+        var node = new Node
+        {
+            Id = "old",
+            Spec = new NodeSpec(),
+            Description = new NodeDescription { Hostname = "w1", Capabilities = { NodeCapabilities.Routes.Name } },
+        };
+        await DoAsync("ingress", "enable", "-d");
+        await CreateAsync("shop.internal:80");
+        await World.Store.CommitAsync(new StoreTransaction().Create(node), TestContext.Current.CancellationToken);
+        await DoAsync("service", "update", "a", "--route-add", "www.internal,redirect=shop.internal");
+        Assert.Contains("route www.internal: not served on w1", LastError, StringComparison.Ordinal);
+        Assert.Contains("not served on w1: upgrade swarmd", await DoAsync("route", "ls"), StringComparison.Ordinal);
+
+        var item = new ProxyItem { Service = new ProxyService { Routes = { Spec.Routes } } };
+        Assert.Equal(Routes.Parse("route", "shop.internal:80"), OlderProxies.ItemFor(node, item)!.Service.Routes);
+    }
+
+    private Task<string> CreateAsync(string routes) =>
+        DoAsync("service", "create", "--name", "a", "--image", "i", "--route", routes);
+}

@@ -1,0 +1,16 @@
+using System.Diagnostics;
+
+namespace SwarmOrleans.Tests.Unit.HttpRoutes;
+
+/// <summary>Starts the programs that the proxy is compared with.</summary>
+internal static class Programs
+{
+    /// <summary>Skips the test if the program is not installed.</summary>
+    public static Process Start(string program, IEnumerable<string> arguments)
+    {
+        var directories = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':');
+        var path = directories.Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists);
+        Assert.SkipWhen(path is null, $"needs {program}");
+        return Process.Start(new ProcessStartInfo(path!, arguments))!;
+    }
+}
