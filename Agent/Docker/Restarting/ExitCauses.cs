@@ -23,6 +23,12 @@ internal static class ExitCauses
     {
         await Task.Delay(SettleTime, time, cancellationToken);
         var events = await ReadEventsAsync(client, time, cancellationToken);
+        if (!RemembersStart(events, exited)
+            && IsInterrupted(events, exited, await EngineStart.ReadAsync(client, cancellationToken)))
+        {
+            return Cause.EngineRestart;
+        }
+
         var wasSignalled = OfLastRun(events, exited).Any(e => e.Action == "kill");
         if (wasSignalled && Decide(events, exited) != Cause.EngineClient)
         {
@@ -52,6 +58,25 @@ internal static class ExitCauses
 
         return exited is { WasOutOfMemory: true, ExitCode: not 0 } ? Cause.OutOfMemory : Cause.Exited;
     }
+
+    /// <summary>
+    /// After a crash, the next engine stops the containers that it finds, with the same events as for a client. Pure.
+    /// </summary>
+    /// <param name="events">All that the engine remembers, of any container.</param>
+    /// <param name="exited">A container whose start is not among them.</param>
+    /// <param name="engine">What is known of the engine's start.</param>
+    public static bool IsInterrupted(IReadOnlyList<Message> events, ContainerObservation exited, EngineStart engine)
+    {
+        if (engine.Time is { } time)
+        {
+            return exited.FinishedAt < time;
+        }
+
+        return events.Count < EventCapacity && !engine.HasLiveRestore;
+    }
+
+    private static bool RemembersStart(IReadOnlyList<Message> events, ContainerObservation exited) =>
+        OfLastRun(events, exited).Any(e => e.Action == "start");
 
     // Other signals, such as that to reload, do not ask it to stop.
     private static bool IsStop(Message message)

@@ -50,6 +50,12 @@ public sealed class RestartInPlaceTests : LabTest
         var started = await TimeOfAsync("StartedAt");
         await Worker.Engine.RestartAsync();
         await UntilRestartedAsync(started);
+
+        // After a crash, it is the next engine that stops the container.
+        started = await TimeOfAsync("StartedAt");
+        await Worker.Engine.Process.KillAsync();
+        await Worker.Engine.StartAsync();
+        await UntilRestartedAsync(started);
         await UntilServesAsync();
         await Manager.Swarmd.StartAsync();
         await Swarm.UntilReadyAsync(Hosts);

@@ -34,6 +34,20 @@ public sealed class EngineReadingTests
         Assert.Equal(Cause.Exited, ExitCauses.Decide([.. Enumerable.Repeat(Event("other", "exec_die"), 256)], Exited));
 
     [Theory]
+    [InlineData(201, false, 256, true)]
+    [InlineData(199, false, 3, false)]
+    [InlineData(null, false, 3, true)]
+    [InlineData(null, true, 3, false)]
+    [InlineData(null, false, 256, false)]
+    public void StopWhileTheEngineStarts_IsNoClients(int? startedAt, bool hasLiveRestore, int events, bool expected)
+    {
+        var time = startedAt is { } seconds ? DateTimeOffset.UnixEpoch.AddSeconds(seconds) : (DateTimeOffset?)null;
+        var exited = Exited with { FinishedAt = DateTimeOffset.UnixEpoch.AddSeconds(200) };
+        List<Message> remembered = [.. Enumerable.Repeat(Event("c", "stop"), events)];
+        Assert.Equal(expected, ExitCauses.IsInterrupted(remembered, exited, new EngineStart(time, hasLiveRestore)));
+    }
+
+    [Theory]
     [InlineData(0, HealthState.Unknown)]
     [InlineData(3, HealthState.Unhealthy)]
     public void UnhealthyStateThatAPauseHasLeft_DoesNotCount(long failures, HealthState expected)
