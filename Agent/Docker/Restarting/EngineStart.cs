@@ -1,5 +1,4 @@
 using Docker.DotNet;
-using SwarmOrleans.Agent.Docker.Networking;
 
 namespace SwarmOrleans.Agent.Docker.Restarting;
 
