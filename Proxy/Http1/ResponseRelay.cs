@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Primitives;
 
 namespace SwarmOrleans.Proxy;
 
@@ -20,7 +21,8 @@ internal sealed class ResponseRelay(Exchange exchange, BackendConnection connect
         {
             if (!HttpSyntax.IsHopByHop(name))
             {
-                response.Headers.Append(name, value);
+                // Append would drop an empty value.
+                response.Headers[name] = StringValues.Concat(response.Headers[name], value);
             }
         }
     }

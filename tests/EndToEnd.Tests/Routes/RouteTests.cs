@@ -13,6 +13,7 @@ public sealed class RouteTests(SharedLab shared) : SharedLabTest(shared)
         await Hosts[0].ShellAsync($"swarmctl ingress enable {pebble.Flags}");
         await CtlAsync(
             "service create --name shop --image tiny --replicas 2 --route shop.test:80 --update-monitor 1s " +
+            "--route '*.shop.internal:80,compress' --route www.shop.internal,redirect=shop.test " +
             "--health-cmd 'wget -qO- 127.0.0.1/cgi-bin/who' --health-interval 1s --health-start-period 1m " +
             "--detach=false");
 
@@ -25,6 +26,11 @@ public sealed class RouteTests(SharedLab shared) : SharedLabTest(shared)
             await Client.UntilPrintsAsync(request, "^[0-9a-f]{12} ");
         }
 
+        var root = await Hosts[0].ShellAsync("swarmctl ingress ca");
+        await Client.WriteAsync("local-ca.pem", root);
+        var local = $"curl -si --compressed -m 30 --cacert local-ca.pem --connect-to ::{Hosts[1].Address}:";
+        await Client.UntilPrintsAsync($"{local} https://a.shop.internal/cgi-bin/who", "gzip(?s:.*)\n[0-9a-f]{12} ");
+        await Client.UntilPrintsAsync($"{local} https://www.shop.internal/a?b", @"location: https://shop\.test/a\?b");
         Assert.Equal(1, pebble.Orders);
         Assert.Equal("308", await Client.ShellAsync("curl -so /dev/null -w '%{http_code}' http://shop.test"));
 

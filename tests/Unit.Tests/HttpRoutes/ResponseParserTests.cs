@@ -30,7 +30,7 @@ public sealed class ResponseParserTests
     [Fact]
     public void AnyBytes_AreRefused_OrGiveHeadersThatCannotSplitAResponse()
     {
-        Gen.OneOfConst(Pieces).Array[0, 12].Sample(
+        Gen.Int[0, Pieces.Length - 1].Select(i => Pieces[i]).Array[0, 12].Sample(
             parts =>
             {
                 var text = $"HTTP/1.1 200 OK\r\n{string.Concat(parts)}\r\n\r\n";
