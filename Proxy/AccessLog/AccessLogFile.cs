@@ -23,6 +23,8 @@ internal sealed class AccessLogFile : IDisposable
         _buffer = new byte[_ring.MaxWriteBytes];
     }
 
+    public SafeFileHandle Handle => _file;
+
     /// <summary>Turning the log off clears it, and also binds a predecessor, which gets no more settings.</summary>
     public void SetOff(bool isOff)
     {

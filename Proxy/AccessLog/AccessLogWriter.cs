@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Win32.SafeHandles;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Proxy;
@@ -39,6 +40,8 @@ internal sealed class AccessLogWriter : IAccessLog, IDisposable
         On,
         Off,
     }
+
+    public SafeFileHandle Handle => _file.Handle;
 
     private bool HasWork =>
         Volatile.Read(ref _queuedBytes) > 0 || Volatile.Read(ref _dropped) > 0 || _applied != _wanted;

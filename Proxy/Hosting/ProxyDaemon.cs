@@ -19,6 +19,7 @@ public sealed class ProxyDaemon
     private readonly TimeProvider _time;
     private readonly string _directory;
     private readonly ReplacedLibraries _libraries;
+    private AccessLogWriter? _accessLog;
     private SafeFileHandle? _pidFile;
     private RunningServer? _server;
     private ProxySettings? _bound;
@@ -80,6 +81,9 @@ public sealed class ProxyDaemon
     private async Task RunAsync()
     {
         Privileges.Preload();
+        using var accessLog = AccessLogWriter.TryOpen(_directory, _time);
+        _accessLog = accessLog;
+        _state.AccessLog = accessLog;
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => _server?.Hurry());
         var serving = ServeAgentsAsync(Listen(ProxyProtocol.SocketIn(_directory)));
         await WaitForStopAsync().UnlessAsync(serving);
@@ -121,6 +125,7 @@ public sealed class ProxyDaemon
     private async Task<ProxyStatus> HandleAsync(ProxyRequest request)
     {
         _state.Apply(request);
+        _accessLog?.Apply(_state.Settings);
         if (request.Stop)
         {
             _stop.TrySetResult();
@@ -141,9 +146,13 @@ public sealed class ProxyDaemon
             Requests = { _state.Routes.TakeCounts() },
             DrainingTaskIds = { _state.Routes.DrainingTasks() },
             HandsOverPorts = _server is not null,
-            ReplacedLibraries = { _libraries.Check() },
+            ReplacedLibraries = { _libraries.Check(), DeletedLog() },
         };
     }
+
+    // Only a successor, which starts as root, can create the file again.
+    private string[] DeletedLog() =>
+        _accessLog is { } log && IsDeleted(log.Handle) ? [AccessLogRing.PathIn(_directory)] : [];
 
     private async Task TryServeAsync(ProxySettings settings)
     {

@@ -19,7 +19,7 @@ public sealed class AccessLogRing(SafeFileHandle file, int capacity)
     /// <summary>The file is deleted with its directory when the node leaves its swarm.</summary>
     public static string PathIn(string stateDirectory) => Path.Combine(stateDirectory, "worker", "access-log");
 
-    /// <summary>The oldest offset to read. It is ahead of what writers overwrite next, and may be inside a line.</summary>
+    /// <summary>The oldest offset to read. It is ahead of the next writes, and may be inside a line.</summary>
     public long StartOf(AccessLogHeader header) => Math.Max(0, header.End - capacity + (4L * MaxWriteBytes));
 
     /// <summary>Dropped entries are forgotten together with the entries around them.</summary>
