@@ -60,6 +60,8 @@ public sealed class LastingContainerTests(SharedLab shared) : SharedLabTest(shar
 
         await AssertSlowStartFinishesAsync();
 
+        // A container that has crashed a moment ago would stay for its log. A restart clears that.
+        await ComposeAsync("restart db");
         await ComposeAsync("up -d --resolve-image never --force-recreate db");
         await Wait.UntilAsync("db is new", async () => await TaskIdsAsync("lasting_db") is [var id] && id != task.Id);
         await InDbAsync("test ! -e /layer -a -e /db/data/orders -a -e /scratch/cache -a $(hostname) = $(cat /db/name)");
