@@ -7,10 +7,16 @@ public sealed class StopTests
 {
     private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("ROUNDS") ?? "1", CultureInfo.InvariantCulture);
 
+    // Each case takes half a minute, so a single round has one signal for each test.
+    public static TheoryData<int> WhileRunning => Rounds == 1
+        ? [AppHostProcess.Kill]
+        : [AppHostProcess.Interrupt, AppHostProcess.Terminate, AppHostProcess.Kill];
+
+    public static TheoryData<int> WhileStarting =>
+        Rounds == 1 ? [AppHostProcess.Interrupt] : [AppHostProcess.Interrupt, AppHostProcess.Kill];
+
     [Theory]
-    [InlineData(AppHostProcess.Interrupt)]
-    [InlineData(AppHostProcess.Terminate)]
-    [InlineData(AppHostProcess.Kill)]
+    [MemberData(nameof(WhileRunning))]
     public async Task Signal_LeavesNoProcess_AndNoDirectory(int signal)
     {
         for (var round = 0; round < Rounds; round++)
@@ -27,8 +33,7 @@ public sealed class StopTests
     }
 
     [Theory]
-    [InlineData(AppHostProcess.Interrupt)]
-    [InlineData(AppHostProcess.Kill)]
+    [MemberData(nameof(WhileStarting))]
     public async Task Signal_WhileTheSwarmStarts_LeavesNoProcess_AndKeepsAGivenDirectory(int signal)
     {
         var directory = Directory.CreateTempSubdirectory("swarm-kept-").FullName;

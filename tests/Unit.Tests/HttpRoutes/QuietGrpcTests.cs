@@ -6,10 +6,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace SwarmOrleans.Tests.Unit.HttpRoutes;
 
-/// <summary>Kestrel measures data rates by its own clock, so this waits for the real grace period.</summary>
+/// <summary>Kestrel measures data rates by its own clock, so this takes 45 seconds, in the extended tier.</summary>
 public sealed class QuietGrpcTests : ProxyWorld
 {
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task QuietStream_WithASuffixInItsContentType_StaysOpen()
     {
         await StartBackendAsync("t", protocols: HttpProtocols.Http2, handler: async context =>
