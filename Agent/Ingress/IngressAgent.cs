@@ -177,6 +177,12 @@ public sealed partial class IngressAgent : IAsyncDisposable
         File.Delete(ProxyProtocol.PidFileIn(_directory));
         File.Delete(ProxyProtocol.SocketIn(_directory));
         File.Delete(ProxyProtocol.HandoverSocketIn(_directory));
+        if (_config.IsReceived && _config.Settings is null)
+        {
+            // No proxy is left to clear it when the log is turned off.
+            File.Delete(AccessLogRing.PathIn(_directory));
+        }
+
         Interlocked.Exchange(ref _metrics, null)?.Dispose();
         _status = new ProxyStatus { Problem = "it is starting" };
     }
