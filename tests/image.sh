@@ -9,7 +9,7 @@ if [ -z "${IMAGE_WORK:-}" ]; then
   export IMAGE_WORK
   if [ -z "${BASE:-}" ]; then
     export BASE=$IMAGE_WORK/base
-    debootstrap --variant=minbase --include=iproute2,iptables,libssl3,libstdc++6,nftables bookworm "$BASE" > "$IMAGE_WORK/debootstrap"
+    debootstrap --variant=minbase --include=ca-certificates,iproute2,iptables,libssl3,libstdc++6,nftables bookworm "$BASE" > "$IMAGE_WORK/debootstrap"
   fi
   if [ -z "${PROGRAMS:-}" ]; then ./package linux-x64 > /dev/null; export PROGRAMS=$PWD/artifacts/packages/linux-x64; fi
   status=0
@@ -39,6 +39,7 @@ say 'an image'
 tar -C "$BASE" -c . | docker import - base:1 > /dev/null
 version=$(sed -n 's/^ *swarmorleans\/swarmd:\([0-9.]*\)$/\1/p' docs/installing.md)
 docker build -q -t "swarmorleans/swarmd:$version" -f deploy/oci/Dockerfile --build-arg BASE=base:1 "$PROGRAMS" > /dev/null
+docker run --rm --entrypoint test "swarmorleans/swarmd:$version" -s /etc/ssl/certs/ca-certificates.crt || fail 'it has no root certificates'
 mkdir -p "$IMAGE_WORK/box/bin"
 cp /bin/busybox "$IMAGE_WORK/box/bin/"
 for applet in sh cat sleep nc; do ln -s busybox "$IMAGE_WORK/box/bin/$applet"; done

@@ -52,7 +52,7 @@ if [ ! -d "$debian" ]; then
   debootstrap --variant=minbase bookworm "$debian" > /dev/null
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$debian/usr/sbin/policy-rc.d"
   DEBIAN_FRONTEND=noninteractive chroot "$debian" apt-get install -y -qq --no-install-recommends \
-    conntrack dbus docker.io firewalld iproute2 nftables systemd-resolved systemd-sysv ufw > /dev/null
+    ca-certificates conntrack dbus docker.io firewalld iproute2 nftables systemd-resolved systemd-sysv ufw > /dev/null
   chroot "$debian" systemctl disable --quiet firewalld
   rm "$debian/usr/sbin/policy-rc.d"
 fi
