@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Microsoft.Extensions.Logging;
@@ -56,7 +57,18 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 
         // The engine has answered with success before it begins: what goes wrong is in the text that follows.
         var answer = new LastError();
-        await Errors.TranslateAsync(() => client.Images.CreateImageAsync(parameters, credentials, answer, cancellationToken));
+        try
+        {
+            await Errors.TranslateAsync(
+                () => client.Images.CreateImageAsync(parameters, credentials, answer, cancellationToken));
+        }
+        catch (TaskException e)
+            when (e.InnerException is DockerApiException { StatusCode: HttpStatusCode.TooManyRequests })
+        {
+            // The classic store passes on a registry's rate limit. It lasts hours, and another node may have the image.
+            return e.Message;
+        }
+
         return answer.Message;
     }
 

@@ -1,6 +1,5 @@
-using System.Text;
-using System.Text.Json;
 using Docker.DotNet.Models;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Docker;
 
@@ -14,25 +13,15 @@ internal static class RegistryAuth
             return new AuthConfig();
         }
 
-        try
+        var credentials = RegistryAuthFields.TryParse(encoded)
+            ?? throw new TaskException("the service's registry credentials cannot be read");
+        return new AuthConfig
         {
-            var json = Encoding.UTF8.GetString(Convert.FromBase64String(encoded.Replace('-', '+').Replace('_', '/')));
-            using var fields = JsonDocument.Parse(json);
-            return new AuthConfig
-            {
-                Username = Field(fields, "username"),
-                Password = Field(fields, "password"),
-                ServerAddress = Field(fields, "serveraddress"),
-                IdentityToken = Field(fields, "identitytoken"),
-                RegistryToken = Field(fields, "registrytoken"),
-            };
-        }
-        catch (Exception e) when (e is FormatException or JsonException)
-        {
-            throw new TaskException("the service's registry credentials cannot be read");
-        }
+            Username = credentials.Username,
+            Password = credentials.Password,
+            ServerAddress = credentials.ServerAddress,
+            IdentityToken = credentials.IdentityToken,
+            RegistryToken = credentials.RegistryToken,
+        };
     }
-
-    private static string? Field(JsonDocument fields, string name) =>
-        fields.RootElement.TryGetProperty(name, out var value) ? value.GetString() : null;
 }

@@ -1,7 +1,6 @@
-using System.Buffers.Text;
 using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
@@ -13,18 +12,13 @@ internal sealed record RegistryLogin(string User, string Password, string Identi
     /// <summary>Parses base64 or base64url JSON. As in Docker, a malformed header means anonymous access.</summary>
     public static RegistryLogin Parse(string header)
     {
-        try
-        {
-            using var json = JsonDocument.Parse(Base64Url.DecodeFromChars(header.Replace('+', '-').Replace('/', '_')));
-            return new RegistryLogin(Field("username"), Field("password"), Field("identitytoken"), Field("registrytoken"));
-
-            string Field(string name) => json.RootElement.EnumerateObject()
-                .Where(p => p.Name.Equals(name, StringComparison.OrdinalIgnoreCase) && p.Value.ValueKind == JsonValueKind.String).Select(p => p.Value.GetString()!).LastOrDefault("");
-        }
-        catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
+        if (RegistryAuthFields.TryParse(header) is not { } given)
         {
             return None;
         }
+
+        return new RegistryLogin(
+            given.Username ?? "", given.Password ?? "", given.IdentityToken ?? "", given.RegistryToken ?? "");
     }
 
     /// <summary>The name and password, where there are any.</summary>

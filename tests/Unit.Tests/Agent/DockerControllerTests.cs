@@ -55,6 +55,15 @@ public sealed class DockerControllerTests : IAsyncLifetime
         Assert.DoesNotContain("POST /containers/create", _engine.Calls);
     }
 
+    [Fact]
+    public async Task RateLimitOfTheRegistry_RejectsTheTask_SoThatAnotherNodeGetsIt()
+    {
+        _engine.FailNext("POST /images/create", 429, """{"message":"toomanyrequests: pull rate limit"}""");
+        var error = await Assert.ThrowsAsync<TaskException>(() => Controller().PrepareAsync(Stop));
+        Assert.False(error.IsTemporary);
+        Assert.Equal("cannot pull image web:1: toomanyrequests: pull rate limit", error.Message);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
