@@ -69,6 +69,8 @@ internal static class NodeCommand
         });
         var cleanup = ImageCleanupThreshold();
         root.Add(cleanup);
+        var cleanupDirectory = ImageCleanupDirectory();
+        root.Add(cleanupDirectory);
         var noPortChecks = new Option<bool>("--disable-port-checks")
         {
             Description = "count routed tasks as ready whether or not they listen on their routed ports",
@@ -116,6 +118,7 @@ internal static class NodeCommand
                 DataPathAddress = result.GetValue(dataPath)!,
                 DataPathPort = result.GetValue(dataPort),
                 ImageCleanupThreshold = result.GetValue(cleanup),
+                ImageCleanupDirectory = result.GetValue(cleanupDirectory),
                 StopTasksOnExit = result.GetValue(stopTasks),
                 DisablesPortChecks = result.GetValue(noPortChecks),
                 DisablesRequestDraining = result.GetValue(noDraining),
@@ -214,6 +217,22 @@ internal static class NodeCommand
             if (given.Tokens is [var token] && uint.TryParse(token.Value, CultureInfo.InvariantCulture, out var number) && number is < 1024 or > 49151)
             {
                 given.AddError("--data-path-port: must be from 1024 to 49151");
+            }
+        });
+        return option;
+    }
+
+    private static Option<string?> ImageCleanupDirectory()
+    {
+        var option = new Option<string?>("--image-cleanup-dir")
+        {
+            Description = "directory on the disk that has the engine's images; by default, the engine is asked",
+        };
+        option.Validators.Add(given =>
+        {
+            if (given.Tokens is [var token] && !Path.IsPathRooted(token.Value))
+            {
+                given.AddError("--image-cleanup-dir: must be an absolute path");
             }
         });
         return option;

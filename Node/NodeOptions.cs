@@ -76,6 +76,9 @@ internal sealed record NodeOptions
     /// <summary>The disk usage in percent above which unused images are removed.</summary>
     public int ImageCleanupThreshold { get; init; } = Agent.Docker.DockerExecutor.DefaultCleanupThreshold;
 
+    /// <summary>A directory on the disk that has the engine's images; null to ask the engine.</summary>
+    public string? ImageCleanupDirectory { get; init; }
+
     public bool StopTasksOnExit { get; init; }
 
     /// <summary>Routed tasks are ready whether or not they listen.</summary>

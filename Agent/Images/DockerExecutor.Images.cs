@@ -10,6 +10,9 @@ public sealed partial class DockerExecutor
     /// <summary>The disk usage, in percent, above which unused images are removed.</summary>
     public const int DefaultCleanupThreshold = 85;
 
+    /// <summary>A directory on the disk that the clean-up watches; null to ask the engine.</summary>
+    public string? CleanupDirectory { get; set; }
+
     /// <inheritdoc />
     public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => _engine.Images.PrefetchAsync(spec, cancellationToken);
 
@@ -21,8 +24,10 @@ public sealed partial class DockerExecutor
     /// <param name="logger">Log.</param>
     public IAsyncDisposable ManageImages(IImageSource source, string directory, int threshold, TimeProvider time, ILogger logger)
     {
+        var imageDirectory = new ImageDirectory(_engine.Client, CleanupDirectory, time, logger);
+        var images = new DockerImages(_engine.Client, imageDirectory);
         var pulled = new PulledImages(Path.Combine(directory, "pulled-images"), time);
         _engine.Images.Use(source, pulled, time);
-        return new ImageCleanup(new DockerImages(_engine.Client), pulled, source, threshold, time, logger).Start();
+        return new ImageCleanup(images, pulled, source, threshold, time, logger).Start();
     }
 }

@@ -6,23 +6,21 @@ using SwarmOrleans.Agent.Docker;
 namespace SwarmOrleans.Agent.Images;
 
 /// <summary>The images of a Docker engine on this machine.</summary>
-internal sealed class DockerImages(DockerClient client) : IEngineImages
+/// <param name="client">The engine.</param>
+/// <param name="directory">Is needed only to measure the disk.</param>
+internal sealed class DockerImages(DockerClient client, ImageDirectory? directory = null) : IEngineImages
 {
-    // The containerd image store is there if the engine uses the system's containerd.
-    private const string ContainerdRoot = "/var/lib/containerd";
-
-    private string? _directory;
-
     public async Task<double> MeasureDiskAsync(CancellationToken cancellationToken)
     {
-        if (_directory is null)
+        ArgumentNullException.ThrowIfNull(directory);
+        var path = await directory.FindAsync(cancellationToken);
+        if (!Directory.Exists(path))
         {
-            var info = await Errors.TranslateAsync(() => client.System.GetSystemInfoAsync(cancellationToken));
-            var usesContainerd = info.DriverStatus?.Any(status => status.Contains("io.containerd.snapshotter.v1")) == true;
-            _directory = usesContainerd && !Directory.Exists(Path.Combine(info.DockerRootDir, "containerd", "daemon")) ? ContainerdRoot : info.DockerRootDir;
+            throw new TaskException(
+                $"swarmd cannot see the engine's directory {path}; name one on the same disk with --image-cleanup-dir");
         }
 
-        var drive = Directory.Exists(_directory) ? new DriveInfo(_directory) : throw new TaskException($"swarmd cannot see the engine's directory {_directory}");
+        var drive = new DriveInfo(path);
 
         // As df counts: blocks that are reserved for root are neither used nor available.
         var used = drive.TotalSize - drive.TotalFreeSpace;

@@ -45,6 +45,7 @@ internal sealed class DockerFeatures(
         var isLocal = options.Engine.Scheme == "unix";
         var threshold = isLocal ? options.ImageCleanupThreshold : NeverCleanUp;
         docker.Allow(options.HostAccess);
+        docker.CleanupDirectory = options.ImageCleanupDirectory;
         _images = docker.ManageImages(
             new ManagerImages(managers.Each, _time), state.WorkerDirectory, threshold, _time, _logger);
         if (!isLocal)
