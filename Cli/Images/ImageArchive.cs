@@ -19,21 +19,25 @@ internal sealed class ImageArchive
 
     /// <param name="archive">An uncompressed, seekable tar archive.</param>
     /// <param name="name">Selects one of several images.</param>
+    /// <param name="platform">Selects one of its platforms.</param>
     /// <exception cref="InvalidDataException">It is incomplete or invalid, or does not have exactly one such image.</exception>
-    public ImageArchive(Stream archive, string? name)
-        : this(new TarIndex(archive), name, new Dictionary<string, ImageBlob>())
+    public ImageArchive(Stream archive, string? name, ImagePlatform? platform = null)
+        : this(new TarIndex(archive), name, new Dictionary<string, ImageBlob>(), platform)
     {
     }
 
     /// <param name="content">The files.</param>
     /// <param name="name">Selects one of several images.</param>
     /// <param name="stored">By digest, the layers that the files may lack.</param>
-    public ImageArchive(IArchiveContent content, string? name, IReadOnlyDictionary<string, ImageBlob> stored)
+    /// <param name="platform">Selects one of its platforms.</param>
+    public ImageArchive(
+        IArchiveContent content, string? name, IReadOnlyDictionary<string, ImageBlob> stored, ImagePlatform? platform)
     {
         (_tar, _stored) = (content, stored);
         try
         {
-            var image = Select(_tar.Find("manifest.json") is not null ? DockerImages() : _tar.Find("index.json") is not null ? OciImages(Json("index.json"), []) : null, name);
+            var isEngineEnough = platform == ImagePlatform.OfEngine;
+            var image = Select(Named(AllImages(isEngineEnough), name), isEngineEnough ? null : platform);
             Name = name ?? (image.Names.Count > 0 ? image.Names[0] : null);
             Request = Describe(image);
         }
@@ -54,19 +58,19 @@ internal sealed class ImageArchive
     public void Read(ImageBlob blob, long position, Span<byte> buffer) =>
         _tar.Read(_files.GetValueOrDefault(blob.Digest) ?? throw new InvalidDataException("the managers have lost one of its layers meanwhile; push it again"), position, buffer);
 
-    private static Entry Select(List<Entry>? images, string? name)
+    private static List<Entry> Named(List<Entry> all, string? name)
     {
         var wanted = name is null ? null : ImageReference.TryParse(name)?.Familiar ?? name;
-        var all = images ?? throw new InvalidDataException("it has neither manifest.json nor index.json, so it is truncated or no image archive; docker save writes one, docker export does not");
         return all.FindAll(image => wanted is null || image.Names.Any(n => ImageReference.TryParse(n)?.Familiar == wanted)) switch
         {
-            [var only] => only,
-            [] when wanted is not null => throw new InvalidDataException($"it has no image {wanted}, only: {string.Join(", ", all.SelectMany(i => i.Names).DefaultIfEmpty("one without a name"))}"),
+            [] when wanted is not null => throw new InvalidDataException($"it has no image {wanted}, only: {string.Join(", ", all.SelectMany(i => i.Names).Distinct().DefaultIfEmpty("one without a name"))}"),
             [] => throw new InvalidDataException("it has no complete image"),
-            var several => throw new InvalidDataException(
-                $"it has {several.Count} images or platforms ({string.Join(", ", several.SelectMany(i => i.Names).Distinct())}); name one, or save one platform"),
+            var found => found,
         };
     }
+
+    private static IEnumerable<string> NamesOf(Entry image) =>
+        image.Names.Select(name => ImageReference.TryParse(name)?.Familiar ?? name);
 
     private static string Text(JsonElement element) => element.GetString() ?? throw new InvalidOperationException("a text is null");
 
@@ -76,6 +80,79 @@ internal sealed class ImageArchive
     private static List<JsonElement> Items(JsonElement? element, string name) => [.. Optional(element, name)?.EnumerateArray().ToList() ?? []];
 
     private static string PathOf(JsonElement descriptor) => $"blobs/{Text(descriptor.GetProperty("digest")).Replace(':', '/')}";
+
+    // In manifest.json, the containerd store lists only the engine's own platform. The index has the others.
+    private List<Entry> AllImages(bool isEngineEnough)
+    {
+        var hasIndex = _tar.Find("index.json") is not null;
+        var hasManifest = _tar.Find("manifest.json") is not null;
+        if (!hasIndex && !hasManifest)
+        {
+            throw new InvalidDataException(
+                "it has neither manifest.json nor index.json, so it is truncated or no image archive; "
+                + "docker save writes one, docker export does not");
+        }
+
+        var listed = hasManifest ? DockerImages() : [];
+        if (!hasIndex || (isEngineEnough && listed.Count > 0))
+        {
+            return listed;
+        }
+
+        // An engine can have the manifest of a platform without its layers.
+        var indexed = OciImages(Json("index.json"), []);
+        var configs = listed.Select(image => Path.GetFileNameWithoutExtension(image.Config)).ToHashSet();
+        var others = indexed.Where(image => !configs.Contains(Path.GetFileName(image.Config)) && IsRunnable(image));
+        List<Entry> all = [.. listed, .. others];
+
+        // Describe names the file that an incomplete image lacks.
+        return all.Count > 0 ? all : [.. indexed.Take(1)];
+    }
+
+    private Entry Select(List<Entry> named, ImagePlatform? platform)
+    {
+        var images = named.DistinctBy(image => image.Config).ToList();
+        var matching = platform?.Select(images, PlatformOf) ?? images;
+        if (matching is [var only])
+        {
+            return only;
+        }
+
+        if (matching.Count == 0)
+        {
+            throw new InvalidDataException($"it has no platform {platform}, only: {PlatformsOf(images)}");
+        }
+
+        var isOneImage = matching.DistinctBy(PlatformOf).Count() == matching.Count
+            && matching.TrueForAll(i => i.Names.Count == 0 || NamesOf(i).Intersect(NamesOf(matching[0])).Any());
+        if (isOneImage)
+        {
+            throw new InvalidDataException(
+                $"it has several platforms ({PlatformsOf(matching)}); choose one with swarmctl image push --platform");
+        }
+
+        var names = string.Join(", ", matching.SelectMany(NamesOf).Distinct());
+        throw new InvalidDataException($"it has {matching.Count} images ({names}); name one");
+    }
+
+    // Attestations and signatures have a config too, but no operating system.
+    private bool IsRunnable(Entry image) => _tar.Find(image.Config) is not null
+        && image.Layers.TrueForAll(HasLayer)
+        && Optional(Json(image.Config), "os")?.GetString() is not (null or "" or "unknown");
+
+    private bool HasLayer(string path) =>
+        _tar.Find(path) is not null || _stored.ContainsKey(ImageManifest.Sha256 + Path.GetFileName(path));
+
+    private string PlatformsOf(List<Entry> images) => string.Join(", ", images.Select(PlatformOf).Distinct());
+
+    private ImagePlatform PlatformOf(Entry image)
+    {
+        var config = Json(image.Config);
+        return new ImagePlatform(
+            Text(config.GetProperty("os")),
+            Text(config.GetProperty("architecture")),
+            Optional(config, "variant")?.GetString() ?? "");
+    }
 
     private List<Entry> DockerImages() => [.. Json("manifest.json").EnumerateArray().Select(image =>
         new Entry(Items(image, "RepoTags").ConvertAll(Text), Text(image.GetProperty("Config")), Items(image, "Layers").ConvertAll(Text)))];

@@ -17,19 +17,25 @@ internal static class ImageCommands
         var image = new Argument<string?>("IMAGE") { Description = "image in the local engine, or in the archive if that has several", Arity = ArgumentArity.ZeroOrOne };
         var archive = new Option<string?>("--archive") { Description = "read a file from docker save or an OCI archive, plain or gzip; - for standard input", HelpName = "FILE" };
         var name = new Option<string?>("--as") { Description = "name in the image store; by default the image's own, without its registry", HelpName = "NAME[:TAG]" };
-        var command = new Command("push", "Copy an image to the managers, and print its reference") { image, archive, name };
+        var platform = new Option<string?>("--platform")
+        {
+            Description = "platform to push, if the image has several",
+            HelpName = "OS/ARCH[/VARIANT]",
+        };
+        var command = new Command("push", "Copy an image to the managers, and print its reference") { image, archive, name, platform };
         command.SetAction(async (result, cancellationToken) =>
         {
             var (source, file) = (result.GetValue(image), result.GetValue(archive));
             var target = result.GetValue(name) is { } given ? TargetOf(name.Name, given) : null;
             var local = source is null ? null : ImageReference.TryParse(source)?.Familiar ?? throw new CommandException($"IMAGE: \"{source}\" is not a valid image reference");
             _ = local ?? file ?? throw new CommandException("name an image of the local engine, or pass --archive");
+            var wanted = result.GetValue(platform) is { } text ? ImagePlatform.Parse(platform.Name, text) : null;
             await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.ImageStore], cancellationToken);
-            var pusher = new ImagePusher(globals, result);
+            var pusher = new ImagePusher(globals, result) { Platform = wanted };
             var response = file is null
                 ? await pusher.PushLocalAsync(
                     local!, await LocalDocker.FindAsync(local!, null, cancellationToken) ?? throw new CommandException($"the local engine has no image {local}"), target ?? TargetOf("IMAGE", local), cancellationToken)
-                : await ImagePusher.ReadAsync(
+                : await pusher.ReadAsync(
                     file == "-" ? "the archive" : file,
                     () => ArchiveFiles.OpenAsync(file == "-" ? globals.OpenInput() : File.OpenRead(file), cancellationToken),
                     local,

@@ -22,10 +22,17 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
 
     private readonly ImagesClient _client = new(globals.Connect(result));
 
+    /// <summary>The platform to take from an image; null if the image must have only one.</summary>
+    public ImagePlatform? Platform { get; init; } = ImagePlatform.OfEngine;
+
     /// <summary>Pushes an image of the local engine.</summary>
     public async Task<PushImageResponse> PushLocalAsync(string image, string id, SwarmImage target, CancellationToken cancellationToken)
     {
-        if (await FindPushedAsync(id, target, cancellationToken) is { } known && (await _client.PreparePushAsync(known, cancellationToken: cancellationToken)).Uploads.Count == 0)
+        // The managers do not know an image's variant, so a platform is checked against the image itself.
+        var isNamed = Platform is not null && Platform != ImagePlatform.OfEngine;
+        var known = isNamed ? null : await FindPushedAsync(id, target, cancellationToken);
+        if (known is not null
+            && (await _client.PreparePushAsync(known, cancellationToken: cancellationToken)).Uploads.Count == 0)
         {
             return await CommitAsync(known, sent: 0, cancellationToken);
         }
@@ -47,12 +54,12 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     }
 
     /// <summary>Opens an archive for the duration of <paramref name="use"/>, and names it in errors.</summary>
-    public static async Task<T> ReadAsync<T>(string what, Func<Task<Stream>> open, string? image, Func<ImageArchive, Task<T>> use)
+    public async Task<T> ReadAsync<T>(string what, Func<Task<Stream>> open, string? image, Func<ImageArchive, Task<T>> use)
     {
         try
         {
             await using var stream = await open();
-            return await use(new ImageArchive(stream, image));
+            return await use(new ImageArchive(stream, image, Platform));
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {
@@ -95,7 +102,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
             try
             {
                 await using var receiver = new PushReceiver(stored);
-                if (await LocalDocker.TryPushAsync(image, receiver.Reference, cancellationToken) is { } digest && receiver.Open(digest) is var archive && await isEnough(archive))
+                if (await LocalDocker.TryPushAsync(image, receiver.Reference, cancellationToken) is { } digest && receiver.Open(digest, Platform) is var archive && await isEnough(archive))
                 {
                     return await use(archive);
                 }

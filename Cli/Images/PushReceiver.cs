@@ -37,11 +37,12 @@ internal sealed class PushReceiver : IArchiveContent, IAsyncDisposable
 
     /// <summary>The pushed image.</summary>
     /// <param name="digest">Of its manifest or index.</param>
+    /// <param name="platform">Selects one of its platforms.</param>
     /// <exception cref="InvalidDataException">It is incomplete.</exception>
-    public ImageArchive Open(string digest)
+    public ImageArchive Open(string digest, ImagePlatform? platform = null)
     {
         _files["index.json"] = new MemoryStream(Encoding.UTF8.GetBytes($$"""{"manifests":[{"digest":"{{digest}}"}]}"""));
-        return new ImageArchive(this, name: null, _stored);
+        return new ImageArchive(this, name: null, _stored, platform);
     }
 
     public TarFile? Find(string name) => _files.TryGetValue(name, out var file) && file.Length > 0 ? new TarFile(name, 0, file.Length) : null;

@@ -54,6 +54,37 @@ internal static class Archives
         return Tar([.. layers.Concat([config, manifest, attestation, inner]).Select(blob => Entry($"./blobs/sha256/{ImageManifest.DigestOf(blob)[7..]}", blob)), Entry("index.json", index)]);
     }
 
+    /// <summary>As the containerd store saves it: manifest.json has only the first platform.</summary>
+    public static byte[] MultiPlatform(string name, params string[] platforms)
+    {
+        var blobs = new List<byte[]>();
+        var descriptors = new List<object>();
+        foreach (var (seed, platform) in platforms.Index())
+        {
+            var parts = platform.Split('/');
+            var layer = Layer(900 + seed);
+            var rootfs = new { diff_ids = new[] { ImageManifest.DigestOf(layer) } };
+            var variant = parts.ElementAtOrDefault(2);
+            var config = Json(new { os = parts[0], architecture = parts[1], variant, rootfs });
+            var manifest = Json(new { config = Descriptor(config), layers = new[] { Descriptor(layer) } });
+            blobs.AddRange([layer, config, manifest]);
+            descriptors.Add(Descriptor(manifest));
+        }
+
+        var inner = Json(new { manifests = descriptors });
+        var annotations = new Dictionary<string, string> { ["io.containerd.image.name"] = name };
+        var index = Json(new { manifests = new[] { new { digest = ImageManifest.DigestOf(inner), annotations } } });
+        var own = new { Config = PathOf(blobs[1]), RepoTags = new[] { name }, Layers = new[] { PathOf(blobs[0]) } };
+        return Tar(
+        [
+            .. blobs.Append(inner).Select(blob => Entry(PathOf(blob), blob)),
+            Entry("index.json", index),
+            Entry("manifest.json", Json(new[] { own })),
+        ]);
+
+        static string PathOf(byte[] blob) => $"blobs/sha256/{ImageManifest.DigestOf(blob)[7..]}";
+    }
+
     public static object Descriptor(byte[] content, string os = "linux") => new { digest = ImageManifest.DigestOf(content), platform = new { os } };
 
     public static byte[] Config(byte[][] layers, string architecture) => Json(new { os = "linux", architecture, rootfs = new { diff_ids = layers.Select(layer => ImageManifest.DigestOf(layer)) } });

@@ -46,6 +46,34 @@ public sealed class ImageArchiveTests
     public void OtherName_IsRefusedWithThoseThatItHas() =>
         Assert.Equal("it has no image web:latest, only: app:1", Assert.Throws<InvalidDataException>(() => Read(Archives.Legacy("app:1", Layers), "web")).Message);
 
+    [Theory]
+    [InlineData("linux/aarch64", 0)]
+    [InlineData("linux/amd64", 2)]
+    [InlineData("linux/amd64/v3", 1)]
+    [InlineData("linux/arm", 4)]
+    [InlineData("linux/arm/v6", 3)]
+    public void Platform_SelectsItsLayers_ByVariant(string platform, int position)
+    {
+        var archive = Archives.MultiPlatform(
+            "app:1", "linux/arm64/v8", "linux/amd64/v3", "linux/amd64", "linux/arm/v6", "linux/arm/v7");
+
+        var image = new ImageArchive(new MemoryStream(archive), "app:1", ImagePlatform.Parse("--platform", platform));
+
+        Assert.Equal([Archives.BlobOf(Archives.Layer(900 + position))], image.Request.Layers);
+    }
+
+    [Fact]
+    public void Project_TakesThePlatformOfTheEngine()
+    {
+        var archive = new MemoryStream(Archives.MultiPlatform("app:1", "linux/arm64", "linux/amd64"));
+
+        Assert.Equal("arm64", new ImageArchive(archive, null, ImagePlatform.OfEngine).Request.Platform.Architecture);
+    }
+
+    [Fact]
+    public void OnePlatform_InBothManifests_NeedsNoFlag() =>
+        Assert.Equal("arm64", Read(Archives.MultiPlatform("app:1", "linux/arm64")).Request.Platform.Architecture);
+
     [Fact]
     public void TruncatedAnywhere_IsRefused()
     {

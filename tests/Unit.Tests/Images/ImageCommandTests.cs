@@ -59,6 +59,22 @@ public sealed class ImageCommandTests(DeployerWorld world) : IClassFixture<Deplo
     }
 
     [Fact]
+    public async Task ImageWithSeveralPlatforms_NeedsTheFlag()
+    {
+        var archive = Archives.MultiPlatform("multi:1", "linux/arm64", "linux/amd64");
+
+        var error = await PushAsync(archive, succeeds: false);
+        Assert.Contains("(linux/arm64, linux/amd64); choose one with", error, StringComparison.Ordinal);
+        error = await PushAsync(archive, "--platform linux/s390x", succeeds: false);
+        Assert.Contains("no platform linux/s390x, only: linux/arm64, linux/amd64", error, StringComparison.Ordinal);
+        error = await PushAsync(archive, "--platform amd64", succeeds: false);
+        Assert.Contains("OS/ARCH[/VARIANT]", error, StringComparison.Ordinal);
+
+        await PushAsync(archive, "--platform linux/amd64");
+        Assert.Equal("amd64", world.View.ImagesNamed("multi").Single().Platform.Architecture);
+    }
+
+    [Fact]
     public async Task CancelledPush_IsAnError()
     {
         using var output = new StringWriter();
