@@ -54,6 +54,7 @@ internal static class VolumeCommands
         var secrets = new Option<string[]>("--secret") { Description = "secret for the driver, key=SECRET" };
         var labels = Payloads.LabelOption();
         var command = new Command("create", "Create a cluster volume") { name, driver, options, group, scope, sharing, type, required, limit, secrets, labels };
+        var storage = new VolumeStorageFlags(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
@@ -71,6 +72,7 @@ internal static class VolumeCommands
                 spec.Driver.Options[key] = value;
             }
 
+            storage.Apply(result, spec);
             await AddSecretsAsync(client, spec, result.GetValue(secrets) ?? [], cancellationToken);
             var created = (await client.CreateVolumeAsync(new CreateVolumeRequest { Spec = spec }, cancellationToken: cancellationToken)).Volume;
             await ClusterVolumeCommands.WarnOfMissingPluginAsync(globals, client, created, cancellationToken);
@@ -142,6 +144,7 @@ internal static class VolumeCommands
                 .Add("Sharing", spec.AccessMode?.Sharing.ToString()).Add("Volume ID", volume.VolumeInfo?.VolumeId)
                 .Add("Capacity", volume.VolumeInfo is { } info ? info.CapacityBytes.ToString(CultureInfo.InvariantCulture) : "")
                 .Add("Being removed", volume.PendingDelete ? "yes" : "").Add("Error", volume.Error);
+            VolumeStorageFlags.Describe(volume, summary);
             foreach (var status in volume.PublishStatus)
             {
                 summary.Head("Published").Add("  Node", status.NodeId).Add("  State", status.State.ToString()).Add("  Message", status.Message);

@@ -12,6 +12,7 @@ internal enum VolumeObstacle
     Topology,
     StillPublished,
     Sharing,
+    NodeLimit,
 }
 
 /// <summary>The texts of <c>task explain</c>.</summary>
@@ -24,6 +25,8 @@ internal static class VolumeObstacles
         VolumeObstacle.NoPlugin => $"needs CSI plugin {volume.Spec.Driver?.Name}, which this node does not report",
         VolumeObstacle.Topology => "is not accessible from this node's topology",
         VolumeObstacle.StillPublished => Published(volume, volume.BlockingStatus(nodeId)!),
+        VolumeObstacle.NodeLimit =>
+            $"would exceed the number of volumes that CSI plugin {volume.Spec.Driver?.Name} allows on this node",
         _ => "does not allow this mount in its access mode",
     };
 

@@ -10,6 +10,7 @@ internal sealed class VolumeSet
     private readonly Dictionary<string, VolumeUses> _volumes = [];
     private readonly Dictionary<string, SortedDictionary<string, VolumeUses>> _bySource = [];
     private readonly SortedSet<string> _unsettled = new(StringComparer.Ordinal);
+    private readonly AttachedVolumes _onNodes = new();
 
     /// <summary>Grows with each change that may let a mount be satisfied.</summary>
     public long Version { get; private set; }
@@ -28,7 +29,18 @@ internal sealed class VolumeSet
             _volumes.Add(id, uses = new VolumeUses());
         }
 
+        var before = uses.Volume;
         Index(id, uses, now);
+        foreach (var status in now?.PublishStatus ?? [])
+        {
+            _onNodes.Add(status.NodeId, uses);
+        }
+
+        foreach (var status in before?.PublishStatus ?? [])
+        {
+            _onNodes.Settle(status.NodeId, uses);
+        }
+
         _unsettled.Add(id);
         if (now is null && uses.IsUnused)
         {
@@ -55,7 +67,7 @@ internal sealed class VolumeSet
 
     /// <summary>Why a mount finds no volume on the node. Of a group, only the first few volumes are named.</summary>
     public string Describe(Mount mount, NodeLoad node) => _bySource.TryGetValue(mount.Source, out var candidates)
-        ? string.Join("; ", candidates.Values.Take(3).Select(uses => uses.ObstacleOn(node, mount.Readonly).Describe(uses.Volume!, node.Id)))
+        ? string.Join("; ", candidates.Values.Take(3).Select(uses => ObstacleOn(node, uses, mount).Describe(uses.Volume!, node.Id)))
         : $"cannot find volume to satisfy mount with source {mount.Source}";
 
     /// <summary>A task on a node uses the volume.</summary>
@@ -66,14 +78,22 @@ internal sealed class VolumeSet
             _volumes.Add(id, uses = new VolumeUses());
         }
 
+        var previous = uses.NodeOf(taskId);
         uses.Add(taskId, nodeId, isReadOnly);
+        _onNodes.Add(nodeId, uses);
+        if (previous is not null)
+        {
+            _onNodes.Settle(previous, uses);
+        }
     }
 
     /// <summary>It does so no longer.</summary>
     public void Release(string id, string taskId)
     {
-        if (_volumes.TryGetValue(id, out var uses) && uses.Remove(taskId))
+        if (_volumes.TryGetValue(id, out var uses) && uses.NodeOf(taskId) is { } nodeId)
         {
+            uses.Remove(taskId);
+            _onNodes.Settle(nodeId, uses);
             Version++;
             _unsettled.Add(id);
         }
@@ -105,13 +125,22 @@ internal sealed class VolumeSet
     private static bool IsUnshared(Mount mount, Volume volume) =>
         mount.Source.StartsWith(GroupPrefix, StringComparison.Ordinal) && volume.Spec.AccessMode?.Sharing == VolumeAccessMode.Types.Sharing.None;
 
+    private VolumeObstacle ObstacleOn(NodeLoad node, VolumeUses uses, Mount mount)
+    {
+        var obstacle = uses.ObstacleOn(node, mount.Readonly);
+        var isFull = obstacle == VolumeObstacle.None && !_onNodes.HasRoom(node, uses, []);
+        return isFull ? VolumeObstacle.NodeLimit : obstacle;
+    }
+
     private Volume? Find(Mount mount, NodeLoad node, List<VolumeAttachment> chosen)
     {
         if (_bySource.TryGetValue(mount.Source, out var candidates))
         {
             foreach (var uses in candidates.Values)
             {
-                if (uses.IsFree(node, mount.Readonly) && !(IsUnshared(mount, uses.Volume!) && chosen.Exists(c => c.Id == uses.Volume!.Id)))
+                var isFree = uses.IsFree(node, mount.Readonly)
+                    && !(IsUnshared(mount, uses.Volume!) && chosen.Exists(c => c.Id == uses.Volume!.Id));
+                if (isFree && _onNodes.HasRoom(node, uses, chosen.Select(c => _volumes[c.Id])))
                 {
                     return uses.Volume;
                 }

@@ -17,6 +17,11 @@ internal sealed class VolumeUses
 
     public int On(string nodeId) => _perNode.GetValueOrDefault(nodeId);
 
+    /// <summary>True while a task on the node uses it, and until it is detached from there.</summary>
+    public bool IsOn(string nodeId) => On(nodeId) > 0 || Volume.StatusOn(nodeId) is not null;
+
+    public string? NodeOf(string taskId) => _users.TryGetValue(taskId, out var use) ? use.NodeId : null;
+
     public void Add(string taskId, string nodeId, bool isReadOnly)
     {
         // A task that mounts the volume twice is a writer if either mount is writable.

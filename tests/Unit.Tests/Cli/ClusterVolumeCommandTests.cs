@@ -17,6 +17,34 @@ public sealed class ClusterVolumeCommandTests : CommandLineTest
     }
 
     [Fact]
+    public async Task Create_TakesTopologiesAndMountSettings()
+    {
+        await DoAsync(
+            "volume", "create", "data", "--driver", "loop", "--topology-required", "region=r,zone=a",
+            "--topology-required", "zone=b", "--topology-preferred", "zone=b", "--fs-type", "xfs",
+            "--mount-flag", "noatime", "--mount-flag", "context=a,b");
+
+        var spec = World.Store.Current.All<Volume>().Single().Spec;
+        var wanted = spec.AccessibilityRequirements;
+        Assert.Equal(["a", "b"], wanted.Requisite.Select(t => t.Segments["zone"]));
+        Assert.Equal("r", wanted.Requisite[0].Segments["region"]);
+        Assert.Equal([wanted.Requisite[1]], wanted.Preferred);
+        Assert.Equal("xfs", spec.AccessMode.Mount.FsType);
+        Assert.Equal(["noatime", "context=a,b"], spec.AccessMode.Mount.MountFlags);
+        var shown = await DoAsync("volume", "inspect", "data");
+        Assert.Matches("Required topology +: region=r,zone=a; zone=b\n", shown);
+        Assert.Matches("File system +: xfs\n", shown);
+    }
+
+    [Theory]
+    [InlineData("--topology-required zone", "is not of the form key=value")]
+    [InlineData("--topology-preferred zone=a,zone=b", "names zone twice")]
+    [InlineData("--topology-required zone=a --topology-preferred zone=b", "must also be given as --topology-required")]
+    [InlineData("--type block --fs-type xfs", "need --type mount")]
+    public Task Create_RefusesInvalidFlags(string flags, string rule) =>
+        FailsAsync(rule, ["volume", "create", "data", "--driver", "loop", .. flags.Split(' ')]);
+
+    [Fact]
     public async Task Update_ChangesTheAvailability()
     {
         await World.CreateAsync(VolumeSamples.On(default));

@@ -199,6 +199,52 @@ public sealed class VolumeTests
         Assert.Equal(["v1", "v2"], _world.Find(task).Volumes.Select(v => v.Id));
     }
 
+    [Fact]
+    public void Node_GetsNoMoreVolumesThanItsPluginAllows()
+    {
+        _world.Node("n1", n => n.Description.CsiInfo[0].MaxVolumesPerNode = 2);
+        foreach (var id in (string[])["v1", "v2", "v3"])
+        {
+            _world.Volume(id, VolumeOf(id, v => v.Spec.AccessMode.Sharing = Sharing.All));
+        }
+
+        var first = _world.Wait("a", t => t.Spec.Container.Mounts.Add(MountOf("v1-name")));
+        _world.Plan();
+        var pair = _world.Wait("b", t => t.Spec.Container.Mounts.AddRange([MountOf("v2-name"), MountOf("v3-name")]));
+        _world.Plan();
+        Assert.Equal("", _world.NodeOf(pair));
+
+        var second = _world.Wait("c", t => t.Spec.Container.Mounts.Add(MountOf("v2-name")));
+        _world.Plan();
+        var sharing = _world.Wait("d", t => t.Spec.Container.Mounts.Add(MountOf("v1-name")));
+        var third = _world.Wait("e", t => t.Spec.Container.Mounts.Add(MountOf("v3-name")));
+        _world.Plan();
+        Assert.Equal(["n1", "n1", "n1", ""], new[] { first, second, sharing, third }.Select(_world.NodeOf));
+        Assert.Equal(
+            "volume v3-name would exceed the number of volumes that CSI plugin driver allows on this node",
+            _world.Explain(third).Single().Detail);
+
+        _world.Node("n2");
+        _world.Plan();
+        Assert.Equal("n2", _world.NodeOf(third));
+    }
+
+    [Fact]
+    public void VolumeThatIsBeingDetached_CountsAgainstTheLimit()
+    {
+        var node = new NodeLoad("n1", 0);
+        node.Set(SchedulerWorld.NodeOf("n1", n => n.Description.CsiInfo[0].MaxVolumesPerNode = 1));
+        var leaving = new VolumePublishStatus { NodeId = "n1", State = PublishState.PendingUnpublish };
+        var set = new VolumeSet();
+        set.Set("v1", VolumeOf("v1", v => v.PublishStatus.Add(leaving)));
+        set.Set("v2", VolumeOf("v2"));
+        set.Set("v3", VolumeOf("v3", v => v.Spec.Driver.Name = "other"));
+        set.Reserve("v3", "user", "n1", isReadOnly: false);
+        Assert.Null(set.Choose([MountOf("v2-name")], node));
+        set.Set("v1", VolumeOf("v1"));
+        Assert.NotNull(set.Choose([MountOf("v2-name")], node));
+    }
+
     private static Topology TopologyOf(string segments)
     {
         var topology = new Topology();
