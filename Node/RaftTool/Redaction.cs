@@ -31,7 +31,7 @@ internal static class Redaction
                 copy.Status?.HealthOutput = "";
                 return copy;
             case IngressConfig ingress:
-                return new IngressConfig(ingress) { AcmeKey = "", LocalCaKey = "" };
+                return new IngressConfig(ingress) { AcmeKey = "", LocalCaKey = "", EabHmacKey = ByteString.Empty };
             case HostCertificate certificate:
                 return new HostCertificate(certificate) { Key = "", OrderKey = "" };
             case ServiceProgress progress:

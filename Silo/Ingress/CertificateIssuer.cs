@@ -22,7 +22,10 @@ internal sealed partial class CertificateIssuer(
     /// <summary>Ends early if a write fails; the row is then still due.</summary>
     public async Task RunAsync(HostCertificate row, IngressConfig config, CancellationToken cancellationToken)
     {
-        using var client = new AcmeClient(handlerFor(config.Spec.Acme), config.Spec.Acme, new AcmeKey(config.AcmeKey), time);
+        using var client = new AcmeClient(handlerFor(config.Spec.Acme), config.Spec.Acme, new AcmeKey(config.AcmeKey), time)
+        {
+            Binding = BindingOf(config),
+        };
         var next = await (CertificateSchedule.OrderAt(row) > time.GetUtcNow() ? CheckAsync(client, row, cancellationToken) : OrderAsync(client, row, config, cancellationToken));
         await (next is null ? Task.CompletedTask : SaveAsync(next, cancellationToken));
     }
@@ -32,7 +35,19 @@ internal sealed partial class CertificateIssuer(
         ? new StoreTransaction().UnderTerm(term).Update(new HostCertificate(row) { Meta = meta.Clone() })
         : new StoreTransaction().UnderTerm(term).Create(row.Clone());
 
-    private static bool IsReady(ProxyStatus proxy, IngressConfig config) => proxy.Settings?.HttpPort == config.Spec.HttpPort;
+    private static ExternalAccount? BindingOf(IngressConfig config) =>
+        config.Spec.Acme.EabKeyId is { Length: > 0 } keyId
+            ? new ExternalAccount(keyId, config.EabHmacKey.Memory)
+            : null;
+
+    // A new binding comes with a new account key, whose thumbprint is part of the answer to a challenge.
+    private static bool IsReady(ProxyStatus proxy, IngressConfig config) =>
+        proxy.Settings is { } settings
+        && settings.HttpPort == config.Spec.HttpPort
+        && (settings.AcmeThumbprint.Length == 0 || settings.AcmeThumbprint == config.AcmeThumbprint);
+
+    private static string ProblemOf(ProxyStatus proxy) =>
+        proxy.Problem.Length > 0 ? proxy.Problem : "it has the previous settings";
 
     private static string? RenewalIdOf(HostCertificate row) => row.RenewAt is null ? null : ServerCertificate.Parse(row.Chain, row.Key).RenewalId;
 
@@ -75,6 +90,7 @@ internal sealed partial class CertificateIssuer(
         {
             // Whatever a CA sends, the next order waits for the backoff.
             var failed = CertificateSchedule.Failed(row, e as AcmeException ?? new AcmeException(e.Message) { IsRefusal = true }, time.GetUtcNow());
+            failed.AcmeVersion = config.AcmeVersion;
             LogFailed(row.Id, failed.RetryAt.ToDateTime(), failed.LastError);
             return failed;
         }
@@ -87,7 +103,7 @@ internal sealed partial class CertificateIssuer(
         var unready = all.Where(p => !IsReady(p, config)).ToList();
         if (unready.Count == all.Count || (isStrict && unready.Count > 0))
         {
-            throw new AcmeException(unready is [var first, ..] ? $"waiting for the ingress proxy on {first.Hostname}: {first.Problem}" : "no node runs the ingress proxy");
+            throw new AcmeException(unready is [var first, ..] ? $"waiting for the ingress proxy on {first.Hostname}: {ProblemOf(first)}" : "no node runs the ingress proxy");
         }
     }
 
@@ -108,7 +124,16 @@ internal sealed partial class CertificateIssuer(
         };
     }
 
-    private async Task<bool> SaveAsync(HostCertificate row, CancellationToken cancellationToken) => (await store.CommitAsync(Write(row), cancellationToken)).Outcome == CommitOutcome.Committed;
+    private async Task<bool> SaveAsync(HostCertificate row, CancellationToken cancellationToken)
+    {
+        // An order that outlasts its directory must replace nothing.
+        if (store.Current.IngressConfig?.Spec.Acme?.Directory != row.Directory)
+        {
+            return false;
+        }
+
+        return (await store.CommitAsync(Write(row), cancellationToken)).Outcome == CommitOutcome.Committed;
+    }
 
     [LoggerMessage(5951, LogLevel.Information, "obtained a certificate for {Host}, valid until {NotAfter:u}")]
     private partial void LogIssued(string host, DateTime notAfter);

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo.Ingress;
@@ -10,12 +11,53 @@ internal static class CertificateSchedule
     // 100 orders at once and 180 more in three hours; the limit is 300.
     private const int OrderBurst = 100, MaxErrorLength = 500;
 
+    // About five hours. A CA can leave an order unfinished until it expires, which takes up to 90 days.
+    private const int AttemptsPerOrder = 24;
+
     private static readonly TimeSpan OrderInterval = TimeSpan.FromMinutes(1), Day = TimeSpan.FromDays(1);
 
     /// <summary>The row to work on. A certificate from another CA is served until its replacement arrives, and that CA's backoff does not apply.</summary>
     public static HostCertificate For(string host, HostCertificate? stored, string directory) => stored?.Directory == directory
         ? stored
         : new HostCertificate { Id = host, Directory = directory, Meta = stored?.Meta, Chain = stored?.Chain ?? "", Key = stored?.Key ?? "", NotAfter = stored?.NotAfter };
+
+    /// <summary>The same for an ACME host. A kept certificate is not due, so its stored row does not change.</summary>
+    public static HostCertificate For(string host, HostCertificate? stored, IngressConfig config, DateTimeOffset now)
+    {
+        var row = For(host, stored, config.Spec.Acme.Directory);
+        if (KeptCertificates.KeptUntil(stored, config, now) is { } until)
+        {
+            return new HostCertificate(row) { RenewAt = until.ToTimestamp() };
+        }
+
+        return row;
+    }
+
+    /// <summary>The row without failures that happened with other ACME settings; null if it has none.</summary>
+    public static HostCertificate? WithoutOutdatedFailures(HostCertificate stored, IngressConfig config)
+    {
+        if (stored.RetryAt is null || stored.AcmeVersion == config.AcmeVersion || config.Spec.Acme is null)
+        {
+            return null;
+        }
+
+        var next = new HostCertificate(stored)
+        {
+            AcmeVersion = config.AcmeVersion,
+            Failures = 0,
+            TransientFailures = 0,
+        };
+        if (stored.Directory == config.Spec.Acme.Directory)
+        {
+            next.RetryAt = stored.EarliestRetryAt;
+            return next;
+        }
+
+        next.LastError = "";
+        next.RetryAt = null;
+        next.EarliestRetryAt = null;
+        return next;
+    }
 
     public static DateTimeOffset OrderAt(HostCertificate row) => Of(row.RetryAt ?? row.RenewAt);
 
@@ -73,11 +115,16 @@ internal static class CertificateSchedule
         {
             (next.Failures, next.TransientFailures, next.OrderUrl, next.OrderKey) = (row.Failures + 1, 0, "", "");
             backoff = next.Failures > 45 ? Day : TimeSpan.FromMinutes(Math.Min(Math.Pow(5, row.Failures), 240));
-            minimum = next.Failures < 3 ? TimeSpan.Zero : TimeSpan.FromMinutes(25);
+            minimum = next.Failures < 3 || error.IsAboutAccount ? TimeSpan.Zero : TimeSpan.FromMinutes(25);
         }
         else
         {
             (backoff, minimum) = (TimeSpan.FromSeconds(Math.Min(Math.Pow(2, ++next.TransientFailures), 900)), TimeSpan.Zero);
+            if (next.TransientFailures % AttemptsPerOrder == 0)
+            {
+                next.OrderUrl = "";
+                next.OrderKey = "";
+            }
         }
 
         minimum = Max(minimum, Min(error.RetryAfter ?? TimeSpan.Zero, 7 * Day));

@@ -20,12 +20,14 @@ internal sealed class IngressDiagnostics(ISwarmStore store, IProxyStatuses proxi
             return Of(store.ManagerId, "run swarmctl ingress enable", RouteQueries.All(view).Any() ? "services have routes, but the ingress proxy is disabled" : null);
         }
 
-        // Clients resolve .localhost themselves. Hosts whose orders fail come first.
+        // Clients resolve .localhost themselves, and a wildcard is no name. Hosts whose orders fail come first.
         var hosts = RouteQueries.All(view).Select(r => r.Host).Distinct().Where(h => h.Split('.')[^1] != "localhost")
+            .Where(h => !RouteSyntax.IsWildcard(h))
             .OrderByDescending(h => view.Find<HostCertificate>(h)?.Failures ?? 0).ThenBy(h => h, StringComparer.Ordinal).Take(MaxHosts);
         var probes = Task.WhenAll(hosts.Select(h => HostProbe.ProblemOfAsync(h, config, time, cancellationToken)));
         var statuses = await proxies.CollectAsync(cancellationToken);
         var needsOverlay = view.Services.HoldingKey(StoreKeys.UseOfRoutes).Any(s => s.Spec.Endpoint?.RouteTransport == RouteTransport.Overlay);
+        var staging = StagingProblems(view, config, time.GetUtcNow());
         const string Exclude = "or exclude the node with swarmctl ingress enable --constraint";
         return
         [
@@ -37,8 +39,15 @@ internal sealed class IngressDiagnostics(ISwarmStore store, IProxyStatuses proxi
                 .SelectMany(s => Of(s.NodeId, $"run swarmd as root on a Docker host, {Exclude}", "the ingress proxy cannot reach containers without overlay networking")),
             .. Of(store.ManagerId, "point its DNS records to proxy nodes and open the port; behind NAT, check from outside", await probes),
             .. Of(store.ManagerId, "fix the cause and run swarmctl route retry, or replace the secret", RouteQueries.TlsHosts(view).Select(h => CertificateProblem(view, h))),
+            .. Of(store.ManagerId, "run swarmctl ingress enable --reissue", staging),
         ];
     }
+
+    /// <summary>The certificates of a staging CA that are still served after the swarm has left that CA.</summary>
+    internal static IEnumerable<string> StagingProblems(StoreView view, IngressConfig config, DateTimeOffset now) =>
+        from kept in KeptCertificates.Summarize(view, config, now)
+        where kept.LastKeptUntil is not null && kept.Directory.Contains("staging", StringComparison.OrdinalIgnoreCase)
+        select $"certificates from {kept.Directory} are still served, and browsers do not trust a staging CA";
 
     private string? CertificateProblem(StoreView view, string host) => RouteQueries.CertificateOf(view, host) switch
     {

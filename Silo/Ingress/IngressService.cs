@@ -12,7 +12,7 @@ internal sealed class IngressService(ISwarmStore store, IngressSettings settings
     public override Task<IngressInfo> GetIngress(GetIngressRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(() => settings.GetAsync(context.CancellationToken));
 
     public override Task<IngressInfo> UpdateIngress(UpdateIngressRequest request, ServerCallContext context) =>
-        UseCaseErrors.AnswerAsync(() => settings.UpdateAsync(request.Spec, request.SpecVersion, context.CancellationToken));
+        UseCaseErrors.AnswerAsync(() => settings.UpdateAsync(request, context.CancellationToken));
 
     public override Task<ListRoutesResponse> ListRoutes(ListRoutesRequest request, ServerCallContext context) =>
         UseCaseErrors.AnswerAsync(async () => RouteQueries.List(await store.ViewAsync(context.CancellationToken)));

@@ -21,11 +21,14 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
     public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken, stop => store.FollowAsync(_ => _changed.Set(), Observe, stop), stop => ReconcileAsync(term, stop));
 
-    private static IEnumerable<HostCertificate> Wanted(StoreView view) =>
+    private static IEnumerable<HostCertificate> Wanted(StoreView view, DateTimeOffset now) =>
         from host in RouteQueries.TlsHosts(view)
         let source = RouteQueries.CertificateOf(view, host).Source
         where source is Source.Acme or Source.LocalCa
-        select CertificateSchedule.For(host, view.Find<HostCertificate>(host), source == Source.Acme ? view.IngressConfig!.Spec.Acme.Directory : "");
+        let stored = view.Find<HostCertificate>(host)
+        select source == Source.Acme
+            ? CertificateSchedule.For(host, stored, view.IngressConfig!, now)
+            : CertificateSchedule.For(host, stored, "");
 
     private static HostCertificate IssueLocally(HostCertificate row, IngressConfig config, DateTimeOffset now)
     {
@@ -70,7 +73,21 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
     // Returns the time until the next step.
     private async Task<TimeSpan> StepAsync(StoreView view, IngressConfig config, CertificateIssuer issuer, long term, CancellationToken cancellationToken)
     {
-        var (now, wanted) = (time.GetUtcNow(), Wanted(view).ToList());
+        var resets = view.All<HostCertificate>()
+            .Where(row => !_orders.ContainsKey(row.Id))
+            .Select(row => CertificateSchedule.WithoutOutdatedFailures(row, config))
+            .OfType<HostCertificate>()
+            .Take(BatchSize)
+            .Select(issuer.Write)
+            .ToList();
+        if (resets.Count > 0)
+        {
+            await store.CommitAllAsync(resets, cancellationToken);
+            return MinInterval;
+        }
+
+        var now = time.GetUtcNow();
+        var wanted = Wanted(view, now).ToList();
 
         // Renewals come before new names, and those before names that keep failing.
         var due = wanted.Where(r => !_orders.ContainsKey(r.Id) && CertificateSchedule.DueAt(r, config, now) <= now).OrderBy(r => (r.Chain.Length == 0, r.Failures)).ToLookup(r => r.Directory.Length == 0);

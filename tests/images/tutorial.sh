@@ -53,6 +53,7 @@ follow() {
   text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$root/docs/tutorial.md")
   read -ra hosts <<< "$(sed -n '1s/^# on //p' <<< "$text" | tr -d ,)"
   commands=$((commands + $(grep -vc '^#' <<< "$text")))
+  text=${text/YOUR_EMAIL/ops@shop.test}
   [[ $text != *'swarmd join'* ]] || text=$(grep '^swarmd join' "$lab/terminal.log")
   for host in "${hosts[@]}"; do on "${host_of[$host]}" env -C "$lab/checkout" bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"; done
 }

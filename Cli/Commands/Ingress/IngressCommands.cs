@@ -2,6 +2,7 @@ using System.CommandLine;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Client = SwarmOrleans.Contracts.IngressControl.IngressControlClient;
+using Source = SwarmOrleans.Contracts.RouteCertificate.Types.Source;
 
 namespace SwarmOrleans.Cli.Commands;
 
@@ -24,9 +25,23 @@ internal static class IngressCommands
         {
             await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Routes], cancellationToken);
             var (client, info) = await ReadAsync(globals, result, cancellationToken);
-            flags.Apply(result, info.Spec);
-            info = await WriteAsync(client, info, isEnabled: true, cancellationToken);
-            var count = result.GetValue(detach) ? 0 : await WaitAsync(client, info.Spec, cancellationToken);
+            var previous = info.Spec.Acme;
+            var request = flags.RequestFor(result, info, globals.OpenInput);
+            var needed = await CapabilitiesForAsync(client, previous, request, cancellationToken);
+            await CapabilityCheck.RequireAsync(globals.Client(result), needed, cancellationToken);
+            info = await client.UpdateIngressAsync(request, cancellationToken: cancellationToken);
+            foreach (var line in AcmeReport.LinesOf(previous, request, info))
+            {
+                await globals.Error.WriteLineAsync(line);
+            }
+
+            var count = 0;
+            if (!result.GetValue(detach))
+            {
+                var withoutLog = await NodesWithoutLogAsync(globals, result, info.Spec, cancellationToken);
+                count = await WaitAsync(client, info.Spec, withoutLog, cancellationToken);
+            }
+
             globals.WriteResult(result, info, count == 0 ? "enabled" : $"serving ports {info.Spec.HttpPort} and {info.Spec.HttpsPort} on {count} node{(count == 1 ? "" : "s")}");
         });
         return command;
@@ -38,7 +53,7 @@ internal static class IngressCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var (client, info) = await ReadAsync(globals, result, cancellationToken);
-            globals.WriteResult(result, info.Spec.Enabled ? await WriteAsync(client, info, isEnabled: false, cancellationToken) : info, "disabled");
+            globals.WriteResult(result, info.Spec.Enabled ? await DisableAsync(client, info, cancellationToken) : info, "disabled");
         });
         return command;
     }
@@ -58,8 +73,17 @@ internal static class IngressCommands
 
             var summary = new Summary().Add("Enabled", spec.Enabled ? "true" : "false").Add("HTTP port", $"{spec.HttpPort}").Add("HTTPS port", $"{spec.HttpsPort}")
                 .Add("Listen address", spec.ListenAddress).Add("Constraints", string.Join(", ", spec.Constraints)).Add("Trusted proxies", string.Join(", ", spec.TrustedProxies))
-                .Add("ACME directory", spec.Acme?.Directory).Add("ACME email", spec.Acme?.Email).Add("Certificates", string.Join(", ", spec.CertificateSecrets));
-            proxies.Proxies.Aggregate(summary, (s, p) => s.Add("Proxy", $"{p.Hostname}: {ProblemOf(p, spec) ?? "serving"}")).WriteTo(globals.Output);
+                .Add("ACME directory", spec.Acme?.Directory).Add("ACME email", spec.Acme?.Email)
+                .Add("ACME EAB key id", spec.Acme?.EabKeyId)
+                .Add("Certificates", string.Join(", ", spec.CertificateSecrets))
+                .Add("Access log", spec.DisableAccessLog ? "false" : "true");
+            foreach (var former in info.FormerCertificates)
+            {
+                summary.Add("Former CA", AcmeReport.Describe(former));
+            }
+
+            var withoutLog = await NodesWithoutLogAsync(globals, result, spec, cancellationToken);
+            proxies.Proxies.Aggregate(summary, (s, p) => s.Add("Proxy", $"{p.Hostname}: {ProblemOf(p, spec, withoutLog) ?? "serving"}")).WriteTo(globals.Output);
         });
         return command;
     }
@@ -81,16 +105,59 @@ internal static class IngressCommands
         return (client, await client.GetIngressAsync(new GetIngressRequest(), cancellationToken: cancellationToken));
     }
 
-    private static Task<IngressInfo> WriteAsync(Client client, IngressInfo info, bool isEnabled, CancellationToken cancellationToken) => client.UpdateIngressAsync(
-        new UpdateIngressRequest { Spec = new IngressSpec(info.Spec) { Enabled = isEnabled }, SpecVersion = info.SpecVersion }, cancellationToken: cancellationToken).ResponseAsync;
+    private static Task<IngressInfo> DisableAsync(Client client, IngressInfo info, CancellationToken cancellationToken) => client.UpdateIngressAsync(
+        new UpdateIngressRequest { Spec = new IngressSpec(info.Spec) { Enabled = false }, SpecVersion = info.SpecVersion }, cancellationToken: cancellationToken).ResponseAsync;
+
+    private static async Task<List<NodeCapability>> CapabilitiesForAsync(
+        Client client, AcmeSpec? previous, UpdateIngressRequest request, CancellationToken cancellationToken)
+    {
+        var needed = new List<NodeCapability>();
+        if (request.Spec.DisableAccessLog)
+        {
+            needed.Add(NodeCapabilities.AccessLog);
+        }
+
+        var acme = request.Spec.Acme;
+        if (request.Reissue || !request.EabHmacKey.IsEmpty || acme is { EabKeyId.Length: > 0 })
+        {
+            needed.Add(NodeCapabilities.AcmeOptions);
+        }
+        else if (acme is not null && acme.Directory != previous?.Directory)
+        {
+            // An older leader would replace every certificate.
+            var list = await client.ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
+            if (list.Routes.Any(r => r.Certificate is { Source: Source.Acme or Source.None, NotAfter: not null }))
+            {
+                needed.Add(NodeCapabilities.AcmeOptions);
+            }
+        }
+
+        return needed;
+    }
+
+    // Older nodes keep no access log, and need not report that it is off.
+    private static async Task<HashSet<string>> NodesWithoutLogAsync(
+        GlobalOptions globals, ParseResult result, IngressSpec spec, CancellationToken cancellationToken)
+    {
+        if (!spec.DisableAccessLog)
+        {
+            return [];
+        }
+
+        var control = globals.Client(result);
+        var list = await control.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
+        return [.. list.Nodes.Where(node => !NodeCapabilities.AccessLog.IsSupportedBy(node)).Select(node => node.Id)];
+    }
 
     // Each poll waits for a proxy that is starting. Returns the number of proxies.
-    private static async Task<int> WaitAsync(Client client, IngressSpec spec, CancellationToken cancellationToken)
+    private static async Task<int> WaitAsync(
+        Client client, IngressSpec spec, HashSet<string> withoutLog, CancellationToken cancellationToken)
     {
         for (var poll = 1; ; poll++)
         {
             var proxies = (await client.ListProxiesAsync(new ListProxiesRequest(), cancellationToken: cancellationToken)).Proxies;
-            var problems = proxies.Where(p => ProblemOf(p, spec) is not null).Select(p => $"{p.Hostname}: {ProblemOf(p, spec)}").ToList();
+            var problems = proxies.Where(p => ProblemOf(p, spec, withoutLog) is not null)
+                .Select(p => $"{p.Hostname}: {ProblemOf(p, spec, withoutLog)}").ToList();
             if (problems.Count == 0)
             {
                 return proxies.Count > 0 ? proxies.Count : throw new CommandException("the settings are saved, but no node that is up matches the constraints");
@@ -105,7 +172,18 @@ internal static class IngressCommands
         }
     }
 
-    private static string? ProblemOf(ProxyStatus proxy, IngressSpec spec) => proxy.Settings is not { } actual ? proxy.Problem
-        : (actual.HttpPort, actual.HttpsPort, actual.ListenAddress) == (spec.HttpPort, spec.HttpsPort, spec.ListenAddress) && actual.TrustedProxies.Equals(spec.TrustedProxies) ? null
-        : "it has the previous settings";
+    private static string? ProblemOf(ProxyStatus proxy, IngressSpec spec, HashSet<string> withoutLog)
+    {
+        if (proxy.Settings is not { } actual)
+        {
+            return proxy.Problem;
+        }
+
+        var hasPorts = actual.HttpPort == spec.HttpPort
+            && actual.HttpsPort == spec.HttpsPort
+            && actual.ListenAddress == spec.ListenAddress;
+        var hasLogSetting = actual.DisableAccessLog == spec.DisableAccessLog || withoutLog.Contains(proxy.NodeId);
+        var isCurrent = hasPorts && hasLogSetting && actual.TrustedProxies.Equals(spec.TrustedProxies);
+        return isCurrent ? null : "it has the previous settings";
+    }
 }

@@ -12,13 +12,31 @@ internal sealed class IngressFlags
 
     private readonly List<(Option Option, Action<ParseResult, IngressSpec> Apply)> _flags = [];
 
+    private readonly Option<string> _hmacKeyFile = new(HmacKeyFile.Flag)
+    {
+        Description = "file with the binding's HMAC key in base64url; - for standard input",
+    };
+
+    private readonly Option<bool> _reissue = new("--reissue")
+    {
+        Description = "replace the valid certificates of former ACME directories now",
+    };
+
     public IngressFlags(Command command)
     {
+        Add<bool>(
+            "--access-log",
+            "keep a log of requests on each proxy node, the default; =false to disable",
+            (s, v) => s.DisableAccessLog = !v);
         Add<string>("--acme-email", "order certificates from an ACME CA with this contact address, and accept its terms of service", (s, v) => AcmeOf(s).Email = v);
         Add<string>("--acme-ca", "PEM file with the roots to trust for the directory; none for the system's", (s, v) =>
             AcmeOf(s).CaCertificates = v == None ? "" : Encoding.UTF8.GetString(InputFiles.Read("--acme-ca", v)).TrimStart('\uFEFF'));
         Add<string>("--acme-directory", "URL of the ACME directory, Let's Encrypt's by default; none stops ordering", (s, v) =>
             s.Acme = v == None ? null : new AcmeSpec(AcmeOf(s)) { Directory = v.Length > 0 ? v : throw new InvalidValueException("--acme-directory", v, "must not be empty") });
+        Add<string>(
+            "--acme-eab-key-id",
+            "key id of the external account binding that the CA requires; none removes it",
+            SetKeyId);
         List("--certificate", "secret with a PEM certificate chain and its key", s => s.CertificateSecrets);
         List("--constraint", "run the proxy only on nodes that match, such as node.labels.edge==true", s => s.Constraints);
         Add<string>("--http-port", "80 by default", (s, v) => s.HttpPort = Port("--http-port", v));
@@ -26,9 +44,50 @@ internal sealed class IngressFlags
         Add<string>("--listen-address", "IP address to listen on; :: for all, the default", (s, v) => s.ListenAddress = v == "::" ? "" : v);
         List("--trusted-proxy", "address or CIDR range of a load balancer whose X-Forwarded-For is believed", s => s.TrustedProxies);
         _flags.ForEach(f => command.Add(f.Option));
+        command.Add(_hmacKeyFile);
+        command.Add(_reissue);
     }
 
-    public void Apply(ParseResult result, IngressSpec spec)
+    /// <summary>The request that enables the proxy with the stored settings and the given flags.</summary>
+    public UpdateIngressRequest RequestFor(ParseResult result, IngressInfo stored, Func<Stream> openInput)
+    {
+        var request = new UpdateIngressRequest
+        {
+            Spec = new IngressSpec(stored.Spec) { Enabled = true },
+            SpecVersion = stored.SpecVersion,
+            Reissue = result.GetValue(_reissue),
+        };
+        Apply(result, request.Spec);
+        if (result.GetValue(_hmacKeyFile) is { } file)
+        {
+            request.EabHmacKey = HmacKeyFile.Read(file, openInput);
+        }
+
+        return request;
+    }
+
+    private static void SetKeyId(IngressSpec spec, string keyId)
+    {
+        if (keyId.Length == 0)
+        {
+            throw new InvalidValueException("--acme-eab-key-id", keyId, "must not be empty");
+        }
+
+        if (keyId == None)
+        {
+            spec.Acme?.EabKeyId = "";
+            return;
+        }
+
+        if (spec.Acme is not { Directory.Length: > 0 })
+        {
+            throw new CommandException("--acme-eab-key-id needs the CA's --acme-directory");
+        }
+
+        spec.Acme.EabKeyId = keyId;
+    }
+
+    private void Apply(ParseResult result, IngressSpec spec)
     {
         _flags.FindAll(f => SpecFlags.IsGiven(result, f.Option)).ForEach(f => f.Apply(result, spec));
         if (spec.Acme is { Directory: "" } acme)

@@ -10,22 +10,32 @@ namespace SwarmOrleans.Control;
 public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 {
     /// <summary>The settings, or their defaults.</summary>
-    public async Task<IngressInfo> GetAsync(CancellationToken cancellationToken) => InfoOf((await store.ViewAsync(cancellationToken)).IngressConfig);
+    public async Task<IngressInfo> GetAsync(CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        return InfoOf(view, view.IngressConfig);
+    }
 
     /// <summary>Replaces the settings. The first call creates the local CA and the ACME account's key.</summary>
     /// <exception cref="UseCaseException">A field is invalid, or the settings have changed since <paramref name="version"/>.</exception>
-    public async Task<IngressInfo> UpdateAsync(IngressSpec spec, ulong version, CancellationToken cancellationToken)
+    public Task<IngressInfo> UpdateAsync(IngressSpec spec, ulong version, CancellationToken cancellationToken) =>
+        UpdateAsync(new UpdateIngressRequest { Spec = spec, SpecVersion = version }, cancellationToken);
+
+    /// <summary>The same, with the key of an external account binding or a request to reissue.</summary>
+    public async Task<IngressInfo> UpdateAsync(UpdateIngressRequest request, CancellationToken cancellationToken)
     {
-        IngressSpecValidator.Validate(spec);
+        ArgumentNullException.ThrowIfNull(request);
+        IngressSpecValidator.Validate(request);
+        var spec = request.Spec;
         IngressConfig? next = null;
         await store.DecideAsync(await store.ViewAsync(cancellationToken), Decide, cancellationToken);
-        return InfoOf(next);
+        return InfoOf(store.Current, next);
 
         StoreTransaction Decide(StoreView view)
         {
             ManagerCapabilities.Require(view, NodeCapabilities.Routes);
             next = view.IngressConfig?.Clone() ?? Create();
-            if (next.SpecVersion++ != version)
+            if (next.SpecVersion++ != request.SpecVersion)
             {
                 throw UseCaseException.Precondition("the ingress settings were changed concurrently; try again").Because(ErrorReason.VersionConflict);
             }
@@ -35,7 +45,19 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
                 throw UseCaseException.Precondition(conflict).Because(ErrorReason.InUse);
             }
 
+            AcmeSettings.Apply(next, request, time.GetUtcNow());
             next.Spec = spec;
+            var changesAcme = next.AcmeVersion != view.IngressConfig?.AcmeVersion;
+            if (request.Reissue || (changesAcme && AcmeSettings.NeedAcmeOptions(view, next)))
+            {
+                ManagerCapabilities.Require(view, NodeCapabilities.AcmeOptions);
+            }
+
+            if (spec.DisableAccessLog)
+            {
+                ManagerCapabilities.Require(view, NodeCapabilities.AccessLog);
+            }
+
             next.SecretCertificates.Clear();
             next.SecretCertificates.AddRange(spec.CertificateSecrets.Select(name => CertificateIn(view, name)).DistinctBy(c => c.SecretId));
             var transaction = next.SecretCertificates.Aggregate(new StoreTransaction(), (t, c) => t.RequireExists<Secret>(c.SecretId));
@@ -74,9 +96,15 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
     private static uint[] PortsOf(IngressSpec? spec) => spec is { Enabled: true } ? [spec.HttpPort, spec.HttpsPort] : [];
 
-    private static IngressInfo InfoOf(IngressConfig? config) => config is null
+    private IngressInfo InfoOf(StoreView view, IngressConfig? config) => config is null
         ? new IngressInfo { Spec = new IngressSpec { HttpPort = 80, HttpsPort = 443 } }
-        : new IngressInfo { Spec = config.Spec, SpecVersion = config.SpecVersion, LocalCaCertificate = config.LocalCaCertificate };
+        : new IngressInfo
+        {
+            Spec = config.Spec,
+            SpecVersion = config.SpecVersion,
+            LocalCaCertificate = config.LocalCaCertificate,
+            FormerCertificates = { KeptCertificates.Summarize(view, config, time.GetUtcNow()) },
+        };
 
     private IngressConfig Create()
     {

@@ -10,6 +10,34 @@ namespace SwarmOrleans.Control;
 internal static class IngressSpecValidator
 {
     private const int MaxBytes = 256 << 10;
+    private const int MaxBindingBytes = 1024;
+
+    /// <exception cref="UseCaseException">A field is invalid.</exception>
+    public static void Validate(UpdateIngressRequest request)
+    {
+        Validate(request.Spec);
+        var keyId = request.Spec.Acme?.EabKeyId ?? "";
+        if (keyId.Length > MaxBindingBytes || keyId.Any(c => c is <= ' ' or > '~'))
+        {
+            throw UseCaseException.Invalid(
+                $"acme.eab_key_id: must be at most {MaxBindingBytes} ASCII characters, without spaces");
+        }
+
+        if (request.EabHmacKey.Length > MaxBindingBytes)
+        {
+            throw UseCaseException.Invalid($"eab_hmac_key: must be at most {MaxBindingBytes} bytes");
+        }
+
+        if (keyId.Length == 0 && !request.EabHmacKey.IsEmpty)
+        {
+            throw UseCaseException.Invalid("eab_hmac_key: needs a key id; pass --acme-eab-key-id");
+        }
+
+        if (request.Reissue && request.Spec.Acme is null)
+        {
+            throw UseCaseException.Invalid("reissue: needs an ACME directory");
+        }
+    }
 
     /// <exception cref="UseCaseException">A field is invalid.</exception>
     public static void Validate(IngressSpec? spec)

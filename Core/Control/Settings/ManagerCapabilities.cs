@@ -51,6 +51,10 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.VolumeGuard && CopyIdentities.AreInUse(view) ? "the swarm"
         : capability == NodeCapabilities.Migration && (view.Cluster?.Conversion is not null || view.All<Node>().Any(n => n.FormerManager is not null)) ? "the swarm"
         : capability == NodeCapabilities.Routes && view.IngressConfig is not null ? "the swarm"
+        : capability == NodeCapabilities.AcmeOptions && AcmeSettings.NeedAcmeOptions(view, view.IngressConfig)
+            ? "the swarm"
+        : capability == NodeCapabilities.AccessLog && view.IngressConfig is { Spec.DisableAccessLog: true }
+            ? "the swarm"
         : capability == NodeCapabilities.Deployers && view.Cluster?.Logins?.Logins.FirstOrDefault(l => l is { Stacks.Count: > 0, RevokedAt: null }) is { } login ? $"login {login.Name}"
         : capability == NodeCapabilities.ClusterVolumes && view.All<Volume>().FirstOrDefault() is { } volume ? $"volume {volume.Spec.Annotations.Name}"
         : capability == NodeCapabilities.Lifecycle && view.All<Service>().Any(s => s.IsStopped()) ? "a stopped service"

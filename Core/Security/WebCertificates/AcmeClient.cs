@@ -15,8 +15,13 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     private static readonly TimeSpan OrderTimeout = TimeSpan.FromMinutes(2);
 
     private readonly AcmeTransport _transport = new(handler, spec.Directory, key, time);
+    private readonly AcmeKey _key = key;
+    private readonly string _email = spec.Email;
     private readonly HashSet<string> _started = [];
     private string? _accountUrl;
+
+    /// <summary>Is sent when the account is created.</summary>
+    public ExternalAccount? Binding { get; init; }
 
     /// <summary>A handler that trusts the spec's roots, or else the system's.</summary>
     public static HttpMessageHandler HandlerFor(AcmeSpec spec)
@@ -44,9 +49,9 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
 
         try
         {
-            return LocationOf(await PostAsync(directory.NewOrder, payload, cancellationToken));
+            return (await PostAsync(directory.NewOrder, payload, cancellationToken)).RequireLocation();
         }
-        catch (AcmeException e) when (e is { IsRefusal: true, RetryAfter: null, Type: not "rateLimited" } && payload.ContainsKey("replaces"))
+        catch (AcmeException e) when (MayBeAboutReplaces(e) && payload.ContainsKey("replaces"))
         {
             // The certificate was replaced already, or is another CA's.
             return await OrderAsync(host, null, cancellationToken);
@@ -56,6 +61,7 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     /// <summary>Takes an order from whatever state it is in to its PEM chain.</summary>
     public async Task<string> CompleteAsync(string orderUrl, string host, string hostKey, CancellationToken cancellationToken)
     {
+        AcmeProblem? pendingError = null;
         for (var (start, polls) = (time.GetTimestamp(), 1); time.GetElapsedTime(start) < OrderTimeout; polls++)
         {
             var response = await PostAsync(orderUrl, null, cancellationToken);
@@ -64,10 +70,11 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
                 case { Status: "valid", Certificate: { } certificate }:
                     return (await PostAsync(certificate, null, cancellationToken)).Body;
                 case { Status: "ready" } order:
+                    pendingError = null;
                     response = await PostAsync(order.Finalize, new JsonObject { ["csr"] = SigningRequest(host, hostKey) }, cancellationToken);
                     break;
                 case { Status: "pending", Authorizations: [var authorization] }:
-                    await StartChallengeAsync(authorization, cancellationToken);
+                    pendingError = await StartChallengeAsync(authorization, cancellationToken);
                     break;
                 case { Status: not "processing" } order:
                     var challenge = order.Authorizations is [var url] ? await ChallengeAsync(url, cancellationToken) : null;
@@ -77,7 +84,8 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
             await Task.Delay(TimeSpan.FromSeconds(Math.Clamp(response.RetryAfter?.TotalSeconds ?? (polls / 4.0), 0.25, 60)), time, cancellationToken);
         }
 
-        throw new AcmeException($"the order is not complete after {OrderTimeout.TotalMinutes} minutes");
+        var cause = pendingError is null ? "" : $": {pendingError.ToException().Message}";
+        throw new AcmeException($"the order is not complete after {OrderTimeout.TotalMinutes} minutes{cause}");
     }
 
     /// <summary>The suggested window and when to ask again; null if the CA has no ARI.</summary>
@@ -96,7 +104,8 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     /// <inheritdoc />
     public void Dispose() => _transport.Dispose();
 
-    private static string LocationOf(AcmeResponse response) => response.Location ?? throw new AcmeException("the ACME server's response has no Location");
+    private static bool MayBeAboutReplaces(AcmeException error) =>
+        error is { IsRefusal: true, IsAboutAccount: false, RetryAfter: null, Type: not "rateLimited" };
 
     private static string SigningRequest(string host, string hostKey)
     {
@@ -107,14 +116,15 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     private async Task<AcmeChallenge?> ChallengeAsync(string authorizationUrl, CancellationToken cancellationToken) =>
         Array.Find((await PostAsync(authorizationUrl, null, cancellationToken)).Read<AcmeAuthorization>().Challenges, c => c?.Type == "http-01");
 
-    private async Task StartChallengeAsync(string authorizationUrl, CancellationToken cancellationToken)
+    // Returns the error of the last validation: a CA that will try again leaves the order pending (RFC 8555, 8.2).
+    private async Task<AcmeProblem?> StartChallengeAsync(string authorizationUrl, CancellationToken cancellationToken)
     {
         var challenge = await ChallengeAsync(authorizationUrl, cancellationToken) ?? throw new AcmeException("the CA offers no http-01 challenge") { IsRefusal = true };
 
         // Some CAs report a challenge as pending while they validate it.
         if (challenge.Status != "pending" || !_started.Add(challenge.Url))
         {
-            return;
+            return challenge.Error;
         }
 
         try
@@ -125,16 +135,13 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
         {
             // A previous leader has started it. The order's status has the result.
         }
+
+        return challenge.Error;
     }
 
     private async Task<AcmeResponse> PostAsync(string url, JsonObject? payload, CancellationToken cancellationToken)
     {
-        if (_accountUrl is null)
-        {
-            var account = new JsonObject { ["termsOfServiceAgreed"] = true, ["contact"] = spec.Email.Length > 0 ? new JsonArray($"mailto:{spec.Email}") : [] };
-            _accountUrl = LocationOf(await _transport.PostAsync((await _transport.DirectoryAsync(cancellationToken)).NewAccount, null, account, cancellationToken));
-        }
-
+        _accountUrl ??= await new AcmeAccount(_transport, _key, _email, Binding).OpenAsync(cancellationToken);
         return await _transport.PostAsync(url, _accountUrl, payload, cancellationToken);
     }
 }

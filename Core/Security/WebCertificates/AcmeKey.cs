@@ -23,6 +23,20 @@ public sealed class AcmeKey(string pem)
         return new JsonObject { ["protected"] = header, ["payload"] = Encode(payload), ["signature"] = Base64Url.EncodeToString(signature) }.ToJsonString();
     }
 
+    /// <summary>The public key as a JWS, with the external account's MAC.</summary>
+    internal JsonObject BindTo(ExternalAccount account, string url)
+    {
+        var header = Encode(new JsonObject { ["alg"] = "HS256", ["kid"] = account.KeyId, ["url"] = url });
+        var payload = Encode(Jwk());
+        var mac = HMACSHA256.HashData(account.HmacKey.Span, Encoding.ASCII.GetBytes($"{header}.{payload}"));
+        return new JsonObject
+        {
+            ["protected"] = header,
+            ["payload"] = payload,
+            ["signature"] = Base64Url.EncodeToString(mac),
+        };
+    }
+
     private static string Encode(JsonObject? value) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(value?.ToJsonString() ?? ""));
 
     // The thumbprint depends on this order.

@@ -9,6 +9,9 @@ public sealed class AcmeException(string message, Exception? inner = null) : Exc
     /// <summary>The CA has refused the request or the order. Otherwise it was unreachable or slow, and the same order can continue.</summary>
     public bool IsRefusal { get; init; }
 
+    /// <summary>It has refused the account, so no validation has counted against a rate limit.</summary>
+    public bool IsAboutAccount { get; init; }
+
     /// <summary>The problem type without its URN prefix, such as <c>rateLimited</c>.</summary>
     public string Type { get; init; } = "";
 
@@ -19,7 +22,10 @@ public sealed class AcmeException(string message, Exception? inner = null) : Exc
 /// <summary>When the CA suggests renewing a certificate (RFC 9773).</summary>
 public sealed record RenewalWindow(DateTimeOffset Start, DateTimeOffset End);
 
-internal sealed record AcmeDirectory(string NewNonce, string NewAccount, string NewOrder, string? RenewalInfo = null);
+internal sealed record AcmeDirectory(
+    string NewNonce, string NewAccount, string NewOrder, string? RenewalInfo = null, AcmeMeta? Meta = null);
+
+internal sealed record AcmeMeta(bool ExternalAccountRequired = false);
 
 internal sealed record AcmeOrder(string Status, string[] Authorizations, string Finalize, string? Certificate = null, AcmeProblem? Error = null);
 
@@ -40,6 +46,9 @@ internal sealed record AcmeProblem(string Type = "", string Detail = "")
 
 internal sealed record AcmeResponse(string Body, string? Location, TimeSpan? RetryAfter)
 {
+    public string RequireLocation() =>
+        Location ?? throw new AcmeException("the ACME server's response has no Location");
+
     public T Read<T>()
     {
         try

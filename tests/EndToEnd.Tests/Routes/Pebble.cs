@@ -7,6 +7,10 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// <summary>Let's Encrypt's test CA, on the client. It validates orders through the lab's DNS and network.</summary>
 internal sealed class Pebble(Host host, HostProcess process, string directory)
 {
+    public const string KeyId = "customer-1";
+
+    public const string HmacKey = "----____MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY";
+
     /// <summary>The flags of <c>ingress enable</c> that select this CA.</summary>
     public string Flags => $"--acme-directory https://{host.Address}:14000/dir --acme-ca {directory}/api.pem";
 
@@ -17,7 +21,8 @@ internal sealed class Pebble(Host host, HostProcess process, string directory)
 
     /// <param name="lab">Its client runs the CA.</param>
     /// <param name="validity">Of the certificates that it issues.</param>
-    public static async Task<Pebble> StartAsync(TestLab lab, TimeSpan validity)
+    /// <param name="requiresBinding">Accounts need <see cref="KeyId"/> and <see cref="HmacKey"/>.</param>
+    public static async Task<Pebble> StartAsync(TestLab lab, TimeSpan validity, bool requiresBinding = false)
     {
         var host = lab.Client;
         var directory = Directory.CreateDirectory(Path.Combine(lab.Directory, "pebble")).FullName;
@@ -33,6 +38,8 @@ internal sealed class Pebble(Host host, HostProcess process, string directory)
             httpPort = 80,
             tlsPort = 443,
             certificateValidityPeriod = (int)validity.TotalSeconds,
+            externalAccountBindingRequired = requiresBinding,
+            externalAccountMACKeys = new Dictionary<string, string> { [KeyId] = HmacKey },
         };
         await host.WriteAsync($"{directory}/config.json", JsonSerializer.Serialize(new { pebble = settings }));
         var process = await host.StartAsync(

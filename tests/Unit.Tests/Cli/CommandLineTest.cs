@@ -25,6 +25,9 @@ public abstract class CommandLineTest : IAsyncDisposable
 
     private protected TestDirectories Directories { get; } = new();
 
+    /// <summary>Answers for the ingress proxies.</summary>
+    private protected IProxyStatuses? Proxies { get; set; }
+
     /// <summary>Further gRPC services that a test needs.</summary>
     private protected List<object> OtherServices { get; } = [];
 
@@ -66,7 +69,7 @@ public abstract class CommandLineTest : IAsyncDisposable
         var deployments = new StackDeployments(World.Store, _stackIds, World.Time);
         var stacks = new StackService(deployments, new StackRemovals(World.Store), planner);
         var releases = new ReleaseService(new StackReleases(World.Store, _stackIds, World.Time), deployments, planner);
-        var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), null!);
+        var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), Proxies!);
         var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, releases, ingress, Logs, Directories, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");

@@ -9,7 +9,7 @@ using System.Text.Json.Nodes;
 namespace SwarmOrleans.Tests.Unit.HttpRoutes;
 
 /// <summary>An ACME CA in memory, for what Pebble lacks: ARI, rate limits and virtual time. It checks no signatures.</summary>
-internal sealed class FakeAcmeServer(TimeProvider time) : HttpMessageHandler
+internal sealed class FakeAcmeServer(TimeProvider time, string root = FakeAcmeServer.Url) : HttpMessageHandler
 {
     public const string Url = "https://acme.invalid";
 
@@ -23,11 +23,29 @@ internal sealed class FakeAcmeServer(TimeProvider time) : HttpMessageHandler
     /// <summary>The start of a renewal window of one hour; null for a CA without ARI.</summary>
     public DateTimeOffset? Window { get; set; }
 
+    /// <summary>A binding is required, and each key id can be used once, as at Google.</summary>
+    public bool RequiresBinding { get; set; }
+
+    /// <summary>The key id of each account's binding, by its public key.</summary>
+    public Dictionary<string, string?> Accounts { get; } = [];
+
+    /// <summary>Follows the leaf in each chain.</summary>
+    public string Intermediates { get; set; } = "";
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var encoded = request.Content is null ? "" : (string)JsonNode.Parse(await request.Content.ReadAsStringAsync(cancellationToken))!["payload"]!;
         var payload = encoded.Length == 0 ? null : JsonNode.Parse(Base64Url.DecodeFromChars(encoded));
         var path = request.RequestUri!.AbsolutePath.Split('/')[1..];
+        if (path is ["account"] && await RefusalOfAccountAsync(request, payload!, cancellationToken) is { } type)
+        {
+            var problem = $$"""{"type":"urn:ietf:params:acme:error:{{type}}","detail":"refused"}""";
+            return new HttpResponseMessage(HttpStatusCode.BadRequest)
+            {
+                Content = new StringContent(problem, new MediaTypeHeaderValue("application/problem+json")),
+            };
+        }
+
         if (path is ["new"])
         {
             Orders.Add(new Order(time.GetUtcNow(), (string?)payload!["replaces"]));
@@ -40,12 +58,57 @@ internal sealed class FakeAcmeServer(TimeProvider time) : HttpMessageHandler
 
         var body = path switch
         {
-            [""] => new { newNonce = $"{Url}/nonce", newAccount = $"{Url}/account", newOrder = $"{Url}/new", renewalInfo = Window is null ? null : $"{Url}/ari" },
+            [""] => new
+            {
+                newNonce = $"{root}/nonce",
+                newAccount = $"{root}/account",
+                newOrder = $"{root}/new",
+                renewalInfo = Window is null ? null : $"{root}/ari",
+                meta = new { externalAccountRequired = RequiresBinding },
+            },
             ["ari", _] => new { suggestedWindow = new { start = Window, end = Window?.AddHours(1) } },
-            [var number, var step] => Step(Orders[int.Parse(number, null)], $"{Url}/{number}", step, payload),
+            [var number, var step] => Step(Orders[int.Parse(number, null)], $"{root}/{number}", step, payload),
             _ => "",
         };
-        return new HttpResponseMessage { Content = new StringContent(body as string ?? JsonSerializer.Serialize(body)), Headers = { { "Replay-Nonce", "n" }, { "Location", $"{Url}/{Orders.Count - 1}/order" } } };
+        return new HttpResponseMessage { Content = new StringContent(body as string ?? JsonSerializer.Serialize(body)), Headers = { { "Replay-Nonce", "n" }, { "Location", $"{root}/{Orders.Count - 1}/order" } } };
+    }
+
+    private static JsonNode HeaderOf(JsonNode signed) =>
+        JsonNode.Parse(Base64Url.DecodeFromChars((string)signed["protected"]!))!;
+
+    private async Task<string?> RefusalOfAccountAsync(
+        HttpRequestMessage request, JsonNode payload, CancellationToken cancellationToken)
+    {
+        var signed = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!;
+        var key = HeaderOf(signed)["jwk"]!.ToJsonString();
+        var keyId = payload["externalAccountBinding"] is { } binding ? (string?)HeaderOf(binding)["kid"] : null;
+        if (keyId is not null && Accounts.ContainsValue(keyId))
+        {
+            return "unauthorized";
+        }
+
+        if (Accounts.ContainsKey(key))
+        {
+            return null;
+        }
+
+        if (payload["onlyReturnExisting"] is not null)
+        {
+            return "accountDoesNotExist";
+        }
+
+        if (RequiresBinding && keyId is null)
+        {
+            return "externalAccountRequired";
+        }
+
+        if (payload["contact"]!.ToJsonString().Contains("example.com", StringComparison.Ordinal))
+        {
+            return "invalidContact";
+        }
+
+        Accounts.Add(key, keyId);
+        return null;
     }
 
     private object Step(Order order, string url, string step, JsonNode? payload) => step switch
@@ -57,7 +120,7 @@ internal sealed class FakeAcmeServer(TimeProvider time) : HttpMessageHandler
         },
         "challenge" => order.IsStarted = true,
         "finalize" => order.Chain = Issue((string)payload!["csr"]!),
-        "chain" => order.Chain!,
+        "chain" => $"{order.Chain}\n{Intermediates}",
         _ => new { status = order.Chain is not null ? "valid" : order.IsStarted ? Verdict : "pending", authorizations = new[] { $"{url}/authorization" }, finalize = $"{url}/finalize", certificate = $"{url}/chain" },
     };
 

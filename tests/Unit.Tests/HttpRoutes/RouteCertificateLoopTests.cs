@@ -104,8 +104,10 @@ public sealed class RouteCertificateLoopTests
         Assert.Equal(105, world.Ca.Orders.Count);
     }
 
-    private sealed class World : IProxyStatuses, IDisposable
+    internal sealed class World : IProxyStatuses, IDisposable
     {
+        public const string OtherUrl = "https://staging.invalid";
+
         private readonly VirtualThread _thread = new();
         private readonly TestStore _test;
         private readonly IngressSettings _settings;
@@ -114,6 +116,7 @@ public sealed class RouteCertificateLoopTests
         public World()
         {
             (_test, Ca) = (TestStore.Create(_thread.Time), new FakeAcmeServer(_thread.Time));
+            OtherCa = new FakeAcmeServer(_thread.Time, OtherUrl);
             _settings = new IngressSettings(_test.Store, _thread.Time);
             _thread.Finish(_settings.UpdateAsync(new IngressSpec { Enabled = true, HttpPort = 80, HttpsPort = 443, Acme = new AcmeSpec { Directory = FakeAcmeServer.Url } }, 0, default));
             _thread.Finish(_test.CreateAsync(new Service { Id = "s", Spec = ControlWorld.Spec() }));
@@ -122,6 +125,10 @@ public sealed class RouteCertificateLoopTests
         }
 
         public FakeAcmeServer Ca { get; }
+
+        public FakeAcmeServer OtherCa { get; }
+
+        public HostCertificate Row => View.Find<HostCertificate>(Host)!;
 
         public ProxyStatus Proxy { get; init; } = new() { Settings = new ProxySettings { HttpPort = 80 } };
 
@@ -136,13 +143,23 @@ public sealed class RouteCertificateLoopTests
         public void Lead()
         {
             Interlocked.Exchange(ref _term, new CancellationTokenSource()).Cancel();
-            _ = new RouteCertificateLoop(_test.Store, this, _ => Ca, _thread.Time, NullLogger.Instance).RunAsync(_test.Store.Leadership.Term, _term.Token);
+            _ = new RouteCertificateLoop(_test.Store, this, CaOf, _thread.Time, NullLogger.Instance).RunAsync(_test.Store.Leadership.Term, _term.Token);
         }
 
         public void SetHosts(params string[] hosts)
         {
             var service = new Service(View.Find<Service>("s")) { Spec = ControlWorld.Spec(change: s => s.Routes.AddRange(hosts.Select(h => new ServiceRoute { Host = h }))) };
             _thread.Finish(_test.Store.CommitAsync(new StoreTransaction().Update(service), default).AsTask());
+        }
+
+        public IngressInfo Change(Action<UpdateIngressRequest> change)
+        {
+            var config = View.IngressConfig!;
+            var request = new UpdateIngressRequest { Spec = config.Spec.Clone(), SpecVersion = config.SpecVersion };
+            change(request);
+            var update = _settings.UpdateAsync(request, default);
+            _thread.Finish(update);
+            return update.Result;
         }
 
         public void Retry() => _thread.Finish(_settings.RetryAsync(Host, default));
@@ -156,6 +173,8 @@ public sealed class RouteCertificateLoopTests
             _term.Cancel();
             _thread.Dispose();
         }
+
+        private FakeAcmeServer CaOf(AcmeSpec spec) => spec.Directory == OtherUrl ? OtherCa : Ca;
 
         private void Pass(int steps, TimeSpan step)
         {
