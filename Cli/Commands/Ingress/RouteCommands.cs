@@ -42,7 +42,16 @@ internal static class RouteCommands
             globals.WriteResult(result, certificate, $"{host}: retrying {when}");
         });
 
-    private static string BackendsOf(RouteStatus route) => $"{route.Backends.Count}{(route.Backends.Count(b => b.IsCanary) is > 0 and var count ? $" ({count} canary)" : "")}";
+    private static string BackendsOf(RouteStatus route)
+    {
+        if (!route.Route.IsForwarded)
+        {
+            return "-";
+        }
+
+        var canaries = route.Backends.Count(backend => backend.IsCanary);
+        return canaries > 0 ? $"{route.Backends.Count} ({canaries} canary)" : $"{route.Backends.Count}";
+    }
 
     private static string SourceOf(RouteCertificate? certificate) => certificate switch
     {

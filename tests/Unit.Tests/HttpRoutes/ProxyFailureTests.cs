@@ -143,7 +143,7 @@ public sealed class ProxyFailureTests : WireWorld
     }
 
     [Theory]
-    [InlineData("SSH-2.0-OpenSSH\r\n", "not plain HTTP/1")]
+    [InlineData("220 mail.test ESMTP\r\n", "not plain HTTP/1")]
     [InlineData("HTTP/1.1 20 OK\r\n\r\n", "status line")]
     [InlineData("HTTP/1.1 200 OK\r\nno colon\r\n\r\n", "no valid name")]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab", "not one number")]
