@@ -48,6 +48,7 @@ public sealed class RouteOptionSettingTests : CommandLineTest
         };
         await DoAsync("ingress", "enable", "-d");
         await CreateAsync("shop.internal:80");
+        await DoAsync("service", "update", "a", "--publish-add", "mode=host,target=80");
         await World.Store.CommitAsync(new StoreTransaction().Create(node), TestContext.Current.CancellationToken);
         await DoAsync("service", "update", "a", "--route-add", "www.internal,redirect=shop.internal");
         Assert.Contains("route www.internal: not served on w1", LastError, StringComparison.Ordinal);

@@ -74,7 +74,7 @@ services:
         - swarmorleans.update-canary-duration=1m
         - swarmorleans.update-canary-min-requests=9
   gpu: {image: nginx, deploy: {labels: [swarmorleans.gpus=all]}}
-  routed: {image: nginx, ports: [{target: 80, mode: host}], deploy: {labels: ["swarmorleans.route=shop.test/api:80,sticky,strip-prefix,plain-http,allow=192.0.2.1"]}}
+  routed: {image: nginx, ports: [{target: 80, mode: host}], deploy: {labels: ["swarmorleans.route=shop.test/api:80,sticky,strip-prefix,plain-http,compress,allow=192.0.2.1 www.shop.test,redirect=shop.test"]}}
   backup:
     image: nginx
     deploy:
