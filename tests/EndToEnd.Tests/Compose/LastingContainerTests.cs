@@ -36,7 +36,7 @@ public sealed class LastingContainerTests(SharedLab shared) : SharedLabTest(shar
         await StartAsync();
         await Node.ShellAsync("printf 'FROM tiny\\nVOLUME /db/data\\n' | docker build -q -t with-volume -");
         await Client.WriteAsync("lasting/compose.yaml", Project);
-        await ComposeAsync("up -d --resolve-image never");
+        await ComposeAsync("up --no-wait --resolve-image never");
         var task = (await Swarm.UntilRunningAsync("lasting_db")).Single();
         var container = task.Status.Container.ContainerId;
         var labelled = await Node.ShellAsync("docker ps -q --no-trunc "
