@@ -84,7 +84,7 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
         UseCookies = false,
         AllowAutoRedirect = false,
         EnableMultipleHttp2Connections = true,
-        PooledConnectionIdleTimeout = ProxyLimits.BackendIdleTimeout,
+        PooledConnectionIdleTimeout = ProxyLimits.GrpcIdleTimeout,
         InitialHttp2StreamWindowSize = ProxyLimits.StreamWindowBytes,
         RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
         ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,

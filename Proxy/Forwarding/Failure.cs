@@ -33,6 +33,9 @@ internal sealed record Failure(FailureStage Stage, int Status, string Cause)
     /// <summary>The connection was used before, so the task may have closed it for being idle.</summary>
     public bool IsOnReusedConnection { get; init; }
 
+    /// <summary>The task's listen queue may only have been full.</summary>
+    public bool IsTimeout { get; init; }
+
     public static Failure NotSent(string reason) =>
         new(FailureStage.NotSent, StatusCodes.Status502BadGateway, $"cannot connect to the task: {reason}");
 

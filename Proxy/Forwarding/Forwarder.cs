@@ -62,7 +62,8 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
         _ => false,
     };
 
-    // A task that may only have closed an idle connection gets a new one if the client is tied to it, or it is alone.
+    // A task that may only have closed an idle connection keeps a sticky client. It, or one that may only be busy,
+    // also gets another attempt if no other task is left.
     private static Backend? AcquireNext(Exchange exchange, Failure failure, List<Backend> tried)
     {
         var last = tried[^1];
@@ -76,7 +77,7 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
             return other;
         }
 
-        return failure.IsOnReusedConnection && last.TryAcquire() ? last : null;
+        return (failure.IsOnReusedConnection || failure.IsTimeout) && last.TryAcquire() ? last : null;
     }
 
     private static Backend? Acquire(Exchange exchange, List<Backend>? tried)

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Proxy;
 /// <summary>The headers that tell a task about the client.</summary>
 internal static class ForwardingHeaders
 {
-    private static readonly string[] Reserved = ["X-Forwarded-", "X-Real-IP", "Forwarded"];
+    private static readonly string[] Reserved = ["X-Real-IP", "Forwarded", "Forwarded-For"];
 
     /// <summary>True for a header that a client must not set.</summary>
     public static bool IsReserved(string name)
@@ -16,17 +16,10 @@ internal static class ForwardingHeaders
             return false;
         }
 
-        // Some servers read an underscore as a hyphen.
+        // Some servers read an underscore as a hyphen, and some frameworks believe Forwarded-For.
         var hyphenated = name.Replace('_', '-');
-        foreach (var prefix in Reserved)
-        {
-            if (hyphenated.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        return hyphenated.StartsWith("X-Forwarded-", StringComparison.OrdinalIgnoreCase)
+            || Reserved.Contains(hyphenated, StringComparer.OrdinalIgnoreCase);
     }
 
     /// <summary>Calls <paramref name="add"/> with the name and value of each.</summary>

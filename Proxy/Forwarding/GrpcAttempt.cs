@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace SwarmOrleans.Proxy;
@@ -17,6 +16,8 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
         ActivityTimeout = ProxyLimits.SilenceTimeout,
     };
 
+    private readonly string? _contentType = exchange.Context.Request.ContentType;
+
     /// <summary>False for gRPC-Web, which works over HTTP/1.1.</summary>
     public static bool IsGrpc(HttpRequest request) => request.ContentType is { } type
         && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
@@ -27,8 +28,8 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
     {
         var context = exchange.Context;
 
-        // A stream may be quiet. YARP knows that only of application/grpc without a suffix.
-        context.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
+        // YARP lets a stream be quiet, and end before its request, only if its content type has no suffix.
+        context.Request.ContentType = "application/grpc";
         var url = $"http://{backend.EndPointFor(exchange.Route!.Spec.TargetPort)}";
         var error = await forwarder.SendAsync(context, url, backend.GrpcClient, Config, this);
         if (error == ForwarderError.None)
@@ -60,6 +61,7 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
         string destinationPrefix,
         CancellationToken cancellationToken)
     {
+        httpContext.Request.ContentType = _contentType;
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         proxyRequest.RequestUri = new Uri(destinationPrefix + exchange.ForwardedTarget, RawPath);
         var headers = proxyRequest.Headers;

@@ -30,6 +30,10 @@ internal sealed class RequestHandler(ProxyState state, Forwarder forwarder, Rand
             }
 
             await exchange.CompleteResponseAsync();
+            if (exchange is { HasBody: true, IsHttp2: false, Upload: null } && !GrpcAttempt.IsGrpc(context.Request))
+            {
+                exchange.Upload = Upload.Discarding(exchange, time);
+            }
         }
         finally
         {

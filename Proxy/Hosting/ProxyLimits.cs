@@ -16,11 +16,17 @@ internal static class ProxyLimits
     // HTTP/2 sends each cookie as a field of its own.
     private const int HeaderFields = 1000;
 
-    // Below the 5 seconds after which Node.js and Apache close an idle connection.
-    public static readonly TimeSpan BackendIdleTimeout = TimeSpan.FromSeconds(3);
+    // Otherwise uploads that wait for a task would take the window from the one that it is reading.
+    private const int Streams = 100;
+    private const int ConnectionWindowBytes = Streams * StreamWindowBytes;
+
+    public static readonly TimeSpan GrpcIdleTimeout = TimeSpan.FromSeconds(3);
 
     // Below the shortest keep-alive timeout that servers offer.
-    public static readonly TimeSpan UnrepeatableIdleTimeout = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan BackendIdleTimeout = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The longest pause in an HTTP/2 request's body.</summary>
+    public static readonly TimeSpan UploadTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The wait for a task's answer to <c>Expect: 100-continue</c>.</summary>
     public static readonly TimeSpan ContinueTimeout = TimeSpan.FromSeconds(1);
@@ -44,6 +50,6 @@ internal static class ProxyLimits
         (limits.MaxRequestBodySize, limits.MaxRequestBufferSize) = (null, BufferBytes);
         (limits.RequestHeadersTimeout, limits.KeepAliveTimeout) = (HeaderTimeout, TimeSpan.FromSeconds(75));
         limits.MinRequestBodyDataRate = limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(30));
-        (limits.Http2.MaxStreamsPerConnection, limits.Http2.InitialStreamWindowSize, limits.Http2.InitialConnectionWindowSize) = (100, StreamWindowBytes, 2 * StreamWindowBytes);
+        (limits.Http2.MaxStreamsPerConnection, limits.Http2.InitialStreamWindowSize, limits.Http2.InitialConnectionWindowSize) = (Streams, StreamWindowBytes, ConnectionWindowBytes);
     }
 }

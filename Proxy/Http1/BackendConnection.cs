@@ -19,6 +19,8 @@ internal sealed class BackendConnection : IDisposable
     private byte[] _buffer = new byte[InitialBytes];
     private int _start;
     private int _end;
+    private int _receivedInTurn;
+    private int _sentInTurn;
     private ValueTask<int>? _readAhead;
     private long _activeAt;
     private Failure? _failure;
@@ -51,6 +53,8 @@ internal sealed class BackendConnection : IDisposable
     {
         _start = 0;
         _end = 0;
+        _receivedInTurn = 0;
+        _sentInTurn = 0;
 #pragma warning disable CA2012 // ReceiveAsync awaits it once.
         _readAhead = _socket.ReceiveAsync(_buffer.AsMemory());
 #pragma warning restore CA2012
@@ -81,6 +85,11 @@ internal sealed class BackendConnection : IDisposable
 
         _end += count;
         Volatile.Write(ref _activeAt, _time.GetTimestamp());
+        if (IsTurnOver(ref _receivedInTurn, count))
+        {
+            await Task.Yield();
+        }
+
         return count > 0;
     }
 
@@ -89,6 +98,11 @@ internal sealed class BackendConnection : IDisposable
     {
         try
         {
+            if (IsTurnOver(ref _sentInTurn, bytes.Length))
+            {
+                await Task.Yield();
+            }
+
             while (!bytes.IsEmpty)
             {
                 bytes = bytes[await _socket.SendAsync(bytes)..];
@@ -120,6 +134,19 @@ internal sealed class BackendConnection : IDisposable
     }
 
     public void Dispose() => Abort(Closed);
+
+    // Between fast peers no call ever waits, and the copy would keep the thread that polls everyone's sockets.
+    private static bool IsTurnOver(ref int bytesInTurn, int count)
+    {
+        bytesInTurn += count;
+        if (bytesInTurn < ProxyLimits.BufferBytes)
+        {
+            return false;
+        }
+
+        bytesInTurn = 0;
+        return true;
+    }
 
     private void Shutdown(SocketShutdown how)
     {

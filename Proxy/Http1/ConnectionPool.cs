@@ -4,24 +4,20 @@ using System.Net.Sockets;
 namespace SwarmOrleans.Proxy;
 
 /// <summary>
-/// The idle connections to one port of a task. A task can close one just as a request is sent, so a request that
-/// cannot be repeated gets only a connection that was in use a moment ago. Thread-safe.
+/// The idle connections to one port of a task. A task can close one just as a request is sent. So they are kept only
+/// briefly, and a request that cannot be repeated gets one only if the task has shown that it keeps them. Thread-safe.
 /// </summary>
 internal sealed class ConnectionPool(IPEndPoint endpoint, bool isOverlay, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan DistrustPeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SweepInterval = ProxyLimits.BackendIdleTimeout / 2;
 
     private readonly Lock _lock = new();
 
     // The most recently used is the last.
     private readonly List<BackendConnection> _idle = [];
     private ITimer? _sweeper;
-    private long _closedEarlyAt;
+    private volatile bool _keepsAlive;
     private bool _isDisposed;
-
-    // The task closes connections without notice sooner than any keep-alive timeout would.
-    private bool ClosesEarly => _closedEarlyAt != 0 && time.GetElapsedTime(_closedEarlyAt) < DistrustPeriod;
 
     /// <exception cref="SocketException">The connection fails.</exception>
     public async ValueTask<BackendConnection> OpenAsync(CancellationToken cancellationToken) =>
@@ -30,36 +26,34 @@ internal sealed class ConnectionPool(IPEndPoint endpoint, bool isOverlay, TimePr
     /// <summary>Null if none is fit for the request.</summary>
     public BackendConnection? Take(bool isRepeatable)
     {
-        var maxIdleTime = isRepeatable ? ProxyLimits.BackendIdleTimeout : ProxyLimits.UnrepeatableIdleTimeout;
-        while ((isRepeatable || !ClosesEarly) && Pop(maxIdleTime) is { } connection)
+        while ((isRepeatable || _keepsAlive) && Pop() is { } connection)
         {
-            if (!(isRepeatable ? connection.IsStale : connection.PollIsStale()))
+            var isStale = isRepeatable ? connection.IsStale : connection.PollIsStale();
+            if (!isStale && connection.IdleTime < ProxyLimits.BackendIdleTimeout)
             {
                 return connection;
             }
 
-            NoteClosed(connection.IdleTime);
+            _keepsAlive = !isStale;
             connection.Dispose();
         }
 
         return null;
     }
 
-    /// <summary>The task has closed a connection that was idle for this long.</summary>
-    public void NoteClosed(TimeSpan idleTime)
-    {
-        if (idleTime < ProxyLimits.UnrepeatableIdleTimeout)
-        {
-            _closedEarlyAt = time.GetTimestamp();
-        }
-    }
+    /// <summary>Whether the task has answered on a connection that was used before.</summary>
+    public void NoteReuse(bool isAnswered) => _keepsAlive = isAnswered;
 
-    public void Return(BackendConnection connection)
+    /// <param name="connection">It has carried a whole exchange.</param>
+    /// <param name="isRepeatable">Of that request.</param>
+    public void Return(BackendConnection connection, bool isRepeatable)
     {
+        // One is enough to find out whether the task keeps it.
+        var limit = isRepeatable || _keepsAlive ? ProxyLimits.IdleConnections : 1;
         connection.BeginIdle();
         lock (_lock)
         {
-            if (!_isDisposed && _idle.Count < ProxyLimits.IdleConnections)
+            if (!_isDisposed && _idle.Count < limit)
             {
                 _idle.Add(connection);
                 _sweeper ??= time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
@@ -80,11 +74,11 @@ internal sealed class ConnectionPool(IPEndPoint endpoint, bool isOverlay, TimePr
         Sweep();
     }
 
-    private BackendConnection? Pop(TimeSpan maxIdleTime)
+    private BackendConnection? Pop()
     {
         lock (_lock)
         {
-            if (_idle is not [.., var last] || last.IdleTime >= maxIdleTime)
+            if (_idle is not [.., var last])
             {
                 return null;
             }
@@ -106,6 +100,11 @@ internal sealed class ConnectionPool(IPEndPoint endpoint, bool isOverlay, TimePr
                 _sweeper?.Dispose();
                 _sweeper = null;
             }
+        }
+
+        if (expired.Count > 0)
+        {
+            _keepsAlive = !expired.Any(connection => connection.IsStale);
         }
 
         foreach (var connection in expired)

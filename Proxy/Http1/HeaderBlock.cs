@@ -28,8 +28,7 @@ internal static class HeaderBlock
         return 0;
     }
 
-    /// <summary>The fields in their order. As RFC 9112 allows, folded lines are joined.</summary>
-    /// <exception cref="ForwardingException">A line is no field.</exception>
+    /// <summary>The fields in their order. Folded lines are joined, and lines that are no field left out.</summary>
     public static List<(string Name, string Value)> Parse(ReadOnlySpan<byte> block)
     {
         var fields = new List<(string Name, string Value)>(8);
@@ -49,12 +48,10 @@ internal static class HeaderBlock
 
             var colon = line.IndexOf((byte)':');
             var name = colon < 0 ? "" : Encoding.Latin1.GetString(line[..colon].TrimEnd(" \t"u8));
-            if (!HttpSyntax.IsToken(name))
+            if (HttpSyntax.IsToken(name))
             {
-                throw ForwardingException.InvalidResponse("a header has no valid name");
+                fields.Add((name, TextOf(line[(colon + 1)..])));
             }
-
-            fields.Add((name, TextOf(line[(colon + 1)..])));
         }
 
         return fields;

@@ -9,7 +9,8 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
 {
     private const int MaxInterimResponses = 100;
 
-    private static readonly Failure Unanswered = Failure.Unanswered("the task closed the connection without a response");
+    private static readonly Failure Unanswered =
+        Failure.Unanswered("the task closed the connection without a response");
 
     private bool _hasReceived;
 
@@ -20,32 +21,40 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
     {
         var aborted = exchange.Context.RequestAborted;
         var connection = mayReuse ? pool.Take(exchange.IsRepeatable) : null;
-        var idleTime = connection?.IdleTime;
+        var isReused = connection is not null;
         try
         {
             connection ??= await pool.OpenAsync(aborted);
         }
         catch (SocketException e)
         {
-            return aborted.IsCancellationRequested ? Failure.ClientLeft : Failure.NotSent(e.Message);
+            return aborted.IsCancellationRequested
+                ? Failure.ClientLeft
+                : Failure.NotSent(e.Message) with { IsTimeout = e.SocketErrorCode == SocketError.TimedOut };
         }
 
         var isReusable = false;
         try
         {
             isReusable = await ExchangeAsync(connection);
+            if (isReused)
+            {
+                pool.NoteReuse(isAnswered: true);
+            }
+
             return null;
         }
         catch (ForwardingException e)
         {
             exchange.Upload?.Stop();
-            return Refine(e.Failure, idleTime);
+            await (exchange.Upload?.Invited ?? Task.CompletedTask);
+            return Refine(e.Failure, isReused);
         }
         finally
         {
             if (isReusable && !connection.IsAborted && connection.Received.IsEmpty)
             {
-                pool.Return(connection);
+                pool.Return(connection, exchange.IsRepeatable);
             }
             else
             {
@@ -54,7 +63,7 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
         }
     }
 
-    private Failure Refine(Failure failure, TimeSpan? idleTime)
+    private Failure Refine(Failure failure, bool isReused)
     {
         if (failure.Stage != FailureStage.Unanswered)
         {
@@ -66,12 +75,12 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
             return failure with { Stage = FailureStage.Final };
         }
 
-        if (idleTime is { } idle)
+        if (isReused)
         {
-            pool.NoteClosed(idle);
+            pool.NoteReuse(isAnswered: false);
         }
 
-        return failure with { IsOnReusedConnection = idleTime is not null };
+        return failure with { IsOnReusedConnection = isReused };
     }
 
     // Returns whether the connection can take another request.
@@ -98,7 +107,13 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
 
         var upload = exchange.Upload;
         var isRefusal = head.Status >= StatusCodes.Status300MultipleChoices;
+        if (upgrade is not null && exchange.IsHttp2 && !isRefusal)
+        {
+            throw ForwardingException.InvalidResponse($"it answers a WebSocket request with {head.Status}");
+        }
+
         upload?.OnResponse(isRefusal);
+        await (upload?.Invited ?? Task.CompletedTask);
         var isReusable = await new ResponseRelay(exchange, connection, head).RunAsync();
         if (upload is null)
         {
@@ -111,7 +126,9 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
             await upload.Sent;
         }
 
-        return isReusable && upload.IsWhole;
+        // A server that has ignored the body may take it for the start of the next client's request.
+        var hasReadBody = !isRefusal && exchange.Context.Request.Method is ("POST" or "PUT" or "PATCH");
+        return isReusable && upload.IsWhole && hasReadBody;
     }
 
     private async ValueTask StartRequestAsync(BackendConnection connection, string? upgrade)

@@ -11,7 +11,8 @@ namespace SwarmOrleans.Proxy;
 /// <summary>Passes a response on. Whatever has arrived is sent before the proxy waits for more.</summary>
 internal sealed class ResponseRelay(Exchange exchange, BackendConnection connection, ResponseHead head)
 {
-    private static readonly Failure Truncated = Failure.BadGateway("the task closed the connection during its response");
+    private static readonly Failure Truncated =
+        Failure.BadGateway("the task closed the connection during its response");
 
     private readonly HttpResponse _response = exchange.Context.Response;
 
@@ -42,9 +43,7 @@ internal sealed class ResponseRelay(Exchange exchange, BackendConnection connect
         exchange.AcceptResponse(head.Status);
         if (!hasBody)
         {
-            // A task that announces a body here may also send it.
-            var mayHaveBody = head.IsChunked || head.ContentLength > 0 || head.Status == StatusCodes.Status205ResetContent;
-            return head.KeepsAlive && !(hasNoContent && mayHaveBody);
+            return head.KeepsAlive && !MaySendStrayBody();
         }
 
         var decoder = new BodyDecoder(head);
@@ -71,6 +70,13 @@ internal sealed class ResponseRelay(Exchange exchange, BackendConnection connect
         compressor?.Finish();
         CopyTrailers(decoder);
         return head.KeepsAlive && decoder.IsComplete;
+    }
+
+    // Some servers send a body where there must be none, and it would be taken for the next response.
+    private bool MaySendStrayBody()
+    {
+        var hasOwnEnd = head.Status is StatusCodes.Status204NoContent or StatusCodes.Status304NotModified;
+        return head.IsChunked || head.ContentLength > 0 || (head.ContentLength is null && !hasOwnEnd);
     }
 
     private void CopyHead()

@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Microsoft.Net.Http.Headers;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Proxy;
@@ -10,11 +12,15 @@ namespace SwarmOrleans.Proxy;
 /// Sends a request with a body while its response is read. What the task no longer takes is read and discarded, since
 /// many clients look at the response only when they have sent everything.
 /// </summary>
-internal sealed class Upload(Exchange exchange, BackendConnection connection, TimeProvider time)
+internal sealed class Upload(Exchange exchange, BackendConnection? connection, TimeProvider time)
 {
+    private static readonly Failure Stalled =
+        new(FailureStage.Final, StatusCodes.Status408RequestTimeout, "the client has stopped sending its body");
+
     private readonly PipeReader _body = exchange.Context.Request.BodyReader;
     private readonly bool _isChunked = exchange.Context.Request.ContentLength is null;
     private readonly TaskCompletionSource _sent = new();
+    private readonly TaskCompletionSource _invited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
     private volatile bool _isDiscarding;
@@ -24,8 +30,20 @@ internal sealed class Upload(Exchange exchange, BackendConnection connection, Ti
     /// <summary>Completes when the task gets no more.</summary>
     public Task Sent => _sent.Task;
 
+    /// <summary>Completes when Kestrel can no longer write "100 Continue" into the middle of the response.</summary>
+    public Task Invited => _invited.Task;
+
     /// <summary>The task has been sent all of it.</summary>
     public bool IsWhole => _isWhole;
+
+    /// <summary>For the body of a request that has gone to no task.</summary>
+    public static Upload Discarding(Exchange exchange, TimeProvider time)
+    {
+        var upload = new Upload(exchange, connection: null, time);
+        upload.Stop();
+        upload.Start(new SendBuffer());
+        return upload;
+    }
 
     /// <param name="head">The request line and headers. The upload disposes of it.</param>
     public void Start(SendBuffer head) => _running = RunAsync(head);
@@ -70,9 +88,13 @@ internal sealed class Upload(Exchange exchange, BackendConnection connection, Ti
         await _running;
     }
 
-    private static Failure FailureOf(Exception error) => error is BadHttpRequestException refusal
-        ? new Failure(FailureStage.Final, refusal.StatusCode, $"invalid request body: {refusal.Message}")
-        : Failure.ClientLeft;
+    private static Failure FailureOf(Exception error) => error switch
+    {
+        BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } => Stalled,
+        BadHttpRequestException refusal =>
+            new Failure(FailureStage.Final, refusal.StatusCode, $"invalid request body: {refusal.Message}"),
+        _ => Failure.ClientLeft,
+    };
 
     private async Task RunAsync(SendBuffer buffer)
     {
@@ -97,27 +119,35 @@ internal sealed class Upload(Exchange exchange, BackendConnection connection, Ti
             // A client may stop sending once it has its answer.
             if (!_isDiscarding)
             {
-                connection.Abort(FailureOf(e));
+                connection!.Abort(FailureOf(e));
             }
         }
         finally
         {
             buffer.Dispose();
+            _invited.TrySetResult();
             _sent.TrySetResult();
         }
     }
 
     private async Task CopyAsync(SendBuffer buffer)
     {
+        if (exchange.IsHttp2)
+        {
+            // Kestrel would close the connection, with all its other streams.
+            exchange.Context.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
+        }
+
         for (var isLast = false; !isLast;)
         {
             // The headers share a write with a body that is already here, and do not wait for one that is not.
             if (!_body.TryRead(out var result))
             {
                 await SendAsync(buffer);
-                result = await _body.ReadAsync();
+                result = await ReadAsync();
             }
 
+            EndInvitation();
             var piece = result.Buffer.Slice(0, Math.Min(result.Buffer.Length, ProxyLimits.BufferBytes));
             isLast = result.IsCompleted && piece.Length == result.Buffer.Length;
             Write(buffer, piece, isLast);
@@ -128,6 +158,7 @@ internal sealed class Upload(Exchange exchange, BackendConnection connection, Ti
             }
             else if (result.IsCanceled)
             {
+                connection?.Abort(Stalled);
                 return;
             }
 
@@ -135,6 +166,25 @@ internal sealed class Upload(Exchange exchange, BackendConnection connection, Ti
         }
 
         _isWhole = !_isDiscarding;
+    }
+
+    private async ValueTask<ReadResult> ReadAsync()
+    {
+        var reading = _body.ReadAsync();
+        EndInvitation();
+        var limit = exchange.IsHttp2 ? ProxyLimits.UploadTimeout : Timeout.InfiniteTimeSpan;
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var cancel = timeout.Token.Register(_body.CancelPendingRead);
+        return await reading;
+    }
+
+    private void EndInvitation()
+    {
+        if (!_invited.Task.IsCompleted)
+        {
+            exchange.Context.Request.Headers.Remove(HeaderNames.Expect);
+            _invited.SetResult();
+        }
     }
 
     private void Write(SendBuffer buffer, in ReadOnlySequence<byte> piece, bool isLast)
@@ -161,7 +211,7 @@ internal sealed class Upload(Exchange exchange, BackendConnection connection, Ti
 
     private async ValueTask SendAsync(SendBuffer buffer)
     {
-        if (!_isDiscarding && !await connection.TrySendAsync(buffer.Written))
+        if (!_isDiscarding && !buffer.Written.IsEmpty && !await connection!.TrySendAsync(buffer.Written))
         {
             Stop();
         }

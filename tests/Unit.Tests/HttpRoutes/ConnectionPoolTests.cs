@@ -21,16 +21,29 @@ public sealed class ConnectionPoolTests : IDisposable
     }
 
     [Theory]
-    [InlineData(400, false, true)]
-    [InlineData(600, false, false)]
-    [InlineData(2900, true, true)]
-    [InlineData(3100, true, false)]
+    [InlineData(400, true, true)]
+    [InlineData(600, true, false)]
+    [InlineData(0, false, false)]
     public async Task IdleConnection_IsReused_OnlyWhileThatIsSafe(int milliseconds, bool isRepeatable, bool isReused)
     {
-        using var connection = await _pool.OpenAsync(TestContext.Current.CancellationToken);
-        _pool.Return(connection);
+        var connection = await AddIdleAsync();
         _time.Advance(TimeSpan.FromMilliseconds(milliseconds));
         Assert.Equal(isReused, _pool.Take(isRepeatable) == connection);
+        connection.Dispose();
+    }
+
+    [Fact]
+    public async Task Post_ReusesConnections_WhileTheTaskIsKnownToKeepThem()
+    {
+        var first = await AddIdleAsync();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(first.IsAborted);
+        using var second = await AddIdleAsync();
+        Assert.Same(second, _pool.Take(isRepeatable: false));
+
+        _pool.NoteReuse(isAnswered: false);
+        await AddIdleAsync();
+        Assert.Null(_pool.Take(isRepeatable: false));
     }
 
     [Fact]
@@ -44,5 +57,12 @@ public sealed class ConnectionPoolTests : IDisposable
         Assert.False(connection.IsAborted);
         _time.Advance(TimeSpan.FromMinutes(2));
         Assert.Equal(504, (await Assert.ThrowsAsync<ForwardingException>(() => read)).Failure.Status);
+    }
+
+    private async Task<BackendConnection> AddIdleAsync()
+    {
+        var connection = await _pool.OpenAsync(TestContext.Current.CancellationToken);
+        _pool.Return(connection, isRepeatable: false);
+        return connection;
     }
 }

@@ -27,21 +27,67 @@ public sealed class ProxyFailureTests : WireWorld
     }
 
     [Fact]
-    public async Task TaskThatDropsIdleConnections_GetsANewOneForAGet_AndThenForEveryPost()
+    public async Task TaskThatDropsIdleConnections_LosesNoRequest()
     {
-        var backend = Serve(new WireBackend(async (_, connection) =>
+        Serve(new WireBackend(async (_, connection) =>
         {
             await connection.WriteAsync(WireBackend.Ok);
             await connection.ReadHeadAsync();
             return false;
         }));
-        foreach (var method in (string[])["GET", "GET", "POST", "POST"])
+        foreach (var method in (string[])["POST", "GET", "GET"])
         {
             Assert.Equal(200, (await AskAsync(Head(method))).Status);
-            await LoggedAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData("HEAD", 200, "")]
+    [InlineData("GET", 200, "secret")]
+    [InlineData("POST", 401, "secret")]
+    public async Task ConnectionThatMayHoldStrayBytes_ServesNoOtherClient(string method, int status, string body)
+    {
+        var backend = Serve(new WireBackend(async (request, connection) =>
+        {
+            await connection.ReadBodyAsync(request);
+            var content = request.FirstLine.StartsWith("HEAD", StringComparison.Ordinal) ? "" : "ok";
+            await connection.WriteAsync($"HTTP/1.1 {status} X\r\nContent-Length: 2\r\n\r\n{content}");
+            return true;
+        }));
+        await AskAsync(Head(method, "/", $"Content-Length: {body.Length}") + body);
+        await LoggedAsync();
+        await AskAsync(Head("GET"));
+        Assert.Equal(2, backend.Connections);
+    }
+
+    [Fact]
+    public async Task Http2UploadsThatWait_DoNotBlockAnother()
+    {
+        var waiting = new SemaphoreSlim(0);
+        var stalled = new TaskCompletionSource<bool>();
+        Serve(new WireBackend(async (request, connection) =>
+        {
+            if (request.FirstLine.Contains("/wait", StringComparison.Ordinal))
+            {
+                waiting.Release();
+                return await stalled.Task;
+            }
+
+            await connection.ReadBodyAsync(request);
+            await connection.WriteAsync(WireBackend.Ok);
+            return true;
+        }));
+        Client.DefaultRequestVersion = HttpVersion.Version20;
+        var body = new byte[30_000_000];
+        for (var i = 0; i < 3; i++)
+        {
+            _ = Client.PostAsync("https://a.internal/wait", new ByteArrayContent(body), Stop);
+            await waiting.WaitAsync(Stop);
         }
 
-        Assert.Equal(4, backend.Connections);
+        var response = await Client.PostAsync("https://a.internal", new ByteArrayContent(body), Stop);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        stalled.SetResult(false);
     }
 
     [Theory]
@@ -145,7 +191,6 @@ public sealed class ProxyFailureTests : WireWorld
     [Theory]
     [InlineData("220 mail.test ESMTP\r\n", "not plain HTTP/1")]
     [InlineData("HTTP/1.1 20 OK\r\n\r\n", "status line")]
-    [InlineData("HTTP/1.1 200 OK\r\nno colon\r\n\r\n", "no valid name")]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab", "not one number")]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "both")]
     [InlineData("HTTP/1.1 101 Switching\r\nUpgrade: x\r\n\r\n", "unasked")]
@@ -196,7 +241,6 @@ public sealed class ProxyFailureTests : WireWorld
 
         string[] expected = [$"/\u00C3\u00A9 {Body}", "/?\u00FF a \u00FF b", "/_ "];
         Assert.Equal(expected, backend.Requests.Select(r => $"{r.FirstLine.Split(' ')[1]} {r.Body}{r["x"]}"));
-        Assert.Equal(1, backend.Connections);
     }
 
     [Theory]
