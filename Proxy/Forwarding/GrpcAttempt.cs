@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace SwarmOrleans.Proxy;
@@ -32,7 +33,11 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
         context.Request.ContentType = "application/grpc";
         var url = $"http://{backend.EndPointFor(exchange.Route!.Spec.TargetPort)}";
         var error = await forwarder.SendAsync(context, url, backend.GrpcClient, Config, this);
-        if (error == ForwarderError.None)
+
+        // A task can end a call while the client's stream is open.
+        var hasStatus = context.Response.Headers.GrpcStatus.Count > 0
+            || context.Features.Get<IHttpResponseTrailersFeature>()?.Trailers.GrpcStatus.Count > 0;
+        if (error == ForwarderError.None || hasStatus)
         {
             return null;
         }

@@ -45,11 +45,15 @@ internal static class ProxyLimits
     public static void ApplyTo(KestrelServerLimits limits)
     {
         limits.MaxConcurrentConnections = limits.MaxConcurrentUpgradedConnections = 10_000;
-        (limits.MaxRequestLineSize, limits.MaxRequestHeadersTotalSize, limits.MaxRequestHeaderCount) = (16 << 10, BufferBytes, HeaderFields);
+        limits.MaxRequestLineSize = 16 << 10;
+        limits.MaxRequestHeadersTotalSize = BufferBytes;
+        limits.MaxRequestHeaderCount = HeaderFields;
         limits.Http2.MaxRequestHeaderFieldSize = BufferBytes;
         (limits.MaxRequestBodySize, limits.MaxRequestBufferSize) = (null, BufferBytes);
         (limits.RequestHeadersTimeout, limits.KeepAliveTimeout) = (HeaderTimeout, TimeSpan.FromSeconds(75));
         limits.MinRequestBodyDataRate = limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(30));
-        (limits.Http2.MaxStreamsPerConnection, limits.Http2.InitialStreamWindowSize, limits.Http2.InitialConnectionWindowSize) = (Streams, StreamWindowBytes, ConnectionWindowBytes);
+        limits.Http2.MaxStreamsPerConnection = Streams;
+        limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
+        limits.Http2.InitialConnectionWindowSize = ConnectionWindowBytes;
     }
 }

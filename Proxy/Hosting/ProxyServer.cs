@@ -18,7 +18,8 @@ internal static class ProxyServer
     public static WebApplication Create(ProxyState state, Listeners listeners, TimeProvider time)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = "/" });
-        builder.Services.AddHttpForwarder().Configure<HostOptions>(o => o.ShutdownTimeout = ProxyLimits.ReplacedTimeout);
+        builder.Services.AddHttpForwarder()
+            .Configure<HostOptions>(o => o.ShutdownTimeout = ProxyLimits.ReplacedTimeout);
         builder.WebHost.UseKestrelCore().UseSockets(sockets =>
         {
             (sockets.MaxReadBufferSize, sockets.Backlog) = (ProxyLimits.BufferBytes, Listeners.Backlog);

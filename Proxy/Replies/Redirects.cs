@@ -37,6 +37,7 @@ internal static class Redirects
         var host = route.IsForwarded ? exchange.Host.ToLowerInvariant() : route.Redirect;
         var suffix = port is null || port == (isHttps ? HttpsPort : HttpPort) ? "" : $":{port}";
         var target = route.IsForwarded ? exchange.Target : exchange.ForwardedTarget;
-        return new Reply(StatusCodes.Status308PermanentRedirect, "") { Location = $"{scheme}://{host}{suffix}{target}" };
+        var location = $"{scheme}://{host}{suffix}{target}";
+        return new Reply(StatusCodes.Status308PermanentRedirect, "") { Location = location };
     }
 }

@@ -20,7 +20,8 @@ internal static class RequestTarget
     }
 
     public static bool HasPrefix(string target, string prefix) =>
-        target.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) && (target.Length == prefix.Length || target[prefix.Length] is '/' or '?' or '#');
+        target.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
+        && (target.Length == prefix.Length || target[prefix.Length] is '/' or '?' or '#');
 
     public static string WithoutPrefix(string target, string prefix) => Rooted(target[prefix.Length..]);
 

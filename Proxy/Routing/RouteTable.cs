@@ -92,7 +92,8 @@ internal sealed class RouteTable(TimeProvider time)
             Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported));
         }
 
-        List<Route> Draft(string host) => hosts.GetValueOrDefault(host) ?? (hosts[host] = [.. _hosts.GetValueOrDefault(host) ?? []]);
+        List<Route> Draft(string host) =>
+            hosts.GetValueOrDefault(host) ?? (hosts[host] = [.. _hosts.GetValueOrDefault(host) ?? []]);
     }
 
     private void Publish(HashSet<string> services, Dictionary<string, List<Route>> hosts)

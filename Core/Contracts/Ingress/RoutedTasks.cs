@@ -10,7 +10,8 @@ public static class RoutedTasks
         spec?.Routes.Where(route => route.IsForwarded) ?? [];
 
     /// <summary>Proxies send requests to the service's tasks.</summary>
-    public static bool IsRouted(this ServiceSpec? spec) => spec is { Routes.Count: > 0 } && spec.ForwardedRoutes().Any();
+    public static bool IsRouted(this ServiceSpec? spec) =>
+        spec is { Routes.Count: > 0 } && spec.ForwardedRoutes().Any();
 
     /// <summary>Proxies send requests to it while it serves.</summary>
     public static bool IsRouted(this SwarmTask task) =>

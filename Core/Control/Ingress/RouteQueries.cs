@@ -64,7 +64,8 @@ public static class RouteQueries
             : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
             : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null)
-                .Concat(spec.Routes.Select(r => OlderProxies.ProblemOf(view, r) is { } p ? $"route {r.Name}: {p}" : null))
+                .Concat(spec.Routes.Select(
+                    r => OlderProxies.ProblemOf(view, r) is { } p ? $"route {r.Name}: {p}" : null))
                 .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 

@@ -250,7 +250,7 @@ public sealed class ProxyFailureTests : WireWorld
     {
         Serve(new WireBackend(async (request, connection) =>
         {
-            await connection.WriteAsync($"HTTP/1.1 101 Switching Protocols\r\nUpgrade: {request["upgrade"]}\r\n\r\nhi ");
+            await connection.WriteAsync($"HTTP/1.1 101 Switching\r\nUpgrade: {request["upgrade"]}\r\n\r\nhi ");
             await connection.WriteAsync(await connection.ReadAsync(3));
             return false;
         }));

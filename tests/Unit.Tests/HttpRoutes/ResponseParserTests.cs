@@ -11,8 +11,8 @@ public sealed class ResponseParserTests
 
     private static readonly string[] Pieces =
     [
-        "HTTP/1.1 200 OK", "HTTP/1.0 204", "\r\n", "\r\n", "\n", "\r", " ", "\t", "\0", "\u00FF", ":", ";", "-", "0", "2",
-        "ffffffffffffffff", "Content-Length: ", "Transfer-Encoding: chunked", "X: y", Chunked,
+        "HTTP/1.1 200 OK", "HTTP/1.0 204", "\r\n", "\r\n", "\n", "\r", " ", "\t", "\0", "\u00FF", ":", ";", "-",
+        "0", "2", "ffffffffffffffff", "Content-Length: ", "Transfer-Encoding: chunked", "X: y", Chunked,
     ];
 
     [Fact]

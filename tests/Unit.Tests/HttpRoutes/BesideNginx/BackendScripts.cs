@@ -3,7 +3,8 @@ namespace SwarmOrleans.Tests.Unit.HttpRoutes;
 /// <summary>The ways in which the backend of the comparison responds. A request names one in X-Script.</summary>
 internal static class BackendScripts
 {
-    private const string Headers = "Server: raw/1\r\nDate: Sat, 01 Jan 2000 00:00:00 GMT\r\nContent-Type: text/plain\r\n"
+    private const string Headers =
+        "Server: raw/1\r\nDate: Sat, 01 Jan 2000 00:00:00 GMT\r\nContent-Type: text/plain\r\n"
         + "Set-Cookie: a=1; Expires=Sat, 01 Jan 2000 00:00:00 GMT\r\nSet-Cookie: b=2\r\nX-Empty:\r\n"
         + "X-Name: Zo\u00C3\u00AB\r\nLocation: http://127.0.0.1/a b\r\nAlt-Svc: clear\r\nWWW-Authenticate: a\r\n"
         + "WWW-Authenticate: b\r\n";
@@ -17,7 +18,8 @@ internal static class BackendScripts
     {
         ["length"] = ($"{Ok}Content-Length: 5\r\n\r\n", "hello", true),
         ["large"] = ($"{Ok}Content-Length: {Large.Length}\r\n\r\n", Large, true),
-        ["chunked"] = ($"{Ok}Transfer-Encoding: chunked\r\n\r\n", $"{SeededRequest.Chunks(Large, 7777)}0\r\n\r\n", true),
+        ["chunked"] =
+            ($"{Ok}Transfer-Encoding: chunked\r\n\r\n", $"{SeededRequest.Chunks(Large, 7777)}0\r\n\r\n", true),
         ["until-close"] = ($"HTTP/1.0 200 OK\r\n{Headers}\r\n", Large, false),
         ["bare-lf"] = ($"{Ok}Content-Length: 2\r\n\r\n".Replace("\r", ""), "ok", true),
         ["large-head"] = ($"{Ok}X-Large: {new string('h', 14_000)}\r\nContent-Length: 0\r\n\r\n", "", true),
@@ -30,8 +32,10 @@ internal static class BackendScripts
         ["fails-in-head"] = ("HTTP/1.1 200 OK\r\nServer: ra", "", false),
         ["cuts-length"] = ($"{Ok}Content-Length: 9\r\n\r\n", "hello", false),
         ["cuts-chunks"] = ($"{Ok}Transfer-Encoding: chunked\r\n\r\n", "5\r\nhello\r\n", false),
-        ["early-close"] = ($"HTTP/1.1 413 Big\r\n{Headers}Content-Length: 3\r\nConnection: close\r\n\r\n", "big", false),
-        ["early-stall"] = ($"HTTP/1.1 401 Who\r\n{Headers}Content-Length: 3\r\nConnection: close\r\n\r\n", "who", false),
+        ["early-close"] =
+            ($"HTTP/1.1 413 Big\r\n{Headers}Content-Length: 3\r\nConnection: close\r\n\r\n", "big", false),
+        ["early-stall"] =
+            ($"HTTP/1.1 401 Who\r\n{Headers}Content-Length: 3\r\nConnection: close\r\n\r\n", "who", false),
     };
 
     public static string[] Names { get; } = [.. Responses.Keys];

@@ -20,7 +20,8 @@ internal sealed class SeededRequest
     private static readonly string[] HeaderLines =
     [
         "Accept: */*", "Accept-Encoding: gzip", "Authorization: Basic YTpi", "Proxy-Authorization: Basic YTpi",
-        "Content-Type: text/plain;  charset=\"x\"", "Content-Language: de", "Range: bytes=0-1,5-", "If-None-Match: W/\"a\"",
+        "Content-Type: text/plain;  charset=\"x\"", "Content-Language: de", "Range: bytes=0-1,5-",
+        "If-None-Match: W/\"a\"",
         "User-Agent: a/1 (b; c)  d", "Referer: not a url", "X-Twice: 1", "X-Twice: 2", "x_under_score: 1",
         "X-Name: Zo\u00C3\u00AB \u00FF", "X-Tab: a\tb", "X-Comma: a,b ,c", "Date: yesterday", "Via: 1.1 cdn",
         "X-Request-Id: mine", $"X-Long: {new string('l', 9000)}",
@@ -82,7 +83,8 @@ internal sealed class SeededRequest
         List<string> headers = [.. Headers, $"X-Case: {id}"];
         if (Protocol == "HTTP/2")
         {
-            string[] arguments = ["-X", Method, "--request-target", Target, .. headers.SelectMany(h => new[] { "-H", h })];
+            var fields = headers.SelectMany(header => new[] { "-H", header });
+            string[] arguments = ["-X", Method, "--request-target", Target, .. fields];
             return await Curl.SendAsync(httpsPort, arguments, Body);
         }
 

@@ -20,7 +20,8 @@ internal static class Curl
             string[] upload = body.Length > 0 ? ["--data-binary", $"@{PathOf("upload")}"] : [];
             string[] head = arguments.Contains("HEAD") ? ["--head"] : [];
             using var curl = Programs.Start("curl", [
-                "-qsk", "--http2", "--noproxy", "*", "-m", "60", "--connect-to", $"::127.0.0.1:{port}", .. upload, .. head,
+                "-qsk", "--http2", "--noproxy", "*", "-m", "60", "--connect-to", $"::127.0.0.1:{port}",
+                .. upload, .. head,
                 "-K", PathOf("config"), "-D", PathOf("head"), "-o", PathOf("body"), "https://a.internal/",
             ]);
             await curl.WaitForExitAsync(stop);
