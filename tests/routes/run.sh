@@ -74,7 +74,7 @@ part_basics() {
   is "HTTP redirects" "$(status -H 'Host: echo.internal' "http://$(address 0)")" 308
   is "IPv6 works" "$(on 0 curl -sS --noproxy '*' --cacert "$lab/roots.pem" --resolve 'echo.internal:443:[::1]' https://echo.internal)" '*client=::1 *'
   is "no thread has privileges" "$(grep -hE '^(Uid|Gid|CapPrm)' "/proc/$(proxy 0)"/task/*/status | sort -u | xargs)" 'CapPrm: 0000000000000000 Gid: [1-9]* Uid: [1-9]*'
-  alias=$(router 1 nft list map ip swarmorleans routed | grep -om1 '241[0-9.]*' | head -n 1)
+  alias=$(router 1 nft list map ip swarmorleans routed | grep -o '241[0-9.]*' | sed -n 1p)
   is "a container cannot use the proxy's path" "$(inside 1 echo "timeout 2 wget -qO- http://$alias:8080 || echo closed")" closed
 
   openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -addext 'subjectAltName=DNS:*.own.test' -keyout - 2> /dev/null | tee "$lab/own.pem" | swarm secret create own > /dev/null
@@ -125,7 +125,7 @@ part_limits() {
   echo "  peak memory so far: $(peak 0) MiB"
   is "1,000 unknown hosts get 404" "$(on $user curl -s --noproxy '*' --connect-to "::$(address 0):" 'http://h[1-1000].test' | grep -c 'no route')" 1000
   is "and no handshake" "$(on $user curl -ksS --noproxy '*' --connect-to "::$(address 0):" 'https://h[1-1000].test' 2>&1 | grep -c '(35)')" 1000
-  is "oversized headers get 431" "$(status -H "X-Filler: $(printf '%033000d' 0)" "http://$(address 0)")" 431
+  is "oversized headers get 431" "$(status -H "X-Filler: $(printf '%066000d' 0)" "http://$(address 0)")" 431
   is "an oversized URL gets 414" "$(status "http://$(address 0)/$(printf '%017000d' 0)")" 414
   is "1 GiB is uploaded" "$(head -c 1G /dev/zero | get 0 echo.internal / -T -)" '*size=1073741824'
   echo "  peak memory so far: $(peak 0) MiB"
