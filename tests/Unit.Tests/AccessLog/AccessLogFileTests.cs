@@ -39,7 +39,12 @@ public sealed class AccessLogFileTests : IDisposable
         var client = IPAddress.Parse("ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff%4294967295");
         _log.Add(Entry(1) with
         {
-            Client = client, Method = text, Host = text, Target = text, Route = RouteOf(text, text), TaskId = text,
+            Client = client,
+            Method = text,
+            Host = text,
+            Target = text,
+            Route = RouteOf(text, text),
+            TaskId = text,
             Cause = text,
         });
 
