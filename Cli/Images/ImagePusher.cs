@@ -54,7 +54,8 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     }
 
     /// <summary>Opens an archive for the duration of <paramref name="use"/>, and names it in errors.</summary>
-    public async Task<T> ReadAsync<T>(string what, Func<Task<Stream>> open, string? image, Func<ImageArchive, Task<T>> use)
+    public async Task<T> ReadAsync<T>(
+        string what, Func<Task<Stream>> open, string? image, Func<ImageArchive, Task<T>> use)
     {
         try
         {
@@ -102,7 +103,9 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
             try
             {
                 await using var receiver = new PushReceiver(stored);
-                if (await LocalDocker.TryPushAsync(image, receiver.Reference, cancellationToken) is { } digest && receiver.Open(digest, Platform) is var archive && await isEnough(archive))
+                if (await LocalDocker.TryPushAsync(image, receiver.Reference, cancellationToken) is { } digest
+                    && receiver.Open(digest, Platform) is var archive
+                    && await isEnough(archive))
                 {
                     return await use(archive);
                 }

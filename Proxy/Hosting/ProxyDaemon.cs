@@ -42,7 +42,13 @@ public sealed class ProxyDaemon
     {
         try
         {
-            var daemon = new ProxyDaemon(stateDirectory, ids is [] or [_, _] ? Array.ConvertAll(ids, id => uint.Parse(id, CultureInfo.InvariantCulture)) : throw new FormatException("expected UID and GID"), time);
+            if (ids is not ([] or [_, _]))
+            {
+                throw new FormatException("expected UID and GID");
+            }
+
+            var numbers = Array.ConvertAll(ids, id => uint.Parse(id, CultureInfo.InvariantCulture));
+            var daemon = new ProxyDaemon(stateDirectory, numbers, time);
             await daemon.RunAsync();
             return 0;
         }

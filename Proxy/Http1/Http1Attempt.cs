@@ -126,6 +126,11 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
             await upload.Sent;
         }
 
+        if (!isRefusal && !upload.IsWhole)
+        {
+            exchange.Cause = "the task has accepted the request, but did not get its whole body";
+        }
+
         // A server that has ignored the body may take it for the start of the next client's request.
         var hasReadBody = !isRefusal && exchange.Context.Request.Method is ("POST" or "PUT" or "PATCH");
         return isReusable && upload.IsWhole && hasReadBody;

@@ -172,8 +172,12 @@ internal sealed class Upload(Exchange exchange, BackendConnection? connection, T
     {
         var reading = _body.ReadAsync();
         EndInvitation();
-        var limit = exchange.IsHttp2 ? ProxyLimits.UploadTimeout : Timeout.InfiniteTimeSpan;
-        using var timeout = new CancellationTokenSource(limit, time);
+        if (!exchange.IsHttp2)
+        {
+            return await reading;
+        }
+
+        using var timeout = new CancellationTokenSource(ProxyLimits.UploadTimeout, time);
         using var cancel = timeout.Token.Register(_body.CancelPendingRead);
         return await reading;
     }

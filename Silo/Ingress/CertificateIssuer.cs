@@ -22,7 +22,8 @@ internal sealed partial class CertificateIssuer(
     /// <summary>Ends early if a write fails; the row is then still due.</summary>
     public async Task RunAsync(HostCertificate row, IngressConfig config, CancellationToken cancellationToken)
     {
-        using var client = new AcmeClient(handlerFor(config.Spec.Acme), config.Spec.Acme, new AcmeKey(config.AcmeKey), time)
+        var acme = config.Spec.Acme;
+        using var client = new AcmeClient(handlerFor(acme), acme, new AcmeKey(config.AcmeKey), time)
         {
             Binding = BindingOf(config),
         };
@@ -101,9 +102,14 @@ internal sealed partial class CertificateIssuer(
     {
         var all = await SurveyOf(config, cancellationToken).Statuses.Value;
         var unready = all.Where(p => !IsReady(p, config)).ToList();
+        if (all.Count == 0)
+        {
+            throw new AcmeException("no node runs the ingress proxy");
+        }
+
         if (unready.Count == all.Count || (isStrict && unready.Count > 0))
         {
-            throw new AcmeException(unready is [var first, ..] ? $"waiting for the ingress proxy on {first.Hostname}: {ProblemOf(first)}" : "no node runs the ingress proxy");
+            throw new AcmeException($"waiting for the ingress proxy on {unready[0].Hostname}: {ProblemOf(unready[0])}");
         }
     }
 

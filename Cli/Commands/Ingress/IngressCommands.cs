@@ -53,7 +53,14 @@ internal static class IngressCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var (client, info) = await ReadAsync(globals, result, cancellationToken);
-            globals.WriteResult(result, info.Spec.Enabled ? await DisableAsync(client, info, cancellationToken) : info, "disabled");
+            if (info.Spec.Enabled)
+            {
+                var spec = new IngressSpec(info.Spec) { Enabled = false };
+                var request = new UpdateIngressRequest { Spec = spec, SpecVersion = info.SpecVersion };
+                info = await client.UpdateIngressAsync(request, cancellationToken: cancellationToken);
+            }
+
+            globals.WriteResult(result, info, "disabled");
         });
         return command;
     }
@@ -83,7 +90,12 @@ internal static class IngressCommands
             }
 
             var withoutLog = await NodesWithoutLogAsync(globals, result, spec, cancellationToken);
-            proxies.Proxies.Aggregate(summary, (s, p) => s.Add("Proxy", $"{p.Hostname}: {ProblemOf(p, spec, withoutLog) ?? "serving"}")).WriteTo(globals.Output);
+            foreach (var proxy in proxies.Proxies)
+            {
+                summary.Add("Proxy", $"{proxy.Hostname}: {ProblemOf(proxy, spec, withoutLog) ?? "serving"}");
+            }
+
+            summary.WriteTo(globals.Output);
         });
         return command;
     }
@@ -104,9 +116,6 @@ internal static class IngressCommands
         var client = new Client(globals.Connect(result));
         return (client, await client.GetIngressAsync(new GetIngressRequest(), cancellationToken: cancellationToken));
     }
-
-    private static Task<IngressInfo> DisableAsync(Client client, IngressInfo info, CancellationToken cancellationToken) => client.UpdateIngressAsync(
-        new UpdateIngressRequest { Spec = new IngressSpec(info.Spec) { Enabled = false }, SpecVersion = info.SpecVersion }, cancellationToken: cancellationToken).ResponseAsync;
 
     private static async Task<List<NodeCapability>> CapabilitiesForAsync(
         Client client, AcmeSpec? previous, UpdateIngressRequest request, CancellationToken cancellationToken)

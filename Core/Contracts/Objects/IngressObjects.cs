@@ -13,6 +13,12 @@ public sealed partial class HostCertificate : IStoreObject
     ObjectKind IStoreObject.Kind => ObjectKind.HostCertificate;
 }
 
+public sealed partial class SecretCertificate
+{
+    /// <summary>Whether it names the host or the host's wildcard.</summary>
+    public bool Covers(string host) => Names.Contains(host) || Names.Contains(RouteSyntax.WildcardOf(host));
+}
+
 public sealed partial class ServiceRoute
 {
     /// <summary>Host and path, which identify the route in the swarm.</summary>

@@ -41,7 +41,7 @@ public static class KeptCertificates
             .Distinct()
             .Select(host => view.Find<HostCertificate>(host))
             .OfType<HostCertificate>()
-            .Where(row => IsFormer(row, config) && !HasSecret(row.Id, config))
+            .Where(row => IsFormer(row, config) && !config.SecretCertificates.Any(c => c.Covers(row.Id)))
             .Where(row => config.Reissue || KeptUntil(row, config, now) is not null);
         var summaries = rows.GroupBy(IssuerOf).Select(group => new FormerCertificates
         {
@@ -61,7 +61,4 @@ public static class KeptCertificates
 
     // A row without a renewal time was waiting for its directory's first certificate, and still has an earlier one.
     private static string IssuerOf(HostCertificate row) => row.RenewAt is null ? "" : row.Directory;
-
-    private static bool HasSecret(string host, IngressConfig config) =>
-        config.SecretCertificates.Any(c => c.Names.Contains(host) || c.Names.Contains(RouteSyntax.WildcardOf(host)));
 }

@@ -23,27 +23,27 @@ public static class OlderProxies
         return known;
     }
 
-    /// <summary>Names the proxies that cannot serve the route as it is written; null if there are none.</summary>
-    internal static string? ProblemOf(StoreView view, ServiceRoute route)
+    /// <summary>The first few of their names, empty if there are none. The nodes are scanned at most once.</summary>
+    internal static Lazy<string> NamesIn(StoreView view) => new(() =>
     {
-        if (!RouteSyntax.NeedsRouteOptions(route))
-        {
-            return null;
-        }
-
         var names = view.All<Node>()
             .Where(node => !NodeCapabilities.RouteOptions.IsSupportedBy(node))
             .Where(node => ProxyItems.IsProxyNode(view.IngressConfig, node))
             .Select(node => node.Description.Hostname)
             .Order(StringComparer.Ordinal)
             .ToList();
-        if (names.Count == 0)
+        return string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? " and more nodes" : "");
+    });
+
+    /// <summary>Says where the route is not served as it is written; null if it is everywhere.</summary>
+    internal static string? ProblemOf(ServiceRoute route, Lazy<string> names)
+    {
+        if (!RouteSyntax.NeedsRouteOptions(route) || names.Value.Length == 0)
         {
             return null;
         }
 
         var effect = route.IsForwarded && !RouteSyntax.IsWildcard(route.Host) ? "not compressed" : "not served";
-        var more = names.Count > MaxNames ? " and more nodes" : "";
-        return $"{effect} on {string.Join(", ", names.Take(MaxNames))}{more}: upgrade swarmd there";
+        return $"{effect} on {names.Value}: upgrade swarmd there";
     }
 }

@@ -28,9 +28,17 @@ public static class ProxyItems
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(service);
-        var ports = service.Spec.ForwardedRoutes().Concat(service.PreviousSpec.ForwardedRoutes()).Select(r => r.TargetPort).Distinct().ToList();
-        return EarlierSpecs(view, service).SelectMany(spec => spec.ForwardedRoutes()).All(r => ports.Contains(r.TargetPort)) ? ports
-            : ports.Union(view.Tasks.OfService(service.Id).Where(t => !t.HasEnded()).DistinctBy(t => t.SpecVersion?.Index).SelectMany(t => SpecOf(view, service, t).ForwardedRoutes()).Select(r => r.TargetPort).Order());
+        var ports = TargetPortsIn([service.Spec, service.PreviousSpec]).Distinct().ToList();
+        if (TargetPortsIn(EarlierSpecs(view, service)).All(ports.Contains))
+        {
+            return ports;
+        }
+
+        var running = view.Tasks.OfService(service.Id)
+            .Where(task => !task.HasEnded())
+            .DistinctBy(task => task.SpecVersion?.Index)
+            .Select(task => SpecOf(view, service, task));
+        return ports.Union(TargetPortsIn(running).Order());
     }
 
     /// <summary>Null for an object that does not concern proxies.</summary>
@@ -81,6 +89,9 @@ public static class ProxyItems
     /// <summary>The port of the task itself to which the route leads.</summary>
     internal static uint TargetPortOf(StoreView view, Service service, SwarmTask task, ServiceRoute route) =>
         TargetPortIn(SpecOf(view, service, task), route);
+
+    private static IEnumerable<uint> TargetPortsIn(IEnumerable<ServiceSpec?> specs) =>
+        specs.SelectMany(spec => spec.ForwardedRoutes()).Select(route => route.TargetPort);
 
     private static uint TargetPortIn(ServiceSpec spec, ServiceRoute route) =>
         (spec.ForwardedRoutes().FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;

@@ -15,7 +15,8 @@ public static class RouteQueries
     public static ListRoutesResponse List(StoreView view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var routes = view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => StatusesOf(view, s));
+        var older = OlderProxies.NamesIn(view);
+        var routes = view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => StatusesOf(view, s, older));
         return new ListRoutesResponse { IngressEnabled = view.IngressConfig?.Spec.Enabled == true, Routes = { routes.OrderBy(r => r.Route.Name, StringComparer.Ordinal) } };
     }
 
@@ -34,7 +35,7 @@ public static class RouteQueries
     {
         ArgumentNullException.ThrowIfNull(view);
         var config = view.IngressConfig;
-        if (config?.SecretCertificates.Where(c => c.Names.Contains(host) || c.Names.Contains(RouteSyntax.WildcardOf(host))).Max(c => c.NotAfter) is { } notAfter)
+        if (config?.SecretCertificates.Where(c => c.Covers(host)).Max(c => c.NotAfter) is { } notAfter)
         {
             return new RouteCertificate { Source = Source.Secret, NotAfter = notAfter };
         }
@@ -60,12 +61,13 @@ public static class RouteQueries
     {
         ArgumentNullException.ThrowIfNull(view);
         var label = SettingRows.Route.Labels[0].Key;
+        var older = OlderProxies.NamesIn(view);
         return spec?.Task?.Container?.Labels.ContainsKey(label) == true ? [$"{spec.Annotations.Name}: {label} has no effect as a container label; put it under deploy.labels"]
             : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
             : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null)
                 .Concat(spec.Routes.Select(
-                    r => OlderProxies.ProblemOf(view, r) is { } p ? $"route {r.Name}: {p}" : null))
+                    r => OlderProxies.ProblemOf(r, older) is { } p ? $"route {r.Name}: {p}" : null))
                 .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 
@@ -80,7 +82,7 @@ public static class RouteQueries
         .Order(StringComparer.Ordinal)
         .Take(MaxProblems);
 
-    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service)
+    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service, Lazy<string> older)
     {
         var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true }).ToList();
         return ProxyItems.RoutesOf(service).Select(route => new RouteStatus
@@ -92,7 +94,7 @@ public static class RouteQueries
             Problems =
             {
                 route.IsForwarded ? ProblemsOf(view, service, route) : [],
-                OlderProxies.ProblemOf(view, route) is { } problem ? [problem] : Array.Empty<string>(),
+                OlderProxies.ProblemOf(route, older) is { } problem ? [problem] : Array.Empty<string>(),
             },
             Backends =
             {

@@ -98,7 +98,8 @@ internal static class RouteSettings
 
     // A route whose port a container does not have at its node's address.
     private static ServiceRoute? UnpublishedRoute(StoreView view, ServiceSpec spec) =>
-        HasDriver(view, spec, NetworkFacts.Host) ? null : spec.ForwardedRoutes().FirstOrDefault(r => !spec.Endpoint.Ports.Any(p => IsOnHost(p) && p.TargetPort == r.TargetPort));
+        HasDriver(view, spec, NetworkFacts.Host) ? null : spec.ForwardedRoutes()
+            .FirstOrDefault(r => !spec.Endpoint.Ports.Any(p => IsOnHost(p) && p.TargetPort == r.TargetPort));
 
     private static bool HasDriver(StoreView view, ServiceSpec spec, string driver) => spec.Networks().Any(n => view.Find<Network>(n.Target)?.DriverName() == driver);
 }

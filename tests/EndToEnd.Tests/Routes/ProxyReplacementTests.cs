@@ -54,6 +54,8 @@ public sealed class ProxyReplacementTests : LabTest
                 await host.UntilPrintsAsync($"test -e /proc/{old.Trim()}/exe || echo exited", "exited");
                 TestContext.Current.TestOutputHelper?.WriteLine($"replaced after {_requests} requests");
             }
+
+            await SurviveBrokenUpdateAsync(host, library);
         }
         finally
         {
@@ -65,6 +67,16 @@ public sealed class ProxyReplacementTests : LabTest
         Assert.Empty(_failures);
         var mappings = await host.ShellAsync("grep libssl /proc/$(cat /var/lib/swarmd/worker/proxy.pid)/maps");
         Assert.DoesNotContain("deleted", mappings, StringComparison.Ordinal);
+    }
+
+    private static async Task SurviveBrokenUpdateAsync(Host host, string library)
+    {
+        var old = await host.ShellAsync("cat /var/lib/swarmd/worker/proxy.pid");
+        await host.ShellAsync($"cp {library} {library}.good && echo >{library}.new && mv {library}.new {library}");
+        await Wait.UntilAsync("the agent warns", () => host.Swarmd.Process.Log.Contains("its successor failed"));
+        Assert.Equal(old, await host.ShellAsync("cat /var/lib/swarmd/worker/proxy.pid"));
+        await host.ShellAsync($"mv {library}.good {library}");
+        await host.UntilPrintsAsync($"test -e /proc/{old.Trim()}/exe || echo exited", "exited");
     }
 
     // Neither the client nor the proxy repeats a POST with a body.

@@ -128,6 +128,23 @@ public sealed class ProxyFailureTests : WireWorld
         Assert.Equal("ok", (await client.ReadResponseAsync())!.Body);
         await client.WriteAsync("cd");
         Assert.Equal("abcd", (await received.Task).Body);
+        Assert.Null((await LoggedAsync()).Cause);
+    }
+
+    [Fact]
+    public async Task AcceptedUploadThatIsCut_HasACauseInTheLog()
+    {
+        Serve(new WireBackend(async (request, connection) =>
+        {
+            await connection.WriteAsync(WireBackend.Ok);
+            await connection.ReadBodyAsync(request);
+            return false;
+        }));
+        var client = await ConnectAsync();
+        await client.WriteAsync(Head("PUT", "/", "Content-Length: 4") + "ab");
+        Assert.Equal("ok", (await client.ReadResponseAsync())!.Body);
+        client.Dispose();
+        Assert.Contains("did not get its whole body", (await LoggedAsync()).Cause, StringComparison.Ordinal);
     }
 
     [Fact]
