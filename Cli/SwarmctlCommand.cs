@@ -3,6 +3,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using SwarmOrleans.Cli.Commands;
 using SwarmOrleans.Cli.Commands.Exec;
+using SwarmOrleans.Cli.Commands.Monitoring;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Contexts;
@@ -42,6 +43,8 @@ public sealed class SwarmctlCommand
         _root.Add(ConfigCommands.Create(globals));
         _root.Add(VolumeCommands.Create(globals));
         _root.Add(StatsCommand.Create(globals));
+        _root.Add(StatusCommand.Create(globals));
+        _root.Add(NotifyCommands.Create(globals));
         _root.Add(DoctorCommand.Create(globals));
         _root.Add(SupportCommand.Create(globals, (text, manager) => new SwarmctlCommand(text, text, _ => manager.Intercept(new TaskErrorRedactor()), input)));
         _root.Add(ContextCommands.Create(globals));

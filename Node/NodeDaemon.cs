@@ -41,7 +41,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         local.Become(state.IsLocked ? LocalNodeState.Locked : LocalNodeState.Pending);
         if (state.IsLocked)
         {
-            await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
+            await UnlockAsync(state, cancellationToken);
         }
 
         var newCluster = await ObtainIdentityAsync(state, cancellationToken);
@@ -91,6 +91,21 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             await stopping.CancelAsync();
             await Task.WhenAny(Task.WhenAll(manager, renewing));
             newCluster?.Dispose();
+        }
+    }
+
+    private async Task UnlockAsync(StateDirectory state, CancellationToken cancellationToken)
+    {
+        using var unlocked = new CancellationTokenSource();
+        var notice = Silo.Monitoring.LockNotice.ShowAsync(options.ListenRemoteApi, unlocked.Token);
+        try
+        {
+            await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
+        }
+        finally
+        {
+            await unlocked.CancelAsync();
+            await notice;
         }
     }
 

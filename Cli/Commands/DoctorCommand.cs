@@ -16,7 +16,7 @@ internal static class DoctorCommand
 
     public static Command Create(GlobalOptions globals)
     {
-        var command = new Command("doctor", "Check ports, MTU, DNS, clocks, disks, engines, certificates and versions on all nodes. Nodes have ten seconds to respond. Exits with status 1 if it finds a problem");
+        var command = new Command("doctor", "Check ports, MTU, DNS, clocks, disks, engines, certificates and versions on all nodes, and add the problems that status shows. Nodes have ten seconds to respond. Exits with status 1 if it finds a problem");
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = new Doctor.DoctorClient(globals.Connect(result));
@@ -65,9 +65,15 @@ internal static class DoctorCommand
         WriteNodes(diagnosis.Nodes, output);
         WriteTaskChecks(diagnosis.Nodes, output);
         WriteForeignContainers(diagnosis.Nodes, output);
+        foreach (var advice in diagnosis.Problems.Where(p => p.Severity == Problem.Types.Severity.Advice).Take(MaxRows))
+        {
+            output.WriteLine(ControlCharacters.EscapeCell($"Advice for {advice.Object.Title()}: {advice.Cause}"));
+            output.WriteLine($"  Remedy: {advice.Remedy}");
+        }
+
         foreach (var finding in diagnosis.Findings.Take(MaxRows))
         {
-            output.WriteLine($"{finding.Hostname}: {finding.Text}");
+            output.WriteLine(ControlCharacters.EscapeCell($"{finding.Hostname}: {finding.Text}"));
             output.WriteLine($"  Remedy: {finding.Remedy}");
         }
 

@@ -15,6 +15,7 @@ internal static class SupportCommand
 
     private static readonly string[][] Commands =
     [
+        ["status", "--all"],
         ["cluster", "status"], ["doctor"], ["node", "ls"], ["service", "ls"], ["task", "ls", "--all"], ["network", "ls"], ["secret", "ls"], ["config", "ls"],
     ];
 

@@ -14,6 +14,14 @@ internal sealed class TaskErrorRedactor : Interceptor
         return new AsyncUnaryCall<TResponse>(RedactAsync(call.ResponseAsync), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
+    private static void Redact(IEnumerable<Problem> problems)
+    {
+        foreach (var problem in problems)
+        {
+            problem.Cause = ProblemTexts.WithoutTaskError(problem.Cause);
+        }
+    }
+
     private static async Task<T> RedactAsync<T>(Task<T> pending)
     {
         var response = await pending;
@@ -28,6 +36,18 @@ internal sealed class TaskErrorRedactor : Interceptor
             foreach (var status in list.Tasks.Select(t => t.Status).Where(s => s is { HealthOutput.Length: > 0 }))
             {
                 status.HealthOutput = "(output redacted)";
+            }
+        }
+        else if (response is ListProblemsResponse problems)
+        {
+            Redact(problems.Problems);
+        }
+        else if (response is Diagnosis diagnosis)
+        {
+            Redact(diagnosis.Problems);
+            foreach (var finding in diagnosis.Findings)
+            {
+                finding.Text = ProblemTexts.WithoutTaskError(finding.Text);
             }
         }
         else if (response is ServiceExplanation explanation)

@@ -34,6 +34,13 @@ internal static class Redaction
                 return new IngressConfig(ingress) { AcmeKey = "", LocalCaKey = "", EabHmacKey = ByteString.Empty };
             case HostCertificate certificate:
                 return new HostCertificate(certificate) { Key = "", OrderKey = "" };
+            case NotificationChannel channel:
+                var withoutUrl = new NotificationChannel(channel) { Url = "" };
+
+                // Causes can quote a task's error.
+                withoutUrl.Announced.Clear();
+                withoutUrl.Queue.Clear();
+                return withoutUrl;
             case ServiceProgress progress:
                 var known = progress.Clone();
                 known.Revisions.ToList().ForEach(r => Clear(r.Spec?.Task));

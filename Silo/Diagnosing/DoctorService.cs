@@ -2,16 +2,25 @@ using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Ingress;
+using SwarmOrleans.Silo.Monitoring;
 using SwarmOrleans.Silo.Rpc;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Diagnosing;
 
 /// <summary>Runs diagnostic checks on managers and nodes, and reports findings with remedies.</summary>
-internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, DispatcherCore agents, IngressDiagnostics ingress, ManagerOptions options) : Doctor.DoctorBase
+internal sealed class DoctorService(
+    ISwarmStore store,
+    PeerChannels peers,
+    DispatcherCore agents,
+    IngressDiagnostics ingress,
+    ProblemMonitor monitor,
+    ProblemList problems,
+    ManagerOptions options) : Doctor.DoctorBase
 {
     // A manager that reaches no other waits for each of them, all at once, and for its nodes.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -26,6 +35,7 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
         var view = store.Current;
         var order = new ExamineRequest { Seed = (ulong)_time.GetUtcNow().Ticks };
         var routes = ingress.FindAsync(context.CancellationToken);
+        var refreshing = monitor.RefreshAsync(context.CancellationToken);
         var reports = await Task.WhenAll(
             view.All<Manager>().OrderBy(m => m.Id, StringComparer.Ordinal).Select(m => DiagnoseManagerAsync(m, order, context.CancellationToken)));
         var diagnosis = new Diagnosis { Managers = { reports.OfType<Examination>() } };
@@ -34,6 +44,8 @@ internal sealed class DoctorService(ISwarmStore store, PeerChannels peers, Dispa
         diagnosis.Findings.AddRange(GossipFault.Findings(view));
         diagnosis.Findings.AddRange(GuardFindings.Of(view, diagnosis.Nodes));
         diagnosis.Findings.AddRange(await routes);
+        await refreshing;
+        ProblemFindings.AddTo(diagnosis, [.. problems.List().Take(ProblemService.MaxProblems)]);
         return diagnosis;
     }
 

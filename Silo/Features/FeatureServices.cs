@@ -37,6 +37,11 @@ internal static class FeatureServices
         this IServiceCollection services, Func<IServiceProvider, CancellationToken, Task> run) =>
         services.AddSingleton(new BackgroundRegistration(run));
 
+    /// <summary>Background work that starts before the manager has found a leader.</summary>
+    public static void AddEarlyBackground(
+        this IServiceCollection services, Func<IServiceProvider, CancellationToken, Task> run) =>
+        services.AddSingleton(new EarlyBackgroundRegistration(run));
+
     public static T Get<T>(this IServiceProvider services)
         where T : notnull => services.GetRequiredService<T>();
 

@@ -11,3 +11,6 @@ internal sealed record LeaderLoopRegistration(Type Loop, Func<IServiceProvider, 
 
 /// <summary>Work that every manager does once it is in the cluster. The manager fails if it ends.</summary>
 internal sealed record BackgroundRegistration(Func<IServiceProvider, CancellationToken, Task> RunAsync);
+
+/// <summary>Work on every manager that needs no leader.</summary>
+internal sealed record EarlyBackgroundRegistration(Func<IServiceProvider, CancellationToken, Task> RunAsync);

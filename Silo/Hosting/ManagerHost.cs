@@ -22,7 +22,9 @@ using SwarmOrleans.Silo.Lifecycle;
 using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Managers;
+using SwarmOrleans.Silo.Monitoring;
 using SwarmOrleans.Silo.Networking;
+using SwarmOrleans.Silo.Notifying;
 using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Silo.Serving;
@@ -134,6 +136,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddKeys();
         services.AddCertificates();
         services.AddManagers();
+        services.AddMonitoring();
+        services.AddNotifications();
         services.AddDoctor();
     }
 
@@ -195,6 +199,11 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var joiner = new GroupJoiner(_options, _peers);
         await ManagerApi.StartAsync(_api, _options.ControlSocket, cancellationToken);
         await LogStartup.RunAsync(_api.Services, joiner, cancellationToken);
+        foreach (var work in _api.Services.GetServices<EarlyBackgroundRegistration>())
+        {
+            _running.Add(work.RunAsync(_api.Services, _stop.Token));
+        }
+
         await EnterAsync(joiner, cancellationToken);
         StartFeatures(_api.Services);
         _running.Add(_silo.RunAsync(_stop.Token));

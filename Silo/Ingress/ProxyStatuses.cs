@@ -33,18 +33,39 @@ internal sealed class ProxyStatuses(ISwarmStore store, INodeStreams streams, Tim
         return [.. statuses.OrderBy(s => s.Hostname, StringComparer.Ordinal)];
     }
 
-    private async Task<ProxyStatus> AskAsync(string nodeId, CancellationToken cancellationToken)
+    /// <summary>The status of one node's proxy; null if its agent does not answer.</summary>
+    public async Task<ProxyStatus?> TryAskAsync(string nodeId, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(NodeTimeout, time);
-        await using var link = cancellationToken.Register(timeout.Cancel);
         try
         {
-            using var stream = await streams.OpenAsync(nodeId, ProxyProtocol.StatusStream, timeout.Token);
-            return await stream.ReceiveAsync<ProxyStatus>(timeout.Token);
+            return await ReceiveAsync(nodeId, cancellationToken);
         }
-        catch (Exception e) when (e is NodeStreamException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (IsSilence(e, cancellationToken))
+        {
+            return null;
+        }
+    }
+
+    private static bool IsSilence(Exception e, CancellationToken cancellationToken) =>
+        e is NodeStreamException or OperationCanceledException && !cancellationToken.IsCancellationRequested;
+
+    private async Task<ProxyStatus> AskAsync(string nodeId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReceiveAsync(nodeId, cancellationToken);
+        }
+        catch (Exception e) when (IsSilence(e, cancellationToken))
         {
             return new ProxyStatus { Problem = e is NodeStreamException ? e.Message : "its agent is not responding" };
         }
+    }
+
+    private async Task<ProxyStatus> ReceiveAsync(string nodeId, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(NodeTimeout, time);
+        await using var link = cancellationToken.Register(timeout.Cancel);
+        using var stream = await streams.OpenAsync(nodeId, ProxyProtocol.StatusStream, timeout.Token);
+        return await stream.ReceiveAsync<ProxyStatus>(timeout.Token);
     }
 }

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Silo.Stats;
 internal sealed class RequestSeries
 {
     // A multiple of the sampling period, so that each interval has the same number of reports.
-    private const int Interval = 15;
+    public const int Interval = 15;
 
     private static readonly long Kept = (long)UsageHistory.Retention.TotalSeconds / Interval;
 

@@ -90,6 +90,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Update?.Defaults is not null,
     };
 
+    /// <summary>Managers store notification channels, and send to them.</summary>
+    public static NodeCapability Notifications { get; } = new("notifications", "notifications");
+
     /// <summary>Managers and proxies know redirects, wildcard hosts and compression.</summary>
     public static NodeCapability RouteOptions { get; } = new("route-options", "redirect, compress and wildcard routes")
     {
@@ -120,6 +123,7 @@ public static class NodeCapabilities
         VolumeGuard,
         Lifecycle,
         Releases,
+        Notifications,
         RouteOptions,
         AccessLog,
         AcmeOptions,

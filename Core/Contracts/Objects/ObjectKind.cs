@@ -77,4 +77,7 @@ public enum ObjectKind
 
     /// <summary>The specs that a release has deployed.</summary>
     ReleaseSpecs = 44,
+
+    /// <summary>A URL that is told about problems, and what it has been told.</summary>
+    NotificationChannel = 45,
 }

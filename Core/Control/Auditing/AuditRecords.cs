@@ -61,6 +61,8 @@ public static class AuditRecords
             LocalVolumeRequest r => $"volume {r.Volume}",
             PushImageRequest r => $"image {r.Name}:{r.Tag}",
             RemoveImageRequest r => $"image {r.Reference}",
+            AddChannelRequest r => Notifying.ChannelWrites.AuditTarget(r.Name),
+            ChannelRequest r => Notifying.ChannelWrites.AuditTarget(r.Name),
             UpdateIngressRequest => "ingress",
             ReadAccessLogRequest => "access log",
             RetryCertificateRequest r => $"certificate {r.Host}",

@@ -23,6 +23,8 @@ public static class RpcOperations
         (Operation.Read, Ours + "Images", "ListImages"),
         (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
+        (Operation.Read, Ours + "Notifications", "ListChannels"),
+        (Operation.Read, Ours + "Problems", "ListProblems"),
         (Operation.Read, Ours + "ReleaseControl", "ListReleases GetRelease"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
 
@@ -57,6 +59,7 @@ public static class RpcOperations
         (Operation.Administer, Ours + "Backups", "Backup Restore"),
         (Operation.Administer, Ours + "IngressControl", "UpdateIngress"),
         (Operation.Administer, Ours + "Logins", "CreateLogin ListLogins RevokeLogin IssueServerCertificate"),
+        (Operation.Administer, Ours + "Notifications", "AddChannel RemoveChannel TestChannel"),
 
         // Protocols between nodes. A manager's own agent uses them on the control socket.
         (Operation.Administer, SwarmKit + "Dispatcher", "Session Heartbeat UpdateTaskStatus UpdateVolumeStatus Tasks Assignments"),

@@ -27,6 +27,7 @@ public static class DeployerRequests
         // DeployerResponses filters these.
         ListServicesRequest or ListServiceStatusesRequest or ListTasksRequest or ListNetworksRequest or ListSecretsRequest or ListConfigsRequest => null,
         ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest or ListImagesRequest => null,
+        ListProblemsRequest => null,
 
         // AccessLogScope filters the stream.
         ReadAccessLogRequest => null,

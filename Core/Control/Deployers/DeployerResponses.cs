@@ -31,9 +31,23 @@ public static class DeployerResponses
                 Warnings = { r.Warnings },
             },
             ListUsageResponse r => new ListUsageResponse { Rows = { r.Rows.Where(row => scope.MayReadUsage(row.Id)) } },
+            ListProblemsResponse r => new ListProblemsResponse
+            {
+                Problems = { r.Problems.Where(problem => scope.MayRead(problem.Object)) },
+            },
             _ => response,
         };
     }
+
+    private static bool MayRead(this DeployerScope scope, ProblemObject item) => item.Type switch
+    {
+        ProblemObject.Types.Type.Service => scope.MayRead(scope.View.Find<Service>(item.Id)),
+        ProblemObject.Types.Type.Route => scope.MayRead(scope.View.Find<Service>(item.ServiceId)),
+        ProblemObject.Types.Type.Stack => scope.Stacks.Contains(item.Id),
+        ProblemObject.Types.Type.Volume => scope.MayMount(item.Id),
+        ProblemObject.Types.Type.Image => DeployerImages.MayUse(scope.Stacks, item.Name),
+        _ => false,
+    };
 
     private static bool MayReadUsage(this DeployerScope scope, string id) =>
         scope.View.Find<Node>(id) is not null || scope.MayRead(scope.View.Find(ObjectKind.Service, id) ?? scope.View.Find(ObjectKind.Task, id));

@@ -59,6 +59,7 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.ClusterVolumes && view.All<Volume>().FirstOrDefault() is { } volume ? $"volume {volume.Spec.Annotations.Name}"
         : capability == NodeCapabilities.Lifecycle && view.All<Service>().Any(s => s.IsStopped()) ? "a stopped service"
         : capability == NodeCapabilities.Releases && view.Count<Release>() > 0 ? "the swarm"
+        : capability == NodeCapabilities.Notifications && view.Count<NotificationChannel>() > 0 ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"
         : capability == NodeCapabilities.AutomaticBackups && view.Cluster?.Spec?.BackupPolicy is { IsEnabled: true } ? "the swarm"
         : null;

@@ -43,6 +43,7 @@ internal static class ObjectCodec
         ObjectKind.StoredImage => StoredImage.Parser.ParseFrom(content),
         ObjectKind.Release => Release.Parser.ParseFrom(content),
         ObjectKind.ReleaseSpecs => ReleaseSpecs.Parser.ParseFrom(content),
+        ObjectKind.NotificationChannel => NotificationChannel.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
 

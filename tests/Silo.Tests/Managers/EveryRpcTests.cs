@@ -102,7 +102,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // With an empty request, which names none of the deployer's stacks, volumes or logs.
     private static bool IsForDeployers(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
-        ("ServiceLifecycle", _) or ("ReleaseControl", "GetRelease") => true,
+        ("ServiceLifecycle" or "Problems", _) or ("ReleaseControl", "GetRelease") => true,
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
         ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec" or "AccessLogs", _) => true,
@@ -113,7 +113,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     private static CallerRole MinimumRole(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
         ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
-        ("ReleaseControl", _) => CallerRole.ReadOnly,
+        ("ReleaseControl" or "Problems", _) or ("Notifications", "ListChannels") => CallerRole.ReadOnly,
         ("TaskExec", _) => CallerRole.Operator,
         ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,

@@ -1,0 +1,114 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Cli.Commands.Monitoring;
+
+/// <summary><c>swarmctl status</c>.</summary>
+internal static class StatusCommand
+{
+    private const int ScreenProblems = 8;
+
+    public static Command Create(GlobalOptions globals)
+    {
+        var stack = new Option<string>("--stack") { Description = "only show the problems of this stack" };
+        var all = new Option<bool>("--all", "-a") { Description = $"show more than {ScreenProblems} problems" };
+        const string Description =
+            "Show a summary of the swarm and its problems. Exits with status 1 if there is one that is not advice";
+        var command = new Command("status", Description) { stack, all };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            var name = result.GetValue(stack) ?? "";
+            if (name.Length > 0)
+            {
+                await RequireStackAsync(globals.Client(result), name, cancellationToken);
+            }
+
+            var response = await ListAsync(globals.Connect(result), name, cancellationToken);
+            if (globals.IsJson(result))
+            {
+                globals.WriteJson(response);
+            }
+            else
+            {
+                var limit = result.GetValue(all) ? int.MaxValue : ScreenProblems;
+                Write(response, limit, TimeProvider.System.GetUtcNow(), globals.Output);
+            }
+
+            return response.Problems.Any(problem => problem.Severity != Severity.Advice) ? 1 : 0;
+        });
+        return command;
+    }
+
+    public static void Write(ListProblemsResponse response, int limit, DateTimeOffset now, TextWriter output)
+    {
+        if (response.Summary is { } summary)
+        {
+            WriteSummary(summary, output);
+        }
+
+        foreach (var problem in response.Problems.Take(limit))
+        {
+            var age = Text.Age(now - problem.Since.ToDateTimeOffset()).ToLowerInvariant();
+            var since = problem.Severity == Severity.Advice ? "" : $", for {age}";
+            var line = $"{Text.Upper(problem.Severity)} {problem.Object.Title()}{since}: {problem.Cause}";
+            output.WriteLine(ControlCharacters.EscapeCell(line));
+            output.WriteLine($"  Remedy: {ControlCharacters.EscapeCell(problem.Remedy)}");
+        }
+
+        if (response.Problems.Count > limit)
+        {
+            output.WriteLine($"{response.Problems.Count - limit + response.Omitted} more: --all shows them");
+        }
+        else if (response.Omitted > 0)
+        {
+            output.WriteLine($"{response.Omitted} more: --stack shows those of one stack");
+        }
+
+        if (response.Problems.All(problem => problem.Severity == Severity.Advice))
+        {
+            output.WriteLine("No problems found.");
+        }
+    }
+
+    private static void WriteSummary(SwarmSummary summary, TextWriter output)
+    {
+        var leader = summary.Leader.Length > 0 ? $"the leader is {summary.Leader}" : $"{summary.Manager} has no leader";
+        var channels = summary.NotificationChannels > 0 ? $"{summary.NotificationChannels}" : "none";
+        output.WriteLine($"Managers:  {summary.Managers}, {leader}");
+        output.WriteLine($"Nodes:     {summary.ReadyNodes} of {summary.Nodes} ready");
+        output.WriteLine($"Services:  {summary.Services}, {summary.RunningTasks} of {summary.DesiredTasks} replicas ready");
+        output.WriteLine($"Routes:    {summary.Routes}");
+        output.WriteLine($"Channels:  {channels}");
+        output.WriteLine();
+    }
+
+    // A misspelt name has no problems either.
+    private static async Task RequireStackAsync(
+        Contracts.Control.ControlClient client, string stack, CancellationToken cancellationToken)
+    {
+        var filters = new ListServicesRequest.Types.Filters { Labels = { ["com.docker.stack.namespace"] = stack } };
+        var request = new ListServicesRequest { Filters = filters };
+        var response = await client.ListServicesAsync(request, cancellationToken: cancellationToken);
+        if (response.Services.Count == 0)
+        {
+            throw new CommandException($"--stack: stack {stack} has no services");
+        }
+    }
+
+    private static async Task<ListProblemsResponse> ListAsync(
+        CallInvoker manager, string stack, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var request = new ListProblemsRequest { Stack = stack };
+            return await new Problems.ProblemsClient(manager).ListProblemsAsync(request, null, null, cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            throw new CommandException("this manager keeps no list of problems; upgrade its swarmd, or run doctor");
+        }
+    }
+}

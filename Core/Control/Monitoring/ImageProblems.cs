@@ -1,0 +1,59 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The blobs of a manager that has answered.</summary>
+public sealed record BlobHolder(string Name, Func<ImageBlob, bool> Has);
+
+/// <summary>The problems of stored images whose layers are missing. Pure.</summary>
+public static class ImageProblems
+{
+    // A manager copies new images in the background.
+    private static readonly TimeSpan CopyDelay = TimeSpan.FromMinutes(10);
+
+    /// <summary>Assesses all images of a view that is older than the holders' answers.</summary>
+    public static IEnumerable<Symptom> Of(StoreView view, IReadOnlyList<BlobHolder> holders)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(holders);
+        foreach (var image in view.All<StoredImage>())
+        {
+            var lacking = holders.Where(holder => !image.Blobs.All(holder.Has)).Select(holder => holder.Name).ToList();
+            if (lacking.Count > 0)
+            {
+                yield return SymptomOf(view, image, holders, lacking) with { Id = $"image/{image.Id}" };
+            }
+        }
+    }
+
+    private static Symptom SymptomOf(
+        StoreView view, StoredImage image, IReadOnlyList<BlobHolder> holders, List<string> lacking)
+    {
+        var users = view.Services.HoldingKey(StoreKeys.UseOfImage(image.Id))
+            .Where(service => SwarmImage.Of(service.Spec.Task.Container?.Image)?.Id == image.Id)
+            .ToList();
+        var subject = new ProblemObject
+        {
+            Type = ProblemObject.Types.Type.Image,
+            Id = image.Id,
+            Name = image.Name,
+            Stack = ProblemObjects.StackOf(users.FirstOrDefault()),
+        };
+        var version = image.Tags.Count > 0 ? $"tag {image.Tags[0]}" : ImageManifest.Abbreviate(image.Digest);
+        if (image.Blobs.All(blob => holders.Any(holder => holder.Has(blob))))
+        {
+            var where = $"{version} has no complete copy on {string.Join(", ", lacking.Order(StringComparer.Ordinal))}";
+            const string Remedy = "check the swarmd log and the free disk space there";
+            return new Symptom(ProblemKinds.ImageCopies, Severity.Warning, subject, where, Remedy) { Delay = CopyDelay };
+        }
+
+        var managers = holders.Count < view.Count<Manager>() ? "reachable manager" : "manager";
+        var effect = users.Count > 0 ? "nodes without it cannot start its tasks" : "no service runs it";
+        var cause = $"no {managers} has all layers of {version}, and {effect}";
+        var severity = users.Count > 0 ? Severity.Warning : Severity.Advice;
+        const string Push = "push it again with \"swarmctl image push\" or \"swarmctl compose up --build\"";
+        return new Symptom(ProblemKinds.ImageLost, severity, subject, cause, Push);
+    }
+}

@@ -1,0 +1,83 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using RunState = SwarmOrleans.Contracts.ScheduledRun.Types.State;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problem of a job that has failed or cannot run. One that has finished has none. Pure.</summary>
+internal static class JobProblems
+{
+    // A run that outlasts one due time is what the overlap policy is for.
+    private const int MaxOverlaps = 3;
+
+    public static void Add(Assessment assessment, Service service, List<SlotState> slots)
+    {
+        var ofRun = CauseOfRun(slots);
+        var ofSchedule = CauseOfSchedule(service.ScheduleStatus);
+        var cause = ofSchedule ?? ofRun;
+        if (ofSchedule is not null && ofRun is not null)
+        {
+            cause = $"{ofSchedule}; {ofRun}";
+        }
+
+        if (cause is null)
+        {
+            return;
+        }
+
+        var remedy = $"{ServiceProblems.Remedy(service)}; "
+            + $"\"swarmctl service update {service.Spec.Annotations.Name} --force\" runs it again";
+        assessment.Add(new Symptom(ProblemKinds.JobFailed, Severity.Warning, ProblemObjects.Of(service), cause, remedy));
+    }
+
+    private static string? CauseOfRun(List<SlotState> slots)
+    {
+        foreach (var slot in slots.OrderBy(slot => slot.Key))
+        {
+            if (slot.IsFinished)
+            {
+                continue;
+            }
+
+            // A retry that runs has yet to succeed.
+            var failure = slot.LastFailure();
+            if (failure.Length > 0)
+            {
+                return $"a task of the job has failed{failure}";
+            }
+
+            if (slot.HasWantedTask && !slot.IsReady && slot.Obstacle() is { } obstacle)
+            {
+                return $"the job cannot run: {obstacle}";
+            }
+        }
+
+        return null;
+    }
+
+    private static string? CauseOfSchedule(ScheduleStatus? status)
+    {
+        if (status is null)
+        {
+            return null;
+        }
+
+        if (status.Error.Length > 0)
+        {
+            return status.Error;
+        }
+
+        var sinceSuccess = status.Runs.Reverse().TakeWhile(run => run.State != RunState.Succeeded).ToList();
+        if (sinceSuccess.Find(run => run.State is RunState.Failed or RunState.Missed) is { } bad)
+        {
+            var outcome = bad.State == RunState.Failed ? "has failed" : "was missed";
+            return $"the run that was due at {bad.Due.ToDateTimeOffset():u} {outcome}";
+        }
+
+        // A skipped run is recorded after the run that it overlaps, which may have succeeded since.
+        var isRunning = sinceSuccess.Exists(run => run.State == RunState.Running);
+        var overlaps = sinceSuccess.Count(run => run.State is RunState.Skipped or RunState.Replaced);
+        return isRunning && overlaps >= MaxOverlaps ? $"no run has ended in time for {overlaps} due times" : null;
+    }
+}

@@ -1,0 +1,140 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using ConditionType = SwarmOrleans.Contracts.NodeCondition.Types.Type;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problems of one node. Pure.</summary>
+public static class NodeProblems
+{
+    // A certificate is renewed from half of its lifetime on.
+    private const double RenewalOverdue = 0.9;
+
+    /// <summary>Assesses a node; null stands for one that was removed.</summary>
+    public static Assessment Of(StoreView view, Node? node, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var assessment = new Assessment();
+        if (node?.Status is null)
+        {
+            return assessment;
+        }
+
+        if (TaskFacts.IsDown(node))
+        {
+            assessment.Add(Down(node));
+        }
+        else
+        {
+            foreach (var condition in node.Status.Conditions)
+            {
+                assessment.Add(Of(view, node, condition));
+            }
+        }
+
+        if (node.Status.DuplicateIdentity is { } clone)
+        {
+            assessment.Add(Duplicate(node, clone));
+        }
+
+        AddCertificate(assessment, node, now);
+        return assessment;
+    }
+
+    private static Symptom Down(Node node)
+    {
+        // A drained node is in maintenance, and one without a description has never finished joining.
+        var isExpected = node.IsDrained() || node.Description is null;
+        var cause = node.Status.Message.Length > 0 ? $"it is down: {node.Status.Message}" : "it is down";
+        var remedy = $"start the machine and its swarmd, or run \"swarmctl node rm {node.DisplayName()}\"";
+        var severity = isExpected ? Severity.Advice : Severity.Warning;
+        return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedy)
+        {
+            Since = node.Meta.UpdatedAt?.ToDateTimeOffset(),
+        };
+    }
+
+    private static Symptom Of(StoreView view, Node node, NodeCondition condition)
+    {
+        var subject = ProblemObjects.Of(node);
+        var since = condition.Since?.ToDateTimeOffset();
+        if (condition.Type == ConditionType.EngineUnresponsive)
+        {
+            var hasTasks = view.Tasks.OfNode(node.Id).Any(task => task.IsWanted() && !task.HasEnded());
+            var impact = hasTasks ? Severity.Critical : Severity.Warning;
+            const string Remedy = "check the engine's log and restart it: until then, no task on the node can start";
+            return new Symptom(ProblemKinds.EngineUnresponsive, impact, subject, condition.Message, Remedy)
+            {
+                Since = since,
+            };
+        }
+
+        var severity = condition.IsExhausted ? Severity.Critical : Severity.Warning;
+        var resource = condition.Type.ToString().ToLowerInvariant();
+        return new Symptom(ProblemKinds.NodePressure, severity, subject, condition.Message, RemedyOf(condition))
+        {
+            Id = $"{ProblemKinds.NodePressure}/{node.Id}/{resource}/{condition.Subject}".TrimEnd('/'),
+            Since = since,
+        };
+    }
+
+    private static string RemedyOf(NodeCondition condition) => condition.Type switch
+    {
+        ConditionType.DiskPressure or ConditionType.InodePressure => condition.Subject switch
+        {
+            "engine" => "delete files or enlarge the disk; \"docker system df\" on the node shows what uses it",
+            "images" => "run \"swarmctl image prune\", or enlarge the disk",
+            _ => "delete files or enlarge the disk",
+        },
+        ConditionType.MemoryPressure => "find the tasks with \"swarmctl stats\", and limit or move them",
+        ConditionType.NeighborTablePressure => "raise the sysctl net.ipv4.neigh.default.gc_thresh3 on the node",
+        ConditionType.ConntrackPressure => "raise the sysctl net.netfilter.nf_conntrack_max on the node",
+        _ => "see the node's swarmd log",
+    };
+
+    private static Symptom Duplicate(Node node, DuplicateIdentity clone)
+    {
+        var cause = $"two machines have the same node ID: a clone, {clone.Hostname} at {clone.Addr}, is refused";
+        const string Remedy = "stop swarmd on the clone; its log says how to join it as a new node";
+        return new Symptom(ProblemKinds.DuplicateIdentity, Severity.Warning, ProblemObjects.Of(node), cause, Remedy)
+        {
+            Since = clone.Since?.ToDateTimeOffset(),
+        };
+    }
+
+    private static void AddCertificate(Assessment assessment, Node node, DateTimeOffset now)
+    {
+        if (ValidityPeriod.Of(node.Certificate?.Certificate_) is not { } period)
+        {
+            return;
+        }
+
+        var overdueAt = period.Begin + ((period.End - period.Begin) * RenewalOverdue);
+        if (now < overdueAt)
+        {
+            assessment.Recheck(overdueAt);
+            return;
+        }
+
+        var cause = $"its certificate expired at {period.End:u}";
+        var remedy = "start swarmd on the node: it renews the certificate, or says how to join again";
+        if (now < period.End)
+        {
+            assessment.Recheck(period.End);
+            cause = $"its certificate expires at {period.End:u} and has not been renewed";
+            remedy = "check the node's swarmd log for renewal errors";
+        }
+        else if (!TaskFacts.IsDown(node))
+        {
+            // It has a session, and so another certificate than the stored one.
+            return;
+        }
+
+        assessment.Add(new Symptom(ProblemKinds.NodeCertificate, Severity.Warning, ProblemObjects.Of(node), cause, remedy)
+        {
+            Since = overdueAt,
+        });
+    }
+}

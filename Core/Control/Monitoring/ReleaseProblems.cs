@@ -1,0 +1,51 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problem of a stack whose last release has failed. Pure.</summary>
+public static class ReleaseProblems
+{
+    /// <summary>Assesses a stack.</summary>
+    public static Assessment Of(StoreView view, string stack)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var assessment = new Assessment();
+        if (FailedRelease(view, stack) is not { } release)
+        {
+            return assessment;
+        }
+
+        var outcome = release.Outcome == Outcome.RolledBack ? "has failed and was rolled back" : "has failed";
+        var subject = new ProblemObject
+        {
+            Type = ProblemObject.Types.Type.Stack,
+            Id = stack,
+            Name = stack,
+            Stack = stack,
+        };
+        var cause = $"release {release.Number} {outcome}: {release.Reason}";
+        var remedy = $"deploy a fix, or run \"swarmctl stack rollback {stack}\"";
+        assessment.Add(new Symptom(ProblemKinds.ReleaseFailed, Severity.Warning, subject, cause, remedy)
+        {
+            Since = release.EndedAt?.ToDateTimeOffset(),
+        });
+        return assessment;
+    }
+
+    /// <summary>The stack's last release with a verdict, if that has failed and one of its services is left.</summary>
+    internal static Release? FailedRelease(StoreView view, string stack)
+    {
+        var last = view.ReleasesOf(stack)
+            .LastOrDefault(release => release.Outcome is not (Outcome.Running or Outcome.Superseded));
+        if (last is null || last.Outcome == Outcome.Succeeded)
+        {
+            return null;
+        }
+
+        var remains = last.Services.Any(s => view.Find<Service>(s.ServiceId) is { PendingDelete: false });
+        return remains ? last : null;
+    }
+}

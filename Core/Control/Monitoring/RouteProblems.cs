@@ -1,0 +1,184 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The requests of a route in an interval that ends at that time.</summary>
+public readonly record struct RequestInterval(DateTimeOffset End, long Requests, long Errors);
+
+/// <summary>The problems of routes, their certificates and their proxies. Pure.</summary>
+public static class RouteProblems
+{
+    private const int SampleSize = 5;
+    private const int MinErrors = 3;
+
+    private static readonly TimeSpan RequestWindow = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(14);
+    private static readonly TimeSpan IssueDelay = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(20);
+
+    /// <summary>The problems of the ingress settings and of all certificates.</summary>
+    public static IEnumerable<Symptom> OfSettings(StoreView view, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var services = view.Services.HoldingKey(StoreKeys.UseOfRoutes);
+        if (services.Count == 0)
+        {
+            yield break;
+        }
+
+        if (UnservedCause(view) is { } cause)
+        {
+            const string Remedy = "run \"swarmctl ingress enable\", and check its constraints";
+            yield return new Symptom(ProblemKinds.IngressDisabled, Severity.Critical, ProblemObjects.Cluster, cause, Remedy);
+            yield break;
+        }
+
+        foreach (var service in services)
+        {
+            foreach (var route in ProxyItems.RoutesOf(service).Where(route => !route.PlainHttp))
+            {
+                if (OfCertificate(RouteQueries.CertificateOf(view, route.Host), service, route, now) is { } symptom)
+                {
+                    yield return symptom;
+                }
+            }
+        }
+    }
+
+    /// <summary>The problem of a proxy that has reported an error.</summary>
+    public static Symptom OfProxy(Node node, string error)
+    {
+        var cause = $"its ingress proxy does not serve: {error}";
+        const string Remedy = "if a port is in use, stop the program that has it (ss -ltnp); else see the swarmd log";
+        return new Symptom(ProblemKinds.ProxyDown, Severity.Critical, ProblemObjects.Of(node), cause, Remedy)
+        {
+            Delay = StartDelay,
+        };
+    }
+
+    /// <summary>The problem of a route at least half of whose latest requests have failed; else null.</summary>
+    /// <param name="view">The state.</param>
+    /// <param name="service">The route's service.</param>
+    /// <param name="route">The route.</param>
+    /// <param name="intervals">Oldest first.</param>
+    /// <param name="now">The time.</param>
+    public static Symptom? OfRequests(
+        StoreView view, Service service, ServiceRoute route, IEnumerable<RequestInterval> intervals, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(service);
+        ArgumentNullException.ThrowIfNull(route);
+        var recent = intervals.Where(interval => interval.End > now - RequestWindow).ToList();
+        var isOffOnPurpose = service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
+        if (isOffOnPurpose || recent.Sum(interval => interval.Errors) < MinErrors)
+        {
+            return null;
+        }
+
+        // Errors from before its oldest ready task say nothing about the present, even if no request has come since.
+        var ready = view.Tasks.OfService(service.Id).Where(task => task.IsWanted() && task.IsServing());
+        var readySince = ready.Min(task => (DateTimeOffset?)task.StateTime());
+        var requests = 0L;
+        var errors = 0L;
+        foreach (var interval in Enumerable.Reverse(recent))
+        {
+            if (requests >= SampleSize || interval.End - StartDelay < readySince)
+            {
+                break;
+            }
+
+            requests += interval.Requests;
+            errors += interval.Errors;
+        }
+
+        if (errors < MinErrors || 2 * errors < requests)
+        {
+            return null;
+        }
+
+        var cause = $"{errors} of its last {requests} requests have failed with a 5xx status";
+        var remedy = $"run \"swarmctl route logs {route.Host} --errors\"";
+        return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, ProblemObjects.Of(service, route), cause, remedy)
+        {
+            Id = $"{ProblemKinds.RouteFailing}/{route.Name}",
+        };
+    }
+
+    /// <summary>Adds the routes to whose port a ready task does not listen.</summary>
+    internal static void AddClosedPorts(Assessment assessment, StoreView view, Service service)
+    {
+        var routes = ProxyItems.RoutesOf(service);
+        if (routes.Count == 0)
+        {
+            return;
+        }
+
+        var ready = view.Tasks.OfService(service.Id).Where(task => task.IsWanted() && task.IsServing()).ToList();
+        foreach (var route in routes.Where(route => route.IsForwarded))
+        {
+            var closed = ready.FindAll(task =>
+                task.Status.ClosedPorts?.Ports.Contains(ProxyItems.TargetPortOf(view, service, task, route)) == true);
+            if (closed.Count == 0)
+            {
+                continue;
+            }
+
+            var severity = closed.Count == ready.Count ? Severity.Critical : Severity.Warning;
+            var cause = closed[0].Status.ClosedPorts.Describe();
+            const string Remedy = "correct the route's port, or make the program listen on it at 0.0.0.0";
+            assessment.Add(new Symptom(ProblemKinds.RoutePort, severity, ProblemObjects.Of(service, route), cause, Remedy)
+            {
+                Id = $"{ProblemKinds.RoutePort}/{route.Name}",
+            });
+        }
+    }
+
+    private static string? UnservedCause(StoreView view)
+    {
+        if (view.IngressConfig is not { Spec.Enabled: true } config)
+        {
+            return "services have routes, but the ingress proxy is disabled";
+        }
+
+        var hasProxy = view.All<Node>().Any(node => !TaskFacts.IsDown(node) && ProxyItems.IsProxyNode(config, node));
+        return hasProxy ? null : "services have routes, but no node that is up runs the ingress proxy";
+    }
+
+    private static Symptom? OfCertificate(
+        RouteCertificate certificate, Service service, ServiceRoute route, DateTimeOffset now)
+    {
+        var end = certificate.NotAfter?.ToDateTimeOffset();
+        var isOwn = certificate.Source == RouteCertificate.Types.Source.Secret;
+        var hasError = certificate.LastError.Length > 0;
+        var isValid = end > now;
+        var endsSoon = end - now < ExpiryWarning;
+        if (isValid && !hasError && !(isOwn && endsSoon))
+        {
+            return null;
+        }
+
+        var cause = "it has no certificate";
+        var severity = Severity.Critical;
+        if (isValid)
+        {
+            cause = $"its certificate is valid until {end:u}, and is not renewed";
+            severity = endsSoon ? Severity.Warning : Severity.Advice;
+        }
+        else if (end is not null)
+        {
+            cause = $"its certificate expired at {end:u}";
+        }
+
+        var remedy = isOwn
+            ? "run \"swarmctl ingress enable --certificate SECRET\" with a new one"
+            : $"fix the cause, and run \"swarmctl route retry {route.Host}\"";
+        var text = hasError ? $"{cause}: {certificate.LastError}" : cause;
+        return new Symptom(ProblemKinds.RouteCertificate, severity, ProblemObjects.Of(service, route), text, remedy)
+        {
+            Delay = end is null && !hasError ? IssueDelay : TimeSpan.Zero,
+        };
+    }
+}

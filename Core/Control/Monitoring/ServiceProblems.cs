@@ -1,0 +1,173 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problems of one service. Pure, and linear in its tasks.</summary>
+public static class ServiceProblems
+{
+    /// <summary>For how long a service without a ready replica may take to start one.</summary>
+    private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(30);
+
+    /// <summary>For how long each task may take to start while others serve, as in a rolling update.</summary>
+    private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(5);
+
+    /// <summary>Assesses a service; null stands for one that was removed.</summary>
+    public static Assessment Of(StoreView view, Service? service, FailureLog? failures, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var assessment = new Assessment();
+        if (service is null || service.PendingDelete || service.IsStopped())
+        {
+            return assessment;
+        }
+
+        var slots = SlotState.Of(view, service);
+        if (service.IsJob())
+        {
+            JobProblems.Add(assessment, service, slots);
+            return assessment;
+        }
+
+        slots.RemoveAll(slot => !IsExpected(view, service, slot));
+        var replicas = service.IsGlobal() ? slots.Count : (int)Math.Min(service.Spec.Replicated.Replicas, int.MaxValue);
+        var unready = slots.FindAll(slot => !slot.IsReady);
+        assessment.Desired = Math.Max(0, replicas - unready.Count(slot => slot.IsFinished));
+        assessment.Ready = Math.Min(slots.Count - unready.Count, assessment.Desired);
+        unready.RemoveAll(slot => slot.IsFinished);
+        var symptom = CrashLoop(assessment, service, slots, failures, now)
+            ?? BelowReplicas(assessment, service, unready, now);
+        if (symptom is not null)
+        {
+            // One ID for both kinds: an outage that turns into a crash loop has not ended.
+            assessment.Add(symptom with { Id = $"service/{service.Id}" });
+        }
+
+        AddNoEligibleNode(assessment, service, slots);
+        AddPausedUpdate(assessment, view, service);
+        RouteProblems.AddClosedPorts(assessment, view, service);
+        return assessment;
+    }
+
+    internal static string Remedy(Service service)
+    {
+        var name = service.Spec.Annotations.Name;
+        return $"run \"swarmctl service explain {name}\" and \"swarmctl service logs {name}\"";
+    }
+
+    // A global service has a slot wherever it has a task, or would have one if that had not ended.
+    private static bool IsExpected(StoreView view, Service service, SlotState slot)
+    {
+        if (!service.IsGlobal())
+        {
+            return slot.Key.Slot <= Canaries.SlotBase;
+        }
+
+        var task = slot.Current;
+        var node = view.Find<Node>(task.NodeId);
+        if (TaskFacts.IsInvalid(node))
+        {
+            return false;
+        }
+
+        return slot.HasWantedTask || (task.HasEndedItself() && NormalSpec.Equal(task.Spec, service.Spec.Task));
+    }
+
+    private static Symptom? CrashLoop(
+        Assessment assessment, Service service, List<SlotState> slots, FailureLog? failures, DateTimeOffset now)
+    {
+        var looping = new List<SlotState>();
+        foreach (var slot in slots)
+        {
+            if (failures?.LoopEndOf(slot.Key) is { } end && end > now && slot.HasWantedTask)
+            {
+                assessment.Recheck(end);
+                looping.Add(slot);
+            }
+        }
+
+        if (looping.Count == 0 || assessment.Desired == 0)
+        {
+            return null;
+        }
+
+        var isDown = assessment.Ready == 0 || looping.Count >= assessment.Desired;
+        var cause = $"{looping.Count} of {assessment.Desired} replicas are in a crash loop{looping[0].LastCrash()}";
+        var severity = isDown ? Severity.Critical : Severity.Warning;
+        return new Symptom(ProblemKinds.CrashLoop, severity, ProblemObjects.Of(service), cause, Remedy(service));
+    }
+
+    private static Symptom? BelowReplicas(
+        Assessment assessment, Service service, List<SlotState> unready, DateTimeOffset now)
+    {
+        if (assessment.Ready >= assessment.Desired)
+        {
+            return null;
+        }
+
+        var oldestFirst = unready.OrderBy(slot => slot.Current.StateTime()).ThenBy(slot => slot.Key).ToList();
+        var obstacle = oldestFirst.Select(slot => slot.Obstacle()).FirstOrDefault(text => text is not null);
+        var since = service.Meta.UpdatedAt?.ToDateTimeOffset() ?? now;
+        if (oldestFirst.Count > 0 && oldestFirst[0].Current.StateTime() > since)
+        {
+            since = oldestFirst[0].Current.StateTime();
+        }
+
+        var isDown = assessment.Ready == 0;
+        var overdueAt = since + (isDown ? OutageDelay : StartDelay);
+        var delay = TimeSpan.Zero;
+        if (obstacle is null && now < overdueAt)
+        {
+            // One task after another may start for hours, but a service without a ready replica has an outage.
+            delay = isDown ? OutageDelay : TimeSpan.MaxValue;
+            assessment.Recheck(overdueAt);
+        }
+
+        var reason = obstacle ?? WaitOf(service) ?? oldestFirst.FirstOrDefault()?.Progress() ?? "it has too few tasks";
+        var cause = $"{assessment.Ready} of {assessment.Desired} replicas are ready: {reason}";
+        var severity = isDown ? Severity.Critical : Severity.Warning;
+        return new Symptom(ProblemKinds.BelowReplicas, severity, ProblemObjects.Of(service), cause, Remedy(service))
+        {
+            Since = since,
+            Delay = delay,
+        };
+    }
+
+    private static string? WaitOf(Service service) =>
+        service.WaitsFor.Length > 0 ? service.WaitsFor : service.DependencyWait?.Message;
+
+    private static void AddNoEligibleNode(Assessment assessment, Service service, List<SlotState> slots)
+    {
+        if (service.IsGlobal() && slots.Count == 0)
+        {
+            var cause = $"it runs nowhere: {WaitOf(service) ?? "no node is eligible"}";
+            var subject = ProblemObjects.Of(service);
+            assessment.Add(new Symptom(ProblemKinds.NoEligibleNode, Severity.Warning, subject, cause, Remedy(service))
+            {
+                Delay = OutageDelay,
+            });
+        }
+    }
+
+    private static void AddPausedUpdate(Assessment assessment, StoreView view, Service service)
+    {
+        if (service.UpdateStatus is not { State: UpdateState.Paused or UpdateState.RollbackPaused } status)
+        {
+            return;
+        }
+
+        var release = ReleaseProblems.FailedRelease(view, ProblemObjects.StackOf(service));
+        if (release?.Services.Any(released => released.ServiceId == service.Id) == true)
+        {
+            return;
+        }
+
+        var name = service.Spec.Annotations.Name;
+        var remedy = $"run \"swarmctl service rollback {name}\" or \"swarmctl service resume {name}\"";
+        var subject = ProblemObjects.Of(service);
+        assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Warning, subject, status.Message, remedy));
+    }
+}

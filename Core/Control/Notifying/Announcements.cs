@@ -1,0 +1,145 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using Event = SwarmOrleans.Contracts.Notification.Types.Event;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Notifying;
+
+/// <summary>Decides the next message of a channel. A result is the channel with that message queued. Pure.</summary>
+public static class Announcements
+{
+    /// <summary>A message names this many problems, and counts the others.</summary>
+    public const int MaxNamed = 20;
+
+    /// <summary>While this many messages wait for a receiver, no more are made.</summary>
+    public const int MaxQueued = 20;
+
+    private const int MaxAnnounced = 20_000;
+    private const int MaxRemembered = 200;
+
+    /// <summary>A problem is announced once it has lasted this long.</summary>
+    public static readonly TimeSpan MinAge = TimeSpan.FromMinutes(1);
+
+    // A problem that returns within this time has not ended.
+    private static readonly TimeSpan MinAbsence = TimeSpan.FromSeconds(15);
+
+    // The first problem of a storm waits this long for those that follow it.
+    private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>Stands for a problem's ID in a channel.</summary>
+    public static ulong KeyOf(Problem problem)
+    {
+        ArgumentNullException.ThrowIfNull(problem);
+        return BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(problem.Id)));
+    }
+
+    /// <summary>Whether the swarm is healthy enough for a heartbeat: no critical problem has lasted.</summary>
+    public static bool IsHealthy(IEnumerable<ObservedProblem> problems) =>
+        !problems.Any(p => p is { IsListed: true, Problem.Severity: Severity.Critical } && p.Age >= MinAge);
+
+    /// <summary>Whether the problem is about quorum, which a manager announces without a leader.</summary>
+    public static bool IsQuorumLoss(Problem problem) => problem?.Kind == ProblemKinds.QuorumLost;
+
+    /// <summary>Announces the problems that have lasted; null if no message is due.</summary>
+    public static NotificationChannel? Open(
+        NotificationChannel channel, IReadOnlyDictionary<ulong, ObservedProblem> problems, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(channel);
+        ArgumentNullException.ThrowIfNull(problems);
+        var announced = channel.Announced.Select(entry => entry.Key).ToHashSet();
+        var due = problems
+            .Where(p => p.Value.IsListed && p.Value.Age >= MinAge && !announced.Contains(p.Key))
+            .Select(p => p.Value)
+            .ToList();
+        var isGathered = due.Exists(observed => observed.Age >= MinAge + Gathering);
+        if (!isGathered || !HasRoom(channel, channel.OpenedAt, now) || announced.Count >= MaxAnnounced)
+        {
+            return null;
+        }
+
+        var ordered = ProblemList.InOrder(due.Select(p => p.Problem)).Take(MaxAnnounced - announced.Count).ToList();
+        var next = channel.Clone();
+        next.OpenedAt = now.ToTimestamp();
+        var room = Math.Min(MaxNamed, MaxRemembered - channel.Announced.Count(entry => entry.Problem is not null));
+        for (var i = 0; i < ordered.Count; i++)
+        {
+            next.Announced.Add(new AnnouncedProblem { Key = KeyOf(ordered[i]), Problem = i < room ? ordered[i] : null });
+        }
+
+        Enqueue(next, Event.Opened, ordered.ConvertAll(KeyOf), ordered, now);
+        return next;
+    }
+
+    /// <summary>Announces the end of the problems that have been gone for a while; null if no message is due.</summary>
+    /// <param name="channel">The channel.</param>
+    /// <param name="absences">For how long each announced problem has been gone.</param>
+    /// <param name="now">The time.</param>
+    public static NotificationChannel? Resolve(
+        NotificationChannel channel, IReadOnlyDictionary<ulong, TimeSpan> absences, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(channel);
+        ArgumentNullException.ThrowIfNull(absences);
+        var ended = channel.Announced.Where(entry => absences.GetValueOrDefault(entry.Key) >= MinAbsence).ToList();
+        var isGathered = ended.Exists(entry => absences[entry.Key] >= MinAbsence + Gathering);
+        if (!isGathered || !HasRoom(channel, channel.ResolvedAt, now))
+        {
+            return null;
+        }
+
+        var keys = ended.Select(entry => entry.Key).ToHashSet();
+        var next = channel.Clone();
+        next.ResolvedAt = now.ToTimestamp();
+        next.Announced.Clear();
+        next.Announced.AddRange(channel.Announced.Where(entry => !keys.Contains(entry.Key)));
+        var named = ProblemList.InOrder(ended.Select(entry => entry.Problem).OfType<Problem>());
+        Enqueue(next, Event.Resolved, keys, named, now);
+        return next;
+    }
+
+    /// <summary>The channel with problems that were announced while the store could not be written.</summary>
+    public static NotificationChannel With(NotificationChannel channel, IReadOnlyList<AnnouncedProblem> unrecorded)
+    {
+        ArgumentNullException.ThrowIfNull(channel);
+        ArgumentNullException.ThrowIfNull(unrecorded);
+        var announced = channel.Announced.Select(entry => entry.Key).ToHashSet();
+        var missing = unrecorded.Where(entry => !announced.Contains(entry.Key)).ToList();
+        if (missing.Count == 0)
+        {
+            return channel;
+        }
+
+        var next = channel.Clone();
+        next.Announced.AddRange(missing);
+        next.Sequence++;
+        return next;
+    }
+
+    // A clock that was set back must not silence the channel.
+    private static bool HasRoom(NotificationChannel channel, Timestamp? last, DateTimeOffset now)
+    {
+        var isTooSoon = last is not null && (now - last.ToDateTimeOffset()).Duration() < MinInterval;
+        return channel.Queue.Count < MaxQueued && !isTooSoon;
+    }
+
+    // Managers that make the same message from the same row give it the same event ID.
+    private static void Enqueue(
+        NotificationChannel next, Event kind, ICollection<ulong> keys, IEnumerable<Problem> named, DateTimeOffset now)
+    {
+        var identity = $"{next.Salt}/{next.Sequence}/{kind}/{string.Join(',', keys.Order())}";
+        var message = new Notification
+        {
+            EventId = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)).AsSpan(0, 8)),
+            Event = kind,
+            Time = now.ToTimestamp(),
+            Problems = { named.Take(MaxNamed) },
+        };
+        message.Omitted = (uint)(keys.Count - message.Problems.Count);
+        next.Queue.Add(message);
+        next.Sequence++;
+    }
+}

@@ -1,0 +1,12 @@
+using SwarmOrleans.Control.Monitoring;
+
+namespace SwarmOrleans.Silo.Monitoring;
+
+/// <summary>Finds the problems that the change feed does not show.</summary>
+internal interface IProblemProbe
+{
+    TimeSpan Interval { get; }
+
+    /// <summary>All its symptoms. Calls never overlap.</summary>
+    Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken);
+}

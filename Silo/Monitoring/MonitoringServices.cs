@@ -1,0 +1,32 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Ingress;
+
+namespace SwarmOrleans.Silo.Monitoring;
+
+/// <summary>Registers the list of problems.</summary>
+internal static class MonitoringServices
+{
+    public static void AddMonitoring(this IServiceCollection services)
+    {
+        services.AddSingleton<ProblemList>();
+        services.AddSingleton<ProxyStatuses>();
+        services.AddSingleton<IProblemProbe, ManagersProbe>();
+        services.AddSingleton<IProblemProbe, SettingsProbe>();
+        services.AddSingleton<IProblemProbe, ImagesProbe>();
+        services.AddSingleton<IProblemProbe, ProxiesProbe>();
+        services.AddSingleton<IProblemProbe>(s =>
+            new RequestsProbe(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));
+        services.AddSingleton(s => new ProblemMonitor(
+            s.Replica(), s.Get<ProblemList>(), s.GetServices<IProblemProbe>(), s.Time(), s.Logger<ProblemMonitor>()));
+        services.AddRpc<ProblemService>();
+        services.AddEarlyBackground(RunAsync);
+    }
+
+    private static async Task RunAsync(IServiceProvider services, CancellationToken cancellationToken)
+    {
+        using var gauges = ProblemGauges.Create(services.Get<ProblemList>());
+        await services.Get<ProblemMonitor>().RunAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,114 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Monitoring;
+
+/// <summary>Keeps this manager's list of problems current, with or without a leader. It writes nothing.</summary>
+internal sealed partial class ProblemMonitor(
+    ISwarmStore store,
+    ProblemList list,
+    IEnumerable<IProblemProbe> probes,
+    TimeProvider time,
+    ILogger<ProblemMonitor> logger)
+{
+    // However many tasks change, assessing them takes a twentieth of a core at most.
+    private const int PausePerWork = 20;
+
+    private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
+
+    private readonly ILogger _logger = logger;
+    private readonly StoreProblems _stored = new(list);
+    private readonly Lock _lock = new();
+    private readonly KeyedGate _gate = new();
+    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes once the list has the problems of all stored objects.</summary>
+    public Task Begun => _begun.Task;
+
+    public (long Ready, long Desired) Replicas => (_stored.Ready, _stored.Desired);
+
+    public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
+        cancellationToken,
+        [
+            stop => store.FollowAsync(Begin, Notice, stop),
+            AssessAsync,
+            .. probes.Select(probe => (Func<CancellationToken, Task>)(stop => RepeatAsync(probe, stop))),
+        ]);
+
+    /// <summary>Runs every probe now, and assesses what has changed.</summary>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(probes.Select(probe => ProbeAsync(probe, cancellationToken)));
+        Step();
+    }
+
+    private void Begin(StoreView view)
+    {
+        lock (_lock)
+        {
+            _stored.NoticeAll(view);
+        }
+
+        Step();
+        _begun.TrySetResult();
+    }
+
+    private void Notice(ChangeBatch batch) => Guard("changes", () => _stored.Notice(batch, time.GetUtcNow()));
+
+    private void Step() => Guard("objects", () => _stored.Step(store.Current, time.GetUtcNow()));
+
+    // No fault in an assessment may stop the manager.
+    private void Guard(string what, Action work)
+    {
+        try
+        {
+            lock (_lock)
+            {
+                work();
+            }
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            LogFailed(what, e);
+        }
+    }
+
+    private async Task AssessAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var begin = time.GetTimestamp();
+            Step();
+            var pause = time.GetElapsedTime(begin) * PausePerWork;
+            await time.DelayAsync(pause > MinPause ? pause : MinPause, cancellationToken);
+        }
+    }
+
+    private async Task RepeatAsync(IProblemProbe probe, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await ProbeAsync(probe, cancellationToken);
+            await time.DelayAsync(probe.Interval, cancellationToken);
+        }
+    }
+
+    private async Task ProbeAsync(IProblemProbe probe, CancellationToken cancellationToken)
+    {
+        var source = probe.GetType().Name;
+        try
+        {
+            await _gate.RunAsync(
+                source, async () => list.Set(source, await probe.ProbeAsync(cancellationToken)), cancellationToken);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            LogFailed(source, e);
+        }
+    }
+
+    [LoggerMessage(5430, LogLevel.Error, "cannot assess {Source}; the list of problems may be out of date")]
+    private partial void LogFailed(string source, Exception exception);
+}

@@ -1,0 +1,58 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Monitoring;
+
+/// <summary>The list of problems over gRPC.</summary>
+internal sealed class ProblemService(ISwarmStore store, ProblemList list, ProblemMonitor monitor) : Problems.ProblemsBase
+{
+    public const int MaxProblems = 1000;
+
+    public override async Task<ListProblemsResponse> ListProblems(
+        ListProblemsRequest request, ServerCallContext context)
+    {
+        await monitor.Begun.WaitAsync(context.CancellationToken);
+        var problems = list.List().Where(problem => Matches(request, problem.Object)).ToList();
+        return new ListProblemsResponse
+        {
+            Problems = { problems.Take(MaxProblems) },
+            Omitted = (uint)Math.Max(0, problems.Count - MaxProblems),
+            Summary = Summarize(store.Current),
+        };
+    }
+
+    private static bool Matches(ListProblemsRequest request, ProblemObject item)
+    {
+        var isInStack = request.Stack.Length == 0 || request.Stack == item.Stack;
+        var isObject = request.ObjectId.Length == 0 || request.ObjectId == item.Id || request.ObjectId == item.ServiceId;
+        return isInStack && isObject;
+    }
+
+    private SwarmSummary Summarize(StoreView view)
+    {
+        var leadership = store.Leadership;
+        var leaderId = leadership.IsLeader
+            ? store.ManagerId
+            : view.All<Manager>().FirstOrDefault(manager => manager.Addr == leadership.LeaderAddress)?.Id;
+        var (ready, desired) = monitor.Replicas;
+        return new SwarmSummary
+        {
+            Manager = NameOf(view, store.ManagerId),
+            Leader = leaderId is null ? "" : NameOf(view, leaderId),
+            Managers = (uint)view.Count<Manager>(),
+            Nodes = (uint)view.Count<Node>(),
+            ReadyNodes = (uint)view.All<Node>().Count(node => node.Status?.State == NodeStatus.Types.State.Ready),
+            Services = (uint)view.Count<Service>(),
+            RunningTasks = uint.CreateSaturating(ready),
+            DesiredTasks = uint.CreateSaturating(desired),
+            Routes = (uint)RouteQueries.All(view).Count(),
+            NotificationChannels = (uint)view.Count<NotificationChannel>(),
+        };
+    }
+
+    private static string NameOf(StoreView view, string nodeId) => view.Find<Node>(nodeId)?.DisplayName() ?? nodeId;
+}

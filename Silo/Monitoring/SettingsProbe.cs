@@ -1,0 +1,18 @@
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.Monitoring;
+
+/// <summary>Assesses the cluster's settings and the certificates of routes, which age without a change.</summary>
+internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IProblemProbe
+{
+    public TimeSpan Interval => TimeSpan.FromSeconds(10);
+
+    public Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken)
+    {
+        var view = store.Current;
+        var now = time.GetUtcNow();
+        return Task.FromResult<IReadOnlyList<Symptom>>(
+            [.. ClusterProblems.Of(view, now), .. RouteProblems.OfSettings(view, now)]);
+    }
+}
