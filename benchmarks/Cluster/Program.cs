@@ -53,6 +53,8 @@ return await new RootCommand("Load programs: each starts what it measures, print
         SessionsLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(seconds), given.GetValue(disk)!, report)),
     Load("doctor", "all nodes examine themselves", [managers, agents, rounds, disk], (given, report) =>
         DoctorLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(rounds), given.GetValue(disk)!, report)),
+    Load("problems", "what the list of problems costs while nothing changes", [nodes, tasks, seconds], (given, report) =>
+        ProblemsLoad.RunAsync(given.GetValue(nodes), given.GetValue(tasks), given.GetValue(seconds), report)),
     Load("restart", "from the start of a manager with a large state to its first answer", [tasks, nodes, rounds, disk], (given, report) =>
         RestartLoad.RunAsync(given.GetValue(tasks), given.GetValue(nodes), given.GetValue(rounds), given.GetValue(disk)!, report)),
     Load("docker-api", "the Docker API beside Docker's own, as root", [services, tasks, rounds, seconds, disk], (given, report) =>

@@ -8,8 +8,11 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>The problem of a stack whose last release has failed. Pure.</summary>
 public static class ReleaseProblems
 {
+    // Nothing is left to undo after a rollback, so the warning would stay until the next deployment.
+    private static readonly TimeSpan RolledBackWarning = TimeSpan.FromHours(1);
+
     /// <summary>Assesses a stack.</summary>
-    public static Assessment Of(StoreView view, string stack)
+    public static Assessment Of(StoreView view, string stack, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
@@ -18,7 +21,24 @@ public static class ReleaseProblems
             return assessment;
         }
 
-        var outcome = release.Outcome == Outcome.RolledBack ? "has failed and was rolled back" : "has failed";
+        var endedAt = release.EndedAt?.ToDateTimeOffset() ?? now;
+        var severity = Severity.Warning;
+        var cause = $"release {release.Number} has failed: {release.Reason}";
+        var remedy = $"deploy a fix, or run \"swarmctl stack rollback {stack}\"";
+        if (release.Outcome == Outcome.RolledBack)
+        {
+            cause = $"release {release.Number} has failed and was rolled back: {release.Reason}";
+            remedy = "deploy a fix";
+            if (now < endedAt + RolledBackWarning)
+            {
+                assessment.Recheck(endedAt + RolledBackWarning);
+            }
+            else
+            {
+                severity = Severity.Advice;
+            }
+        }
+
         var subject = new ProblemObject
         {
             Type = ProblemObject.Types.Type.Stack,
@@ -26,12 +46,7 @@ public static class ReleaseProblems
             Name = stack,
             Stack = stack,
         };
-        var cause = $"release {release.Number} {outcome}: {release.Reason}";
-        var remedy = $"deploy a fix, or run \"swarmctl stack rollback {stack}\"";
-        assessment.Add(new Symptom(ProblemKinds.ReleaseFailed, Severity.Warning, subject, cause, remedy)
-        {
-            Since = release.EndedAt?.ToDateTimeOffset(),
-        });
+        assessment.Add(new Symptom(ProblemKinds.ReleaseFailed, severity, subject, cause, remedy) { Since = endedAt });
         return assessment;
     }
 

@@ -79,9 +79,11 @@ public sealed class StoreProblems(ProblemList list)
         }
 
         var subjects = _dirty.ToList();
-        _dirty.Clear();
         foreach (var subject in subjects)
         {
+            // One at a time: if an assessment throws, the next step does the rest.
+            _dirty.Remove(subject);
+            _rechecks.Remove(subject);
             Record(subject, Assess(view, subject, now));
         }
 
@@ -93,7 +95,7 @@ public sealed class StoreProblems(ProblemList list)
         Type.Node => NodeProblems.Of(view, view.Find<Node>(subject.Id), now),
         Type.Service => ServiceProblems.Of(
             view, view.Find<Service>(subject.Id), _failures.GetValueOrDefault(subject.Id), now),
-        Type.Stack => ReleaseProblems.Of(view, subject.Id),
+        Type.Stack => ReleaseProblems.Of(view, subject.Id, now),
         _ => VolumeProblems.Of(view, subject.Id),
     };
 
@@ -110,7 +112,6 @@ public sealed class StoreProblems(ProblemList list)
             list.Set($"{subject.Type}/{subject.Id}", assessment.Symptoms);
         }
 
-        _rechecks.Remove(subject);
         if (assessment.RecheckAt is { } at)
         {
             _rechecks.Add(subject, at);

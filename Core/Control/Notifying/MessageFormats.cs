@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using Event = SwarmOrleans.Contracts.Notification.Types.Event;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
@@ -11,11 +12,12 @@ public sealed record ChannelCall(Uri Url, string? Json, string EventId);
 /// <summary>Puts a message into the format of its channel. No text in it can be markup or a mention. Pure.</summary>
 public static class MessageFormats
 {
+    private const int SlackHeader = 150;
     private const int SlackSection = 3000;
     private const int DiscordContent = 2000;
 
-    // ntfy takes 4,096 bytes, and a UTF-16 code unit has up to three.
-    private const int NtfyMessage = 1300;
+    // ntfy takes 8 KiB of JSON, in which a character has up to six bytes.
+    private const int NtfyMessage = 1100;
     private const int DiscordSuppressEmbeds = 1 << 2;
 
     /// <summary>The request that delivers the message.</summary>
@@ -70,7 +72,8 @@ public static class MessageFormats
         ["text"] = EscapeForSlack(title),
         ["mrkdwn"] = false,
         ["blocks"] = new JsonArray(
-            SlackBlock("header", title), SlackBlock("section", MessageTexts.Body(message, SlackSection))),
+            SlackBlock("header", Truncation.To(SlackHeader, EscapeForSlack(title))),
+            SlackBlock("section", MessageTexts.Body(message, SlackSection, EscapeForSlack))),
     };
 
     private static JsonObject SlackBlock(string type, string text) => new()

@@ -31,18 +31,19 @@ internal static class MessageTexts
     }
 
     /// <summary>The problems that fit in that many characters, a count of the others, and the event ID.</summary>
-    public static string Body(Notification message, int maxLength)
+    public static string Body(Notification message, int maxLength, Func<string, string>? escape = null)
     {
         var text = new StringBuilder();
         if (message.Event == Event.Test)
         {
-            text.Append("This channel works.\n");
+            text.Append("This is a test message from swarmctl notify test.\n");
         }
 
         var shown = 0;
         foreach (var problem in message.Problems)
         {
-            var entry = Truncation.To(maxLength - Reserved - 1, EntryOf(message, problem));
+            var entry = EntryOf(message, problem);
+            entry = Truncation.To(maxLength - Reserved - 1, escape?.Invoke(entry) ?? entry);
             if (text.Length + entry.Length + 1 > maxLength - Reserved)
             {
                 break;

@@ -63,6 +63,16 @@ internal static class StoredState
         files.SetCurrent(await files.WriteAsync(store.Capture(), store.AppliedIndex, term, CancellationToken.None));
     }
 
+    /// <summary>Adds nodes, and services of that size whose tasks run on them.</summary>
+    public static async Task FillAsync(SwarmStore store, int tasks, int nodes, int tasksPerService)
+    {
+        var nodeIds = await AddNodesAsync(store, nodes);
+        for (var i = 0; i * tasksPerService < tasks; i++)
+        {
+            await AddServiceAsync(store, i, tasksPerService, nodeIds);
+        }
+    }
+
     private static async Task<string[]> AddNodesAsync(SwarmStore store, int count)
     {
         var nodes = Enumerable.Range(0, count).Select(MakeNode).ToArray();
@@ -123,7 +133,7 @@ internal static class StoredState
         await CommitAsync(store, running);
     }
 
-    private static async Task CommitAsync(SwarmStore store, StoreTransaction transaction)
+    public static async Task CommitAsync(SwarmStore store, StoreTransaction transaction)
     {
         var result = await store.CommitAsync(transaction, CancellationToken.None);
         if (!result.IsCommitted)

@@ -41,6 +41,10 @@ public sealed class LockingTests
         swarm.Contact = "m2";
         await swarm.UntilAsync("locked", async () => (await swarm.TryAsync("node", "ls")).StandardError.Contains(Locked, StringComparison.Ordinal));
         Assert.Contains(Locked, swarm["m2"].Log, StringComparison.Ordinal);
+        swarm.Contact = "m1";
+        await swarm.UntilAsync("m1 says why it has no quorum", async () =>
+            (await swarm.TryAsync("status")).StandardOutput.Contains("m2 (locked)", StringComparison.Ordinal));
+        swarm.Contact = "m2";
         var wrong = await swarm.TryWithInputAsync(key[..20] + (key[20] == 'A' ? 'B' : 'A') + key[21..], "cluster", "unlock");
         Assert.Contains("invalid unlock key", wrong.StandardError, StringComparison.Ordinal);
         Assert.Equal("", (await swarm.TryWithInputAsync(key + "\n", "cluster", "unlock")).StandardError);

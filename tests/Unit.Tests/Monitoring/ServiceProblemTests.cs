@@ -1,0 +1,269 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Store;
+using SwarmOrleans.Tests.Unit.Releases;
+using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
+using RunState = SwarmOrleans.Contracts.ScheduledRun.Types.State;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Tests.Unit.Monitoring;
+
+public sealed class ServiceProblemTests
+{
+    private readonly ProblemWorld _world = new();
+
+    private ReleaseWorld Swarm => _world.Swarm;
+
+    [Fact]
+    public async Task StartsUpdatesAndAFinishedMigration_AreNeverAProblem()
+    {
+        await Swarm.StartAsync(ReleaseWorld.Migrated("done:1", "good:1"));
+        await _world.PassAsync(120);
+        await Swarm.StartAsync(ReleaseWorld.Migrated("done:2", "good:2"));
+        await _world.PassAsync(400);
+
+        Assert.Equal("good:2", Swarm.Images("web"));
+        Assert.Empty(_world.KindsSeen);
+        Assert.Equal((1, 1), (_world.Stored.Ready, _world.Stored.Desired));
+    }
+
+    [Fact]
+    public async Task LongRollingUpdate_ThatProgresses_IsNoProblem()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good:1", replicas: 90), 10);
+        await Swarm.UpdateAsync("web", spec => spec.Task.Container.Image = "good:2");
+        await _world.PassAsync(330);
+
+        Assert.Contains("good:1", Swarm.Images("web"), StringComparison.Ordinal);
+        Assert.Empty(_world.KindsSeen);
+    }
+
+    [Fact]
+    public async Task IdleSwarm_IsNotAssessed_AndAChangeAssessesOnlyItsService()
+    {
+        await Swarm.StartAsync(ReleaseWorld.Spec("web", "good"), ReleaseWorld.Spec("db", "good", replicas: 20));
+        await _world.PassAsync(400);
+        var before = _world.Assessed;
+        await _world.PassAsync(600);
+        Assert.Equal(before, _world.Assessed);
+
+        await _world.ChangeTasksAsync(task => task.Status.Message = "changed");
+        Assert.Equal(before + 1, _world.Assessed);
+    }
+
+    [Fact]
+    public async Task TaskThatNoNodeTakes_IsListedWithTheSchedulersReason_UntilItsServiceIsRemoved()
+    {
+        var spec = ProblemWorld.Plain("good");
+        spec.Task.Placement = new Placement { Constraints = { "node.hostname==nowhere" } };
+        await _world.CreateAsync(spec, 3);
+
+        Assert.Equal(Severity.Critical, _world.Only.Severity);
+        Assert.StartsWith("0 of 1 replicas are ready: no suitable node", _world.Only.Cause, StringComparison.Ordinal);
+
+        await Swarm.Services.RemoveAsync(Swarm.Service("web").Id, default);
+        await _world.PassAsync(3);
+        Assert.Equal("", _world.Kinds);
+        Assert.Equal(0, _world.Stored.Desired);
+    }
+
+    [Fact]
+    public async Task TaskThatNeverGetsReady_IsListedAfterHalfAMinute()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("deaf"), 20);
+        Assert.Equal("", _world.Kinds);
+
+        await _world.PassAsync(15);
+        Assert.Contains("still starting on a", _world.Only.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OutageThatBecomesACrashLoop_IsOneProblem_WithOneStartTime()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("missing"), 4);
+        var first = _world.Only;
+        Assert.Equal("below-replicas", first.Kind);
+
+        for (var second = 0; second < 120; second++)
+        {
+            await _world.PassAsync(1);
+            Assert.Equal((first.Id, first.Since), (_world.Only.Id, _world.Only.Since));
+        }
+
+        Assert.Equal("crash-loop", _world.Only.Kind);
+        await Swarm.UpdateAsync("web", spec => spec.Task.Container.Image = "good");
+        await _world.PassAsync(20);
+        Assert.Equal("", _world.Kinds);
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(180)]
+    public async Task CrashLoop_StaysListedWhileItsTaskHappensToRun(int life)
+    {
+        await _world.CreateAsync(ProblemWorld.Plain($"crash{life}"), 3 * (life + 10));
+        for (var second = 0; second < 400; second++)
+        {
+            await _world.PassAsync(1);
+            Assert.Equal("crash-loop", _world.Kinds);
+        }
+    }
+
+    [Fact]
+    public async Task RestartsInPlace_AreACrashLoop_ThatEndsWithinTwoMinutesOfTheLast()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        for (var failures = 1ul; failures <= 3; failures++)
+        {
+            var lifecycle = new ContainerLifecycle { Failures = failures, LastExit = new ContainerExit { Code = 3 } };
+            await _world.ChangeTasksAsync(task => task.Status.Container.Lifecycle = lifecycle);
+            await _world.PassAsync(20);
+        }
+
+        Assert.Equal("1 of 1 replicas are in a crash loop; last exit: exit status 3", _world.Only.Cause);
+        await _world.PassAsync(90);
+        Assert.Equal("", _world.Kinds);
+    }
+
+    [Theory]
+    [InlineData(Phase.Unhealthy, "fails its health check")]
+    [InlineData(Phase.Stopped, "was stopped outside the swarm")]
+    [InlineData(Phase.Paused, "is paused")]
+    public async Task ContainerThatDoesNotServe_IsListed_AlthoughItsTaskIsRunning(Phase phase, string cause)
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        await _world.ChangeTasksAsync(task => task.Status.Container.Lifecycle = new() { Phase = phase });
+
+        Assert.Equal($"0 of 1 replicas are ready: its container {cause}", _world.Only.Cause);
+    }
+
+    [Fact]
+    public async Task ServiceThatIsScaledToZero_IsNoProblem()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("missing"), 40);
+        await Swarm.UpdateAsync("web", spec => spec.Replicated.Replicas = 0);
+        await _world.PassAsync(2);
+
+        Assert.Equal("", _world.Kinds);
+    }
+
+    [Fact]
+    public async Task ServerThatHasExitedWithZero_HasNotFinished()
+    {
+        var spec = ReleaseWorld.Routed("done");
+        spec.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        await _world.CreateAsync(spec, 15);
+
+        Assert.Contains("the restart policy starts no other", _world.Only.Cause, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("done", "")]
+    [InlineData("missing", "job-failed")]
+    public async Task Job_IsAProblemOnlyIfItFails(string image, string kinds)
+    {
+        var spec = ProblemWorld.Plain(image);
+        spec.ReplicatedJob = new ReplicatedJob { MaxConcurrent = 1, TotalCompletions = 1 };
+        spec.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        await _world.CreateAsync(spec, 60);
+
+        Assert.Equal(kinds, _world.Kinds);
+        Assert.Equal(kinds, string.Join(' ', _world.KindsSeen));
+    }
+
+    [Theory]
+    [InlineData("", RunState.Failed, RunState.Succeeded)]
+    [InlineData("", RunState.Succeeded, RunState.Running, RunState.Skipped)]
+    [InlineData("has failed", RunState.Succeeded, RunState.Failed)]
+    [InlineData("has failed", RunState.Failed, RunState.Running)]
+    [InlineData("was missed", RunState.Succeeded, RunState.Missed)]
+    [InlineData("3 due times", RunState.Running, RunState.Skipped, RunState.Skipped, RunState.Skipped)]
+    public void ScheduledJob_IsAProblemUntilARunSucceeds(string ending, params RunState[] runs)
+    {
+        var service = new Service { Id = "job", Spec = ProblemWorld.Plain("done"), ScheduleStatus = new() };
+        service.Spec.ReplicatedJob = new ReplicatedJob();
+        service.ScheduleStatus.Runs.AddRange(runs.Select(run => new ScheduledRun { State = run, Due = new() }));
+
+        var symptoms = ServiceProblems.Of(Swarm.View, service, null, Swarm.Time.GetUtcNow()).Symptoms;
+
+        Assert.Equal(ending.Length > 0 ? 1 : 0, symptoms.Count);
+        Assert.All(symptoms, symptom => Assert.EndsWith(ending, symptom.Cause, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task FailedRelease_IsListedForItsStack_UntilOneSucceeds()
+    {
+        await Swarm.DeployAsync(ReleaseWorld.Routed("good:1"));
+        await Swarm.DeployAsync(ReleaseWorld.Routed("missing"));
+        await _world.PassAsync(150);
+        Assert.Equal(("release-failed/shop", "shop"), (_world.Only.Id, _world.Only.Object.Stack));
+        Assert.StartsWith("release 2 has failed", _world.Only.Cause, StringComparison.Ordinal);
+        Assert.Equal(Severity.Warning, _world.Only.Severity);
+        Swarm.Time.Advance(TimeSpan.FromHours(1));
+        await _world.AssessAsync();
+        Assert.Equal(Severity.Advice, _world.Only.Severity);
+
+        await Swarm.DeployAsync(ReleaseWorld.Routed("good:2"));
+        await _world.PassAsync(2);
+        Assert.Equal("", _world.Kinds);
+    }
+
+    [Fact]
+    public async Task UnresponsiveEngine_IsCritical_AndItsServicesAreNotCalledReady()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        var condition = new NodeCondition
+        {
+            Type = NodeCondition.Types.Type.EngineUnresponsive,
+            Message = "the engine does not respond",
+            Since = (Swarm.Time.GetUtcNow() - TimeSpan.FromHours(1)).ToTimestamp(),
+        };
+        await _world.ChangeNodeAsync(node => node.Status.Conditions.Add(condition));
+
+        Assert.Equal("engine-unresponsive below-replicas", _world.Kinds);
+        Assert.Equal(condition.Since, _world.List.List()[0].Since);
+        Assert.EndsWith("the state of its task is unknown", _world.List.List()[1].Cause, StringComparison.Ordinal);
+
+        await _world.ChangeNodeAsync(node => node.Status.Conditions.Clear());
+        Assert.Equal("", _world.Kinds);
+    }
+
+    [Theory]
+    [InlineData(NodeSpec.Types.Availability.Active, Severity.Warning)]
+    [InlineData(NodeSpec.Types.Availability.Drain, Severity.Advice)]
+    public async Task NodeThatIsDown_IsOnlyAdviceDuringMaintenance(NodeSpec.Types.Availability mode, Severity severity)
+    {
+        await _world.ChangeNodeAsync(node => node.Spec.Availability = mode);
+        await _world.ChangeNodeAsync(node => node.Status.State = NodeStatus.Types.State.Down);
+
+        Assert.Equal(("node-down/a", severity), (_world.Only.Id, _world.Only.Severity));
+    }
+
+    [Fact]
+    public async Task FullDiskAndAClone_AreListedForTheirNode()
+    {
+        var disk = new NodeCondition { Type = NodeCondition.Types.Type.DiskPressure, IsExhausted = true };
+        await _world.ChangeNodeAsync(node => node.Status.Conditions.Add(disk));
+        await _world.ChangeNodeAsync(node => node.Status.DuplicateIdentity = new() { Addr = "10.0.0.9" });
+
+        Assert.Equal("node-pressure duplicate-identity", _world.Kinds);
+    }
+
+    [Fact]
+    public async Task MissingVolume_IsListedWhileAServiceClaimsIt()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        var claim = new VolumeClaim { Id = "claim", Volume = "data", NodeId = "a", Service = "shop_web" };
+        var copy = new VolumeCopy { Id = VolumeCopy.IdOf("a", "data"), Volume = "data", NodeId = "a" };
+        copy.Expected = new CopyIdentity { Id = "one" };
+        copy.IsMissing = true;
+        Swarm.Commit(new StoreTransaction().Create(claim).Create(copy));
+        await _world.AssessAsync();
+        Assert.Equal("volume data on a is missing", _world.Only.Cause);
+
+        await Swarm.Services.RemoveAsync(Swarm.Service("web").Id, default);
+        await _world.PassAsync(5);
+        Assert.Equal("", _world.Kinds);
+    }
+}
