@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Conditions;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Networks;
@@ -128,9 +129,13 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
         await docker.StartAsync(database, local, plugins, startup, cancellationToken);
-        using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, await executor.DescribeAsync(cancellationToken), database);
         var usage = new UsageSampler(new HostUsageSource(executor, TimeProvider.System), TimeProvider.System);
         ingress.OnRequests = usage.Add;
+        WatchedDirectory[] directories =
+        [
+            new("state", "swarmd's state", state.Path),
+            new("images", "the swarm's image store", state.ImageDirectory),
+        ];
         SwarmAgent? agent = null;
         agent = new SwarmAgent(new AgentOptions
         {
@@ -152,6 +157,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Diagnostics = new NodeDiagnostics(executor, security, state.WorkerDirectory, docker.Overlay, new Random(random.Next()), TimeProvider.System, loggers.CreateLogger<NodeDiagnostics>()),
             LocalVolumes = docker.LocalVolumes,
             Usage = usage,
+            Conditions = new ConditionMonitor(
+                executor.EngineHealth, directories, TimeProvider.System, loggers.CreateLogger<ConditionMonitor>()),
             DisablesExec = options.DisablesExec,
             StreamHandlers =
             {
@@ -164,6 +171,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),
         });
+        using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, () => agent.Machine, database);
         startup.Step = "the engine's description and a session with a manager";
         var running = agent.RunAsync(() => options.StopTasksOnExit, cancellationToken);
         if (await Task.WhenAny(agent.Ready, running) == agent.Ready)

@@ -109,7 +109,7 @@ public sealed class TaskFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            throw new TaskException($"cannot write secrets and configs: {e.Message}", inner: e);
+            throw new TaskException($"cannot write secrets and configs: {e.Message}", DiskErrors.IsFull(e), inner: e);
         }
     }
 

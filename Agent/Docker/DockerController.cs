@@ -1,6 +1,7 @@
 using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Docker.Connecting;
 using SwarmOrleans.Agent.Docker.Exec;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Readiness;
@@ -29,6 +30,10 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     // The engine completes a request even if the caller cancels, so the next step must wait for it.
     private Task _request = Task.CompletedTask;
     private bool _isPulled;
+
+    // These requests have timed out, and the engine may still carry them out.
+    private bool _isCreateInDoubt;
+    private bool _isStartInDoubt;
     private TimeSpan? _stopTimeout;
     private List<string> _warnings = [];
 
@@ -81,6 +86,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             {
                 var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits);
                 parameters.Env = [.. secrets, .. parameters.Env];
+                await engine.LogLimit.ApplyAsync(parameters, task.NodeId);
                 await engine.Networks.CreateAsync(task, parameters, CreateContainerAsync);
             },
             cancellationToken);
@@ -104,19 +110,31 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
     private async Task StartContainerAsync(CancellationToken cancellationToken)
     {
+        await engine.ApiMounts.Attaching.WaitAsync(cancellationToken);
         await NetworksReadyAsync(cancellationToken);
         await _names.TakeAsync(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);
         await engine.Starts.WaitAsync(cancellationToken);
         try
         {
-            await RequestAsync(
-                () => _containers.StartContainerAsync(id, new ContainerStartParameters(), CancellationToken.None),
-                cancellationToken);
+            await RequestAsync(() => SendStartAsync(id), cancellationToken);
         }
         finally
         {
             engine.Starts.Release();
+        }
+    }
+
+    private async Task SendStartAsync(string id)
+    {
+        try
+        {
+            await _containers.StartContainerAsync(id, new ContainerStartParameters(), CancellationToken.None);
+        }
+        catch (EngineTimeoutException)
+        {
+            _isStartInDoubt = true;
+            throw;
         }
     }
 
@@ -145,6 +163,11 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             if (code != 0)
             {
                 var state = (await InspectAsync(cancellationToken))?.State;
+                if (code < 0 && state is { Running: true })
+                {
+                    throw new TaskException("the Docker engine has aborted the wait", isTemporary: true);
+                }
+
                 throw Failed(code, state?.Error is { Length: > 0 } error ? error : state?.OOMKilled == true ? OutOfMemory : "");
             }
         }
@@ -159,6 +182,12 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     {
         await DrainAsync(_stopTimeout, cancellationToken);
         await StopAsync(cancellationToken);
+        if (_isStartInDoubt && await InspectAsync(cancellationToken) is { State.Status: "created" or "running" } late)
+        {
+            // Only its removal keeps the engine from starting it after the stop.
+            var parameters = new ContainerRemoveParameters { Force = true };
+            await EndAsync(() => _containers.RemoveContainerAsync(late.ID, parameters, cancellationToken));
+        }
     }
 
     private async Task StopAsync(CancellationToken cancellationToken)
@@ -260,6 +289,15 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.Conflict)
         {
             // It was created before a restart of the agent. If the conflict is another one, there is none to start.
+            if (_isCreateInDoubt && await InspectAsync(CancellationToken.None) is null)
+            {
+                throw new TaskException("the Docker engine is still creating the container", isTemporary: true, inner: e);
+            }
+        }
+        catch (EngineTimeoutException)
+        {
+            _isCreateInDoubt = true;
+            throw;
         }
     }
 

@@ -1,6 +1,6 @@
-using Docker.DotNet;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.Docker.Connecting;
 using SwarmOrleans.Contracts;
 using Version = System.Version;
 
@@ -12,13 +12,13 @@ public sealed partial class DockerExecutor : IExecutor
     /// <summary>Newest version of the Engine's API that this executor is written for.</summary>
     public static readonly Version NewestApi = new(1, 46);
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
-
     private readonly Engine _engine;
+    private readonly bool _isLocal;
 
     private DockerExecutor(Engine engine, bool isLocal)
     {
         _engine = engine;
+        _isLocal = isLocal;
         GuardedEngine = new DockerGuardedEngine(engine, isLocal);
     }
 
@@ -34,6 +34,8 @@ public sealed partial class DockerExecutor : IExecutor
     /// <summary>The Docker API socket to offer to the tasks of the engine's own swarm node; empty for none.</summary>
     public string MemberEngineSocket { get; set; } = "";
 
+    internal EngineConnection Connection => _engine.Connection;
+
     /// <summary>Connects and negotiates the API version: the lower of the engine's and ours, but at least the engine's minimum.</summary>
     /// <param name="endpoint">For example <c>unix:///var/run/docker.sock</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -48,20 +50,22 @@ public sealed partial class DockerExecutor : IExecutor
     /// <exception cref="TaskException">The engine is unreachable.</exception>
     public static async Task<DockerExecutor> ConnectAsync(Uri endpoint, ILogger logger, CancellationToken cancellationToken)
     {
+        var executor = Create(endpoint, TimeProvider.System, logger);
         try
         {
-            using var probe = new DockerClientBuilder().WithEndpoint(endpoint).WithTimeout(ConnectTimeout).Build();
-            var engine = await probe.System.GetVersionAsync(cancellationToken);
-            var version = Agree(engine.APIVersion, engine.MinAPIVersion);
-            var client = new DockerClientBuilder().WithEndpoint(endpoint).WithApiVersion(version).WithTimeout(Timeout.InfiniteTimeSpan).Build();
-            return new DockerExecutor(new Engine(client, version, logger), isLocal: endpoint.Scheme == "unix");
+            await executor.Connection.ProbeAsync(negotiates: true, EngineConnection.ProbeTimeout, cancellationToken);
+            return executor;
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or DockerApiException or TimeoutException or System.Net.Sockets.SocketException
-            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch
         {
-            throw new TaskException($"cannot connect to the Docker engine at {endpoint}: {(e is OperationCanceledException ? $"timed out after {ConnectTimeout.TotalSeconds} seconds" : e.Message)}", isTemporary: true, inner: e);
+            await executor.DisposeAsync();
+            throw;
         }
     }
+
+    /// <summary>An executor that has not called its engine yet.</summary>
+    internal static DockerExecutor Create(Uri endpoint, TimeProvider time, ILogger logger) =>
+        new(new Engine(new EngineConnection(endpoint, time, logger), logger), isLocal: endpoint.Scheme == "unix");
 
     /// <summary>The options of <c>docker run</c> that this agent's own container was started without, and that its tasks need.</summary>
     /// <param name="directory">A directory of the node's state.</param>
@@ -95,6 +99,9 @@ public sealed partial class DockerExecutor : IExecutor
 
     /// <summary>Sets the host access that tasks may have; none by default.</summary>
     public void Allow(HostAccessOffer? allowed) => _engine.Allowed = allowed;
+
+    /// <inheritdoc />
+    public void LimitLogs(bool isEnabled) => _engine.LogLimit.IsEnabled = isEnabled;
 
     /// <inheritdoc />
     public Task ConfigureAsync(Node node, CancellationToken cancellationToken) => Task.CompletedTask;

@@ -2,38 +2,45 @@ using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Microsoft.Extensions.Logging;
-using Version = System.Version;
+using SwarmOrleans.Agent.Docker.Connecting;
 
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>The local engine, shared by all task controllers.</summary>
-internal sealed class Engine(DockerClient client, Version api, ILogger logger) : IDisposable
+internal sealed class Engine(EngineConnection connection, ILogger logger) : IDisposable
 {
     private const int MaxConcurrentStarts = 8;
 
     private EngineTraits? _traits;
 
-    public DockerClient Client => client;
+    public EngineConnection Connection => connection;
 
-    public EngineNetworks Networks { get; } = new(client, api);
+    public DockerClient Client => connection.Client;
+
+    public EngineNetworks Networks { get; } = new(connection.Client, () => connection.Api);
+
+    public LogLimit LogLimit { get; } = new(connection.Client);
+
+    /// <summary>Its data root; null until it has described itself.</summary>
+    public string? RootDirectory { get; private set; }
 
     /// <summary>The host access that tasks may have.</summary>
     public Contracts.HostAccessOffer? Allowed { get; set; }
 
     public Readiness.NodeRouting Routing { get; } = new();
 
-    public ImagePull Images { get; } = new(client, logger);
+    public ImagePull Images { get; } = new(connection.Client, logger);
 
-    public VolumeSeeder Seeder { get; } = new(client);
+    public VolumeSeeder Seeder { get; } = new(connection.Client);
 
-    public ApiSockets.ApiSocketMounts ApiMounts { get; } = new(client.Containers, logger);
+    public ApiSockets.ApiSocketMounts ApiMounts { get; } = new(connection.Client.Containers, logger);
 
     /// <summary>Limits concurrent container starts.</summary>
     public SemaphoreSlim Starts { get; } = new(MaxConcurrentStarts);
 
     public async Task<EngineTraits> TraitsAsync(CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _traits) is null)
+        if (Volatile.Read(ref _traits)?.Api != connection.Api)
         {
             await GetInfoAsync(cancellationToken);
         }
@@ -44,8 +51,9 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
     /// <summary>The engine's system information.</summary>
     public async Task<SystemInfoResponse> GetInfoAsync(CancellationToken cancellationToken)
     {
-        var info = await Errors.TranslateAsync(() => client.System.GetSystemInfoAsync(cancellationToken), isRepeated: true);
-        Volatile.Write(ref _traits, EngineTraits.Of(api, info));
+        var info = await Errors.TranslateAsync(() => Client.System.GetSystemInfoAsync(cancellationToken), isRepeated: true);
+        Volatile.Write(ref _traits, EngineTraits.Of(connection.Api, info));
+        RootDirectory = info.DockerRootDir;
         return info;
     }
 
@@ -54,7 +62,7 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
     {
         try
         {
-            return await Errors.TranslateAsync(() => client.Plugin.ListPluginsAsync(cancellationToken: cancellationToken), isRepeated: true);
+            return await Errors.TranslateAsync(() => Client.Plugin.ListPluginsAsync(cancellationToken: cancellationToken), isRepeated: true);
         }
         catch (TaskException e) when (e.InnerException is DockerApiException { StatusCode: HttpStatusCode.NotFound or HttpStatusCode.NotImplemented })
         {
@@ -65,7 +73,8 @@ internal sealed class Engine(DockerClient client, Version api, ILogger logger) :
 
     public void Dispose()
     {
-        client.Dispose();
+        LogLimit.Dispose();
+        connection.Dispose();
         Starts.Dispose();
         Seeder.Dispose();
         Networks.Dispose();

@@ -24,7 +24,8 @@ public static partial class ExecutorSelection
     // Beside the directory of processes. While it is there, the node's tasks are containers.
     private const string EngineNote = "engine";
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    // Short, because a restarted node needs its session back before it counts as down.
+    private static readonly TimeSpan FirstProbeTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The executor.</summary>
     /// <param name="kind">What was asked for.</param>
@@ -38,7 +39,10 @@ public static partial class ExecutorSelection
         ExecutorKind kind, Uri engine, string directory, string hostname, TimeProvider time, CancellationToken cancellationToken) =>
         CreateAsync(kind, engine, directory, hostname, time, NullLogger.Instance, cancellationToken);
 
-    /// <summary>The executor of a node that starts. An engine may take longer to start than the node does: one that ran its tasks before is waited for.</summary>
+    /// <summary>
+    /// The executor of a node that starts. An engine that ran its tasks before may be away: it counts as unresponsive
+    /// until it answers.
+    /// </summary>
     /// <param name="kind">What was asked for.</param>
     /// <param name="engine">Address of the Docker engine.</param>
     /// <param name="directory">Where processes keep their files.</param>
@@ -50,22 +54,28 @@ public static partial class ExecutorSelection
     public static async Task<IExecutor> WaitAsync(
         ExecutorKind kind, Uri engine, string directory, string hostname, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
-        for (var isFirst = true; ; isFirst = false)
+        var note = NoteOf(directory);
+        if (kind == ExecutorKind.Process || !File.Exists(note))
         {
-            try
-            {
-                return await CreateAsync(kind, engine, directory, hostname, time, logger, cancellationToken);
-            }
-            catch (TaskException e) when (File.Exists(NoteOf(directory)))
-            {
-                if (isFirst)
-                {
-                    LogWait(logger, e.Message);
-                }
-
-                await Task.Delay(RetryPause, time, cancellationToken);
-            }
+            var executor = await CreateAsync(kind, engine, directory, hostname, time, logger, cancellationToken);
+            (executor as DockerExecutor)?.Connection.StartMonitor();
+            return executor;
         }
+
+        var docker = DockerExecutor.Create(engine, time, logger);
+        try
+        {
+            await docker.Connection.ProbeAsync(negotiates: true, FirstProbeTimeout, cancellationToken);
+            await AnnounceAsync(docker, engine, directory, logger, cancellationToken);
+        }
+        catch (TaskException e)
+        {
+            LogWait(logger, e.Message);
+            docker.Connection.Monitor.NoteUnresponsive(e.Message);
+        }
+
+        docker.Connection.StartMonitor();
+        return docker;
     }
 
     private static async Task<IExecutor> CreateAsync(
@@ -82,20 +92,30 @@ public static partial class ExecutorSelection
         try
         {
             var docker = await DockerExecutor.ConnectAsync(engine, logger, cancellationToken);
-            Directory.CreateDirectory(Path.GetDirectoryName(note)!);
-            await File.WriteAllTextAsync(note, engine.ToString(), cancellationToken);
-            LogContainers(logger, engine);
-            if (await docker.FindMissingOptionsAsync(Path.GetFullPath(directory), cancellationToken) is { Count: > 0 } lack)
+            if (!File.Exists(note))
             {
-                LogLack(logger, string.Join(", ", lack));
+                // Only its presence counts, so it needs no room on a full disk.
+                Directory.CreateDirectory(Path.GetDirectoryName(note)!);
+                await File.WriteAllBytesAsync(note, [], cancellationToken);
             }
 
+            await AnnounceAsync(docker, engine, directory, logger, cancellationToken);
             return docker;
         }
         catch (TaskException e) when (kind == ExecutorKind.Auto && !File.Exists(note))
         {
             LogProcessesForWantOfAnEngine(logger, UserOfProcesses, e.Message);
             return new ProcessExecutor(directory, hostname, time);
+        }
+    }
+
+    private static async Task AnnounceAsync(
+        DockerExecutor docker, Uri engine, string directory, ILogger logger, CancellationToken cancellationToken)
+    {
+        LogContainers(logger, engine);
+        if (await docker.FindMissingOptionsAsync(Path.GetFullPath(directory), cancellationToken) is { Count: > 0 } lack)
+        {
+            LogLack(logger, string.Join(", ", lack));
         }
     }
 

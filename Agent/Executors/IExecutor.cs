@@ -11,6 +11,14 @@ public interface IExecutor : IAsyncDisposable
     /// <summary>How it treats routed tasks; null for an executor that cannot see their sockets.</summary>
     Readiness.NodeRouting? Routing => null;
 
+    /// <summary>Null for an executor without an engine.</summary>
+    Conditions.IEngineHealth? EngineHealth => null;
+
+    /// <summary>Whether new containers get a limit for a log that has none.</summary>
+    void LimitLogs(bool isEnabled)
+    {
+    }
+
     /// <summary>The machine: platform, resources, engine.</summary>
     Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken);
 

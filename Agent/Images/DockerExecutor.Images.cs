@@ -25,6 +25,7 @@ public sealed partial class DockerExecutor
     public IAsyncDisposable ManageImages(IImageSource source, string directory, int threshold, TimeProvider time, ILogger logger)
     {
         var imageDirectory = new ImageDirectory(_engine.Client, CleanupDirectory, time, logger);
+        _imageDirectory = imageDirectory;
         var images = new DockerImages(_engine.Client, imageDirectory);
         var pulled = new PulledImages(Path.Combine(directory, "pulled-images"), time);
         _engine.Images.Use(source, pulled, time);

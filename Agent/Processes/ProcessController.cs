@@ -221,6 +221,11 @@ internal sealed class ProcessController(
     private void Launch()
     {
         Directory.CreateDirectory(directory);
+        foreach (var draft in ShimScript.Drafts)
+        {
+            File.WriteAllText(Path.Combine(directory, draft), new string(' ', 16));
+        }
+
         var start = CommandOf(_spec, ["--fork", "/bin/sh", "-c", ShimScript.Text, "shim", directory]);
         if (User is { } user)
         {

@@ -6,6 +6,9 @@ namespace SwarmOrleans.Agent.Processes;
 /// </summary>
 internal static class ShimScript
 {
+    /// <summary>The agent fills these with spaces. The script overwrites them in place, which works on a full disk.</summary>
+    public static readonly string[] Drafts = ["shim.tmp", "pid.tmp", "exit.tmp"];
+
     /// <summary>
     /// Arguments: task directory, working directory, cgroup file or empty, user and group by number or empty, setpriv's option for further groups, then the command.
     /// </summary>
@@ -14,15 +17,15 @@ internal static class ShimScript
         cd "$dir" || exit 125
         exec </dev/null >>stdout 2>>stderr
         [ -n "$cgroup" ] && echo $$ > "$cgroup" 2>/dev/null
-        echo $$ > shim.tmp && mv shim.tmp shim
+        echo $$ 1<> shim.tmp && mv shim.tmp shim
         if [ -n "$user" ]; then
           set -- setpriv --reuid="${user%%:*}" --regid="${user#*:}" "$groups" -- "$@"
         fi
         ( cd "$work" 2>/dev/null || { echo "working directory $work does not exist" > "$dir/error"; exit 125; }; exec setsid "$@" ) &
         child=$!
-        echo $child > pid.tmp && mv pid.tmp pid
+        echo $child 1<> pid.tmp && mv pid.tmp pid
         trap '' TERM INT HUP
         while :; do wait $child; code=$?; kill -0 $child 2>/dev/null || break; done
-        echo $code > exit.tmp && mv exit.tmp exit
+        echo $code 1<> exit.tmp && mv exit.tmp exit
         """;
 }

@@ -50,6 +50,9 @@ public sealed class AgentOptions
     /// <summary>Examines the node when a manager asks for it; null for a node that never does.</summary>
     public NodeDiagnostics? Diagnostics { get; init; }
 
+    /// <summary>Finds what is wrong with the node; null to report no conditions.</summary>
+    public Conditions.ConditionMonitor? Conditions { get; init; }
+
     /// <summary>Measures the node's tasks; null for no statistics.</summary>
     public UsageSampler? Usage { get; init; }
 

@@ -24,7 +24,12 @@ public sealed class GrpcDispatcherClient(CallInvoker invoker) : IDispatcherClien
     }
 
     /// <inheritdoc />
-    public async Task<TimeSpan> HeartbeatAsync(string sessionId, CancellationToken cancellationToken)
+    public Task<TimeSpan> HeartbeatAsync(string sessionId, CancellationToken cancellationToken) =>
+        HeartbeatAsync(sessionId, conditions: null, cancellationToken);
+
+    /// <inheritdoc />
+    public async Task<TimeSpan> HeartbeatAsync(
+        string sessionId, NodeConditionReport? conditions, CancellationToken cancellationToken)
     {
         // Noted each time: who begins to look is told at once what was used since the last heartbeat.
         var usage = _machine.Look();
@@ -38,7 +43,9 @@ public sealed class GrpcDispatcherClient(CallInvoker invoker) : IDispatcherClien
         return response.Period.ToTimeSpan();
 
         async Task<HeartbeatResponse> BeatAsync(NodeUsage? usage) =>
-            await _client.HeartbeatAsync(new HeartbeatRequest { SessionId = sessionId, Usage = usage }, cancellationToken: cancellationToken);
+            await _client.HeartbeatAsync(
+                new HeartbeatRequest { SessionId = sessionId, Usage = usage, Conditions = conditions },
+                cancellationToken: cancellationToken);
     }
 
     /// <inheritdoc />

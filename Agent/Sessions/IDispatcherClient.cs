@@ -11,6 +11,11 @@ public interface IDispatcherClient
     /// <summary>Says that the node lives; answers the time to the next call.</summary>
     Task<TimeSpan> HeartbeatAsync(string sessionId, CancellationToken cancellationToken);
 
+    /// <summary>The same, with the node's conditions; null leaves the stored ones as they are.</summary>
+    Task<TimeSpan> HeartbeatAsync(
+        string sessionId, NodeConditionReport? conditions, CancellationToken cancellationToken) =>
+        HeartbeatAsync(sessionId, cancellationToken);
+
     /// <summary>What the node should run: first all of it, then changes.</summary>
     IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(string sessionId, CancellationToken cancellationToken);
 

@@ -58,6 +58,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
         var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
+        var watching = options.Conditions?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
         if (!options.DisablesExec)
         {
             options.StreamHandlers[ExecSession.Protocol] = (stream, stop) =>
@@ -97,6 +98,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             stopLoops.Cancel();
             await EndedAsync(mounting);
             await EndedAsync(sampling);
+            await EndedAsync(watching);
         }
     }
 
@@ -140,8 +142,10 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private async Task RunSessionAsync(Worker worker, IManagerLink link, NodeIdentity? identity, CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var description = await DescribeAsync(cancellationToken);
+        var description = await DescribeForSessionAsync(cancellationToken);
+
         var request = new SessionRequest { Description = description, SessionId = _sessionId, TakesExaminations = options.Diagnostics is not null && link.Invoker is not null };
+        request.EngineCondition = options.Conditions?.OfEngine();
         await using var messages = link.Dispatcher.SessionAsync(request, ending.Token).GetAsyncEnumerator(ending.Token);
         var first = messages.MoveNextAsync().AsTask();
         try
@@ -179,20 +183,6 @@ public sealed partial class SwarmAgent(AgentOptions options)
             ReportUsageAsync(link.Invoker, ending.Token),
             WatchDescriptionAsync(description, ending.Token),
             WatchIdentityAsync(identity, ending.Token));
-    }
-
-    private async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
-    {
-        var description = await _executor.DescribeAsync(cancellationToken);
-        if (options.Hostname.Length > 0)
-        {
-            description.Hostname = options.Hostname;
-        }
-
-        description.TlsInfo = options.TlsInfo?.Invoke() ?? description.TlsInfo;
-        description.Capabilities.Clear();
-        description.Capabilities.AddRange(NodeCapabilities.All.Where(c => !options.DisablesExec || c != NodeCapabilities.ExecEnabled).Select(c => c.Name));
-        return description;
     }
 
     private static async Task EndWithFirstAsync(CancellationTokenSource ending, params Task[] parts)
@@ -237,6 +227,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         options.OnSessionMessage?.Invoke(message);
         options.Diagnostics?.Observe(message);
         options.Executor.Routing?.Observe(message);
+        options.Executor.LimitLogs(!message.DisableLogLimit);
+        options.Conditions?.Adopt(message.Node?.Status);
         _streams.Accept(message, link);
         if (message.Node is null)
         {
@@ -261,7 +253,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
             TimeSpan period;
             try
             {
-                period = await dispatcher.HeartbeatAsync(_sessionId, cancellationToken).WaitAsync(timeout, options.TimeProvider, cancellationToken);
+                period = await dispatcher.HeartbeatAsync(_sessionId, options.Conditions?.Report(), cancellationToken)
+                    .WaitAsync(timeout, options.TimeProvider, cancellationToken);
             }
             catch (TimeoutException)
             {
@@ -323,19 +316,6 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private async Task ReportUsageAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Usage is { } usage && manager is not null
         ? usage.ReportAsync(manager, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
-
-    // The machine may change while the agent runs: a new description needs a new session.
-    private async Task WatchDescriptionAsync(NodeDescription described, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(20), options.TimeProvider, cancellationToken);
-            if (!(await DescribeAsync(cancellationToken)).Equals(described))
-            {
-                throw new SessionOutdatedException("the node's description has changed");
-            }
-        }
-    }
 
     // No connection outlives the certificate that it began with.
     private async Task WatchIdentityAsync(NodeIdentity? identity, CancellationToken cancellationToken)

@@ -10,6 +10,9 @@ public sealed class TaskDatabase : ITaskDatabase
     /// <summary>Stands in the database for credentials that a manager has to send again.</summary>
     internal const string Withheld = "withheld";
 
+    private const int IoError = 10;
+    private const int DiskFull = 13;
+
     private readonly SqliteConnection _connection;
     private readonly Lock _lock = new();
 
@@ -26,10 +29,7 @@ public sealed class TaskDatabase : ITaskDatabase
         _connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = file, Pooling = false }.ToString());
         try
         {
-            _connection.Open();
-            Execute("PRAGMA journal_mode=WAL");
-            Execute("PRAGMA synchronous=NORMAL");
-            Execute("CREATE TABLE IF NOT EXISTS tasks (id TEXT PRIMARY KEY, task BLOB NOT NULL, status BLOB) WITHOUT ROWID");
+            Open();
             _save = Prepare("INSERT INTO tasks (id, task) VALUES ($id, $content) ON CONFLICT (id) DO UPDATE SET task = excluded.task", new("$id", SqliteType.Text), new("$content", SqliteType.Blob));
             _saveStatus = Prepare("UPDATE tasks SET status = $content WHERE id = $id", new("$id", SqliteType.Text), new("$content", SqliteType.Blob));
             _delete = Prepare("DELETE FROM tasks WHERE id = $id", new SqliteParameter("$id", SqliteType.Text));
@@ -133,6 +133,29 @@ public sealed class TaskDatabase : ITaskDatabase
         }
 
         command.ExecuteNonQuery();
+    }
+
+    private void Open()
+    {
+        try
+        {
+            Open("NORMAL");
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode is IoError or DiskFull)
+        {
+            // With an exclusive lock the index of the write-ahead log is in memory, so a full disk can be read.
+            _connection.Close();
+            Open("EXCLUSIVE");
+        }
+    }
+
+    private void Open(string lockingMode)
+    {
+        _connection.Open();
+        Execute($"PRAGMA locking_mode={lockingMode}");
+        Execute("PRAGMA journal_mode=WAL");
+        Execute("PRAGMA synchronous=NORMAL");
+        Execute("CREATE TABLE IF NOT EXISTS tasks (id TEXT PRIMARY KEY, task BLOB NOT NULL, status BLOB) WITHOUT ROWID");
     }
 
     private void Execute(string sql)

@@ -214,7 +214,7 @@ internal sealed partial class TaskRunner
             }
             catch (TaskException e) when (e.IsTemporary)
             {
-                Report(_status.State, _status.Message, e.Message, _status.Container);
+                ReportObstacle(e.Message);
                 await PauseAsync();
             }
             catch (TaskException e)
@@ -234,6 +234,13 @@ internal sealed partial class TaskRunner
 
     private async Task DoAsync(TaskStep step, TaskState state, string message, SwarmTask task)
     {
+        if (step == TaskStep.Shutdown && _status.State < TaskState.Starting && _executor.EngineHealth?.Fault is not null)
+        {
+            // It was never started, so its replacement need not wait for the engine.
+            Report(state, message, "", null);
+            return;
+        }
+
         try
         {
             await CallAsync(step, task, _step.Token);
@@ -269,9 +276,9 @@ internal sealed partial class TaskRunner
             Report(_status.State, "waiting for the volumes of its image", "", container);
             await ChangedAsync();
         }
-        catch (TaskException e) when (e.IsTemporary)
+        catch (Exception e) when (e is TaskException { IsTemporary: true } || DiskErrors.IsFull(e))
         {
-            Report(_status.State, _status.Message, e.Message, _status.Container);
+            ReportObstacle(e.Message);
             await PauseAsync(step is TaskStep.Prepare or TaskStep.Start ? Math.Min(1 + (_failures++ / 2), MaxBackoffFactor) : 1);
         }
 #pragma warning disable CA1031 // A task whose runner ends with an error nobody has foreseen would never change its state again.
@@ -315,10 +322,30 @@ internal sealed partial class TaskRunner
         await WaitUntilReadyAsync(cancellationToken);
     }
 
-    private Task WaitAsync(CancellationToken cancellationToken)
+    private async Task WaitAsync(CancellationToken cancellationToken)
     {
-        return _supervisor?.RunAsync(untilHealthy: false, cancellationToken)
-            ?? _controller!.WaitAsync(status => Report(_status.State, _status.Message, "", status), cancellationToken);
+        if (_supervisor is not null)
+        {
+            await _supervisor.RunAsync(untilHealthy: false, cancellationToken);
+            return;
+        }
+
+        if (_status.Err.Length > 0)
+        {
+            // The error of an earlier attempt is over once the runtime answers.
+            Report(_status.State, _status.Message, "", await _controller!.GetStatusAsync(cancellationToken));
+        }
+
+        await _controller!.WaitAsync(status => Report(_status.State, _status.Message, "", status), cancellationToken);
+    }
+
+    // Only news is reported: a step is retried every second, and each report is a write to the Raft log.
+    private void ReportObstacle(string error)
+    {
+        if (_status.Err != error)
+        {
+            Report(_status.State, _status.Message, error, _status.Container);
+        }
     }
 
     private async Task ShutdownAsync(SwarmTask task, CancellationToken cancellationToken)

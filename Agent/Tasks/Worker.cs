@@ -17,6 +17,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     private readonly CancellationTokenSource _timeout = new(Timeout.InfiniteTimeSpan, time);
     private readonly Lock _lock = new();
     private TaskCompletionSource _nextTask = NewSignal();
+    private BufferedTaskDatabase? _writes;
 
     /// <summary>Log.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
@@ -28,6 +29,9 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
 
     /// <summary>Completes when another task is taken up.</summary>
     public Task NextTask => Volatile.Read(ref _nextTask).Task;
+
+    private BufferedTaskDatabase Writes =>
+        _writes ?? LazyInitializer.EnsureInitialized(ref _writes, () => new(database, time, Logger));
 
     /// <summary>Takes up the tasks that were assigned before the agent stopped.</summary>
     public void Adopt()
@@ -71,7 +75,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
 
         if ((SwarmTask[])[.. updated, .. Leaving(removed)] is { Length: > 0 } stored)
         {
-            database.Save(stored);
+            Writes.Save(stored);
         }
 
         inputs.Dependencies.Add(message);
@@ -169,7 +173,9 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             await Task.WhenAll(runners.Select(r => r.StopAsync()));
         }
 
-        return Array.Find(await Task.WhenAll(removals), failure => failure is not null);
+        var failures = await Task.WhenAll(removals);
+        Writes.Close();
+        return Array.Find(failures, failure => failure is not null);
     }
 
     private void Run(SwarmTask task)
@@ -211,7 +217,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     private void OnStatus(string serviceId, string taskId, SwarmTaskStatus status)
     {
         TaskLog.Reached(Logger, serviceId, taskId, status);
-        database.SaveStatus(taskId, status);
+        Writes.SaveStatus(taskId, status);
         reporter.Add(taskId, status);
     }
 
@@ -249,7 +255,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
 
         if (isForgotten)
         {
-            database.Delete(taskId);
+            Writes.Delete(taskId);
         }
 
         end.SetResult(failure);

@@ -76,6 +76,7 @@ internal static class ClusterCommands
             .Add("  Volume wait", spec.VolumeWait is null ? "10m0s" : Text.Span(spec.VolumeWait))
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
             .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
+            .Add("  Log limit", spec.DisableLogLimit ? "off" : "on")
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
@@ -129,6 +130,11 @@ internal static class ClusterCommands
                 "how long tasks wait for the node with their data after the managers were down too; default 10m",
         };
         command.Add(volumeWait);
+        var logLimit = new Option<bool?>("--log-limit")
+        {
+            Description = "limit json-file logs without max-size to 5 files of 20 MB, the default; =false to disable",
+        };
+        command.Add(logLimit);
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -171,6 +177,12 @@ internal static class ClusterCommands
             {
                 spec.VolumeWait = Durations.Parse(volumeWait.Name, wait);
                 await CapabilityCheck.RequireAsync(client, [NodeCapabilities.VolumeGuard], cancellationToken);
+            }
+
+            if (result.GetValue(logLimit) is { } limitsLogs)
+            {
+                spec.DisableLogLimit = !limitsLogs;
+                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.LogLimit], cancellationToken);
             }
 
             if (result.GetValue(quota) is { } bytes)

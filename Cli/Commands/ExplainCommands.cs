@@ -60,6 +60,7 @@ internal static class ExplainCommands
     /// <summary>A rule as users see it: <c>HOST_PORTS</c>.</summary>
     public static string Format(PlacementRule rule) => rule switch
     {
+        PlacementRule.EngineResponsive => "ENGINE_RESPONSIVE",
         PlacementRule.HostAccess => "HOST_ACCESS",
         PlacementRule.HostPorts => "HOST_PORTS",
         PlacementRule.MaxReplicas => "MAX_REPLICAS",

@@ -49,16 +49,21 @@ internal static class NodeCommands
                 return;
             }
 
-            var table = new TextTable("ID", "Name", "Membership", "Status", "Availability", "Manager Status");
+            var hasConditions = nodes.Exists(n => NodeConditions.Current(n.Status).Count > 0);
+            string[] columns = ["ID", "Name", "Membership", "Status", "Availability", "Manager Status"];
+            var table = new TextTable(hasConditions ? [.. columns, "Conditions"] : columns);
             foreach (var node in nodes)
             {
-                table.Add(
+                string[] row =
+                [
                     node.Id,
                     Lookup.NameOf(node),
                     Text.Upper(node.Spec.Membership),
                     Text.Upper(node.Status?.State ?? NodeStatus.Types.State.Unknown),
                     Text.Upper(node.Spec.Availability),
-                    ManagerStatusOf(node));
+                    ManagerStatusOf(node),
+                ];
+                table.Add(hasConditions ? [.. row, NodeConditionText.Names(node)] : row);
             }
 
             table.WriteTo(globals.Output);
@@ -136,6 +141,7 @@ internal static class NodeCommands
 
         summary.Head("Status").Add("  State", Text.Upper(node.Status?.State ?? NodeStatus.Types.State.Unknown)).Add("  Message", node.Status?.Message)
             .Add("  Availability", Text.Upper(node.Spec.Availability)).Add("  Address", node.Status?.Addr);
+        NodeConditionText.AddTo(summary, node);
         if (node.ManagerStatus is { } manager)
         {
             summary.Head("Manager status").Add("  Address", manager.Addr).Add("  Raft status", Text.Upper(manager.Reachability))

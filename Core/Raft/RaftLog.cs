@@ -70,6 +70,9 @@ public sealed class RaftLog : IConsensusLog
     /// <inheritdoc />
     public IReadOnlyList<LogMember> Members => _changes.Members;
 
+    /// <inheritdoc />
+    public bool IsShortOfSpace => _wal.IsShortOfSpace;
+
     /// <summary>Index of the last entry applied to this replica.</summary>
     public long LastAppliedIndex => _wal.AppliedIndex;
 

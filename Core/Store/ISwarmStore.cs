@@ -18,6 +18,9 @@ public interface ISwarmStore
     /// <summary>The leader, as this manager knows it.</summary>
     LeadershipState Leadership { get; }
 
+    /// <summary>True while this manager's disk is full, and its log has only the room that it has reserved.</summary>
+    bool IsShortOfSpace => false;
+
     /// <summary>Completes as soon as <see cref="Leadership"/> differs from <paramref name="seen"/>.</summary>
     Task<LeadershipState> WaitForLeadershipChangeAsync(LeadershipState seen, CancellationToken cancellationToken);
 

@@ -50,6 +50,9 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
     public LeadershipState Leadership => _log?.Leadership ?? LeadershipState.None;
 
     /// <inheritdoc />
+    public bool IsShortOfSpace => _log?.IsShortOfSpace == true;
+
+    /// <inheritdoc />
     public long AppliedIndex => Volatile.Read(ref _state).Index;
 
     /// <summary>Starts proposing through <paramref name="log"/>. Once, after the log has been given this store as its consumer.</summary>

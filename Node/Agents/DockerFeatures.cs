@@ -82,7 +82,8 @@ internal sealed class DockerFeatures(
         {
             _localEngine.MemberEngineSocket = options.IsMigrated ? await sockets.OpenTaskSocketAsync(
                 cancellationToken) : "";
-            await _localEngine.ApiMounts.AttachAsync(sockets, _time, cancellationToken);
+            await _localEngine.UnlessUnresponsiveAsync(
+                _localEngine.ApiMounts.AttachAsync(sockets, _time, cancellationToken));
         }
 
         LocalVolumes = _localEngine.CreateLocalVolumes(security.Current.Self.NodeId, _time, _logger);

@@ -13,28 +13,39 @@ internal sealed class NodeGauges : IDisposable
 {
     private readonly Meter _meter = new(SwarmKitGauges.MeterName);
 
-    public NodeGauges(SecurityConfig security, NodeDescription node, ITaskDatabase tasks)
+    public NodeGauges(SecurityConfig security, Func<NodeDescription?> node, ITaskDatabase tasks)
     {
         var self = security.Current.Self;
-        var engine = node.Engine?.EngineVersion ?? "";
         _meter.CreateObservableGauge("swarm_node_manager", () => security.Current.Self.Role == NodeRole.Manager ? 1 : 0, description: "1 on a manager");
         Info("swarm_node_info", "The node and its swarm", new("swarm_id", self.ClusterId), new("node_id", self.NodeId));
-        Info(
-            "engine_daemon_engine_info",
-            "Host and executor information",
-            new("version", engine),
-            new("architecture", node.Platform?.Architecture),
-            new("os_type", node.Platform?.Os),
-            new("os", RuntimeInformation.OSDescription));
         _meter.CreateObservableGauge(
-            "engine_daemon_engine_cpus_cpus", () => (node.Resources?.NanoCpus ?? 0) / 1e9, description: "Number of host CPUs");
+            "engine_daemon_engine_info", () => EngineInfo(node()), description: "Host and executor information");
         _meter.CreateObservableGauge(
-            "engine_daemon_engine_memory_bytes", () => node.Resources?.MemoryBytes ?? 0, description: "Host memory");
+            "engine_daemon_engine_cpus_cpus", () => (node()?.Resources?.NanoCpus ?? 0) / 1e9, description: "Number of host CPUs");
+        _meter.CreateObservableGauge(
+            "engine_daemon_engine_memory_bytes", () => node()?.Resources?.MemoryBytes ?? 0, description: "Host memory");
         _meter.CreateObservableGauge("engine_daemon_container_states_containers", () => Containers(tasks), description: "Tasks of this node, by state");
         ProcessGauges();
     }
 
     public void Dispose() => _meter.Dispose();
+
+    private static Measurement<int>[] EngineInfo(NodeDescription? node)
+    {
+        if (node is null)
+        {
+            return [];
+        }
+
+        KeyValuePair<string, object?>[] facts =
+        [
+            new("version", node.Engine?.EngineVersion ?? ""),
+            new("architecture", node.Platform?.Architecture),
+            new("os_type", node.Platform?.Os),
+            new("os", RuntimeInformation.OSDescription),
+        ];
+        return [new Measurement<int>(1, facts)];
+    }
 
     private static Measurement<int>[] Containers(ITaskDatabase tasks)
     {

@@ -15,6 +15,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     private const int Attempts = 10;
 
     private readonly SessionTable _sessions = new(options);
+    private readonly ConditionWriter _conditions = new(store, options.TimeProvider);
     private readonly SessionMessages _messages = new();
     private readonly NetworkSubscriptions _networks = new();
     private readonly AgentDiagnostics _diagnostics = new(ids, options.TimeProvider);
@@ -73,6 +74,13 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         var period = Period + spread > TimeSpan.Zero ? Period + spread : Period;
         _sessions.Extend(session, period);
         return period;
+    }
+
+    /// <summary>Stores the node's conditions in the background, if they have changed.</summary>
+    public void NoteConditions(string nodeId, string sessionId, NodeConditionReport report)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        _conditions.Note(nodeId, sessionId, report);
     }
 
     /// <summary>The tasks that the node should run: all of them first, then changes (DSP-6).</summary>
@@ -204,7 +212,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
                 throw new DispatcherException(DispatcherError.NotFound, $"node {nodeId} not found");
             }
 
-            var result = await store.CommitAsync(Registration(node, sessionId, Place(nodeId, address), request.Description), cancellationToken);
+            var result = await store.CommitAsync(Registration(node, sessionId, Place(nodeId, address), request), cancellationToken);
             if (result.IsCommitted)
             {
                 return _sessions.Open(nodeId, sessionId, Period);
@@ -238,12 +246,14 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         }
     }
 
-    private StoreTransaction Registration(Node node, string sessionId, string address, NodeDescription? description)
+    private StoreTransaction Registration(Node node, string sessionId, string address, SessionRequest request)
     {
         var ready = node.Clone();
-        ready.Description = description ?? ready.Description;
+        ready.Description = request.Description ?? ready.Description;
+        var conditions = ConditionChanges.AtRegistration(ready, request.EngineCondition, options.TimeProvider.GetUtcNow());
         ready.Status = new NodeStatus
         {
+            Conditions = { conditions },
             State = NodeStatus.Types.State.Ready,
             Addr = address.Length > 0 ? address : node.Status?.Addr ?? "",
         };

@@ -35,6 +35,11 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
             collector.Add(nodeId, new UsageReport { Host = request.Usage });
         }
 
+        if (request.Conditions is not null)
+        {
+            core.NoteConditions(nodeId, request.SessionId, request.Conditions);
+        }
+
         return Task.FromResult(new HeartbeatResponse
         {
             Period = Duration.FromTimeSpan(core.Heartbeat(nodeId, request.SessionId)),

@@ -17,9 +17,14 @@ internal sealed class SessionMessages
         var managers = view.All<Manager>().OrderBy(m => m.Id, StringComparer.Ordinal)
             .Select(m => new WeightedPeer { Peer = new Peer { NodeId = m.Id, Addr = m.Addr }, Weight = Weight }).ToList();
         var (keys, root) = (view.Cluster?.NetworkBootstrapKeys.ToList() ?? [], view.Cluster?.RootCa?.CaCert ?? ByteString.Empty);
+        var disablesLogLimit = view.Cluster?.Spec?.DisableLogLimit == true;
         return _last is { } last && managers.SequenceEqual(last.Managers) && keys.SequenceEqual(last.Keys) && root == last.Root
+            && disablesLogLimit == last.DisablesLogLimit
             ? last
-            : _last = new Common(managers, keys, root, view.Cluster?.VXLANUDPPort ?? 0);
+            : _last = new Common(managers, keys, root, view.Cluster?.VXLANUDPPort ?? 0)
+            {
+                DisablesLogLimit = disablesLogLimit,
+            };
     }
 
     public static SessionMessage Create(string sessionId, Node node, Common common, ExaminationOrder? order = null) => new()
@@ -30,6 +35,7 @@ internal sealed class SessionMessages
         NetworkBootstrapKeys = { common.Keys },
         RootCA = common.Root,
         Examination = order,
+        DisableLogLimit = common.DisablesLogLimit,
     };
 
     /// <summary>Managers, keys of the networks, root, and the port of overlay networks, which is chosen once for each cluster.</summary>
@@ -40,6 +46,8 @@ internal sealed class SessionMessages
         public List<EncryptionKey> Keys => keys;
 
         public ByteString Root => root;
+
+        public bool DisablesLogLimit { get; init; }
 
         /// <summary>0 for the usual one.</summary>
         public uint DataPathPort => dataPathPort;

@@ -127,6 +127,8 @@ internal static class DecisionFormatter
             _ when task.HasEnded() => task.Status.Err is { Length: > 0 } error ? $"it has {Words(task.Observed())}: {error}" : $"it has {Words(task.Observed())}",
             { NodeId.Length: > 0 } when node is null => "its node was removed",
             { NodeId.Length: > 0 } when TaskFacts.IsDown(node) => $"{name} is down",
+            { NodeId.Length: > 0 } when NodeConditions.OfEngine(node) is not null =>
+                $"the engine of {name} is unresponsive",
             { NodeId.Length: > 0 } when TaskFacts.IsInvalid(node) => $"{name} is being drained",
             _ when service is null or { PendingDelete: true } => Removed,
             _ when LocalVolumeQueries.LockTest(view)?.Invoke(task) == true => "an operation has locked its volume",

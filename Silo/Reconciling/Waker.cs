@@ -144,14 +144,16 @@ public sealed partial class Waker(
 
     private static bool IsForTasks(Node? old, Node? now) =>
         old is null || now is null || old.Status?.State != now.Status?.State || old.Spec?.Availability != now.Spec?.Availability
-        || old.Spec?.ForceDrain != now.Spec?.ForceDrain || !Equals(old.FormerManager, now.FormerManager);
+        || old.Spec?.ForceDrain != now.Spec?.ForceDrain || !Equals(old.FormerManager, now.FormerManager)
+        || !Equals(NodeConditions.OfEngine(old), NodeConditions.OfEngine(now));
 
     // What constraints, platforms and plugins are compared with.
     private static bool IsForPlacement(Node old, Node now) =>
         old.Role != now.Role || old.Status?.Addr != now.Status?.Addr || !Equals(old.Spec?.Annotations, now.Spec?.Annotations)
         || old.Description?.Hostname != now.Description?.Hostname || !Equals(old.Description?.Platform, now.Description?.Platform)
         || !Equals(old.Description?.Engine, now.Description?.Engine) || !Equals(old.Description?.HostAccess, now.Description?.HostAccess)
-        || !Equals(old.Description?.Capabilities, now.Description?.Capabilities);
+        || !Equals(old.Description?.Capabilities, now.Description?.Capabilities)
+        || NodeConditions.IsUnderPressure(old) != NodeConditions.IsUnderPressure(now);
 
     private void Mark(StoreView view, ReconcileKey key, ulong version, CancellationToken cancellationToken, bool isNews = false)
     {

@@ -45,7 +45,7 @@ internal static class PlacementTransaction
         {
             if (view.Find<Node>(lost.NodeId) is { } node)
             {
-                if (!TaskFacts.IsDown(node))
+                if (!TaskFacts.HasLostItsTasks(node))
                 {
                     return false;
                 }

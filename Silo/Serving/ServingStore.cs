@@ -29,6 +29,9 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     /// <inheritdoc />
     public LeadershipState Leadership => store.Leadership;
 
+    /// <inheritdoc />
+    public bool IsShortOfSpace => store.IsShortOfSpace;
+
     /// <summary>Follows who leads, until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Agent.Docker.ApiSockets;
 /// <summary>Connects containers that mount <c>docker.sock</c> to this node's Docker API.</summary>
 public sealed partial class ApiSocketMounts
 {
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly IContainerOperations _containers;
     private readonly ILogger _logger;
@@ -19,10 +19,20 @@ public sealed partial class ApiSocketMounts
     /// <summary>
     /// Uses these sockets for new tasks, and remounts them in existing containers: a bind mount refers to the socket file of the previous process, which refuses connections.
     /// </summary>
-    public async Task AttachAsync(IApiSockets sockets, TimeProvider time, CancellationToken cancellationToken)
+    public Task AttachAsync(IApiSockets sockets, TimeProvider time, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(sockets);
         _sockets = sockets;
+        var remounting = RemountAllAsync(sockets, time, cancellationToken);
+        Attaching = Task.WhenAny(remounting);
+        return remounting;
+    }
+
+    /// <summary>Completes when the sockets of existing containers are open. None may start before.</summary>
+    internal Task Attaching { get; private set; } = Task.CompletedTask;
+
+    private async Task RemountAllAsync(IApiSockets sockets, TimeProvider time, CancellationToken cancellationToken)
+    {
         foreach (var container in await ListAsync(time, cancellationToken))
         {
             foreach (var mount in container.Mounts ?? [])
@@ -66,7 +76,7 @@ public sealed partial class ApiSocketMounts
 
     private async Task<IList<ContainerListResponse>> ListAsync(TimeProvider time, CancellationToken cancellationToken)
     {
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
             try
             {
@@ -74,7 +84,11 @@ public sealed partial class ApiSocketMounts
             }
             catch (Exception e) when (e is IOException or DockerApiException or HttpRequestException or System.Net.Sockets.SocketException)
             {
-                LogListFailed(e.Message);
+                if (isFirst)
+                {
+                    LogListFailed(e.Message);
+                }
+
                 await Task.Delay(RetryInterval, time, cancellationToken);
             }
         }

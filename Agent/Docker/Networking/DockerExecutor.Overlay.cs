@@ -18,7 +18,7 @@ public sealed partial class DockerExecutor
     {
         ArgumentNullException.ThrowIfNull(overlay);
         _engine.Networks.Overlay = overlay;
-        if (await OwnContainer.InspectAsync(_engine.Client, cancellationToken) is { } self)
+        if (await AwaitOwnContainerAsync(overlay.Time, cancellationToken) is { } self)
         {
             overlay.Daemon = new DaemonSupervisor(new ContainerDaemonLauncher(_engine.Client, self, DaemonLauncher.CommandLineOf(overlay.Files)), overlay.Time);
         }
@@ -43,6 +43,23 @@ public sealed partial class DockerExecutor
         var used = await Errors.TranslateAsync(() => _engine.Networks.RemoveOverlaysAsync(disconnects));
         await overlay.RemoveAsync(keepsRouter: used.Count > 0);
         return used;
+    }
+
+    // An agent in a container needs its engine to start the network daemon.
+    private async Task<global::Docker.DotNet.Models.ContainerInspectResponse?> AwaitOwnContainerAsync(
+        TimeProvider time, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await OwnContainer.InspectAsync(_engine.Client, cancellationToken);
+            }
+            catch (TaskException e) when (e.IsTemporary)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+            }
+        }
     }
 
     // An error here recurs when a task is prepared, and is reported in its status.

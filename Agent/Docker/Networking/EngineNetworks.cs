@@ -8,7 +8,7 @@ using Network = SwarmOrleans.Contracts.Network;
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>The engine's copies of the swarm's networks. Each is created for its first container and removed with its last.</summary>
-internal sealed class EngineNetworks(DockerClient client, System.Version api) : IDisposable
+internal sealed class EngineNetworks(DockerClient client, Func<System.Version> api) : IDisposable
 {
     private const string Label = CarriedNetworks.Label;
 
@@ -33,7 +33,7 @@ internal sealed class EngineNetworks(DockerClient client, System.Version api) : 
         var endpoints = ContainerNetworks.EndpointsOf(task);
         if (task.Networks.All(n => n.Network.IsPredefined()) && task.Networks.Count < 2)
         {
-            ContainerNetworks.Apply(container, endpoints, api);
+            ContainerNetworks.Apply(container, endpoints, api());
             await create(container);
             return;
         }
@@ -53,7 +53,7 @@ internal sealed class EngineNetworks(DockerClient client, System.Version api) : 
                 await (endpoint.Network is { } network ? EnsureAsync(network, needsRange: false) : EnsureGatewayBridgeAsync());
             }
 
-            ContainerNetworks.Apply(container, endpoints, api);
+            ContainerNetworks.Apply(container, endpoints, api());
             await create(container);
             var connected = (await client.Containers.InspectContainerAsync(container.Name!)).NetworkSettings?.Networks;
             foreach (var endpoint in endpoints.Skip(1).Where(e => connected?.ContainsKey(e.Name) != true))

@@ -102,6 +102,12 @@ public static class NodeCapabilities
     /// <summary>Managers bind ACME accounts, and keep valid certificates when the directory changes.</summary>
     public static NodeCapability AcmeOptions { get; } = new("acme-options", "external account binding and reissuing");
 
+    /// <summary>The agent reports node conditions, and managers store them.</summary>
+    public static NodeCapability Conditions { get; } = new("node-conditions", "node conditions");
+
+    /// <summary>The agent limits json-file logs, and managers tell it whether the cluster has turned that off.</summary>
+    public static NodeCapability LogLimit { get; } = new("log-limit", "the log limit");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -122,6 +128,8 @@ public static class NodeCapabilities
         Releases,
         RouteOptions,
         AccessLog,
+        Conditions,
+        LogLimit,
         AcmeOptions,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,

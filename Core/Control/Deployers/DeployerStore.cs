@@ -20,6 +20,9 @@ public sealed class DeployerStore(ISwarmStore store) : ISwarmStore
     public LeadershipState Leadership => store.Leadership;
 
     /// <inheritdoc />
+    public bool IsShortOfSpace => store.IsShortOfSpace;
+
+    /// <inheritdoc />
     public string TraceOf(ulong version) => store.TraceOf(version);
 
     /// <inheritdoc />

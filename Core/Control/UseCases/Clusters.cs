@@ -70,6 +70,11 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.ImageStore);
         }
 
+        if (spec.DisableLogLimit && !next.Spec.DisableLogLimit)
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.LogLimit);
+        }
+
         var before = next.Spec.CaConfig;
         CertificateBlacklist.DropExpired(next, time.GetUtcNow());
         next.Meta.Version = version;

@@ -14,7 +14,7 @@ internal static class Commits
     /// <returns>The version that was written.</returns>
     public static async Task<ulong> OrThrowAsync(this ISwarmStore store, StoreTransaction transaction, CancellationToken cancellationToken)
     {
-        var result = await store.CommitAsync(transaction.WithinLimits(store.Current), cancellationToken);
+        var result = await store.CommitAsync(transaction.WithinLimits(store, store.Current), cancellationToken);
         return result.ConflictOrThrow() is { } conflict ? throw Refusal(conflict) : result.Version;
     }
 
@@ -47,7 +47,7 @@ internal static class Commits
     {
         for (var attempt = 1; ; attempt++)
         {
-            var result = await store.CommitAsync(decide(view).WithinLimits(view), cancellationToken);
+            var result = await store.CommitAsync(decide(view).WithinLimits(store, view), cancellationToken);
             if (result.ConflictOrThrow() is not { } conflict)
             {
                 return result.Version;
@@ -66,13 +66,13 @@ internal static class Commits
     /// <exception cref="UseCaseException">Nothing could be committed, or the outcome is not known.</exception>
     public static async Task<StoreConflict?> TryAsync(this ISwarmStore store, StoreTransaction transaction, CancellationToken cancellationToken)
     {
-        var result = await store.CommitAsync(transaction.WithinLimits(store.Current), cancellationToken);
+        var result = await store.CommitAsync(transaction.WithinLimits(store, store.Current), cancellationToken);
         return result.ConflictOrThrow();
     }
 
-    /// <summary>Returns the transaction, unless it exceeds the transaction size limit or the cluster's data limit.</summary>
+    /// <summary>Returns the transaction, unless it exceeds the transaction size limit, the cluster's data limit or the disk.</summary>
     /// <exception cref="UseCaseException">It is, or does.</exception>
-    public static StoreTransaction WithinLimits(this StoreTransaction transaction, StoreView view)
+    public static StoreTransaction WithinLimits(this StoreTransaction transaction, ISwarmStore store, StoreView view)
     {
         var length = TransactionLimit.LengthOf(transaction);
         if (length > TransactionLimit.MaxBytes)
@@ -82,6 +82,12 @@ internal static class Commits
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"the change is too large: it has {length} bytes, and the transaction limit is {TransactionLimit.MaxBytes} bytes ({TransactionLimit.MaxBytes >> 20} MiB)"));
+        }
+
+        if (store.IsShortOfSpace && DataSize.AddedBy(transaction, view) > 0)
+        {
+            throw UseCaseException.Precondition(
+                "the disk of this manager is full: it accepts only removals and small changes until space is freed");
         }
 
         return view.Cluster?.Spec?.DataLimitBytes is > 0 and var limit && DataSize.AddedBy(transaction, view) is > 0 and var added && view.Size + added > limit

@@ -34,7 +34,7 @@ internal static class Labels
     /// <exception cref="UseCaseException">The name is taken.</exception>
     public static async Task<ulong> CreateNamedAsync(this ISwarmStore store, IStoreObject item, CancellationToken cancellationToken)
     {
-        var result = await store.CommitAsync(new StoreTransaction().Create(item).WithinLimits(store.Current), cancellationToken);
+        var result = await store.CommitAsync(new StoreTransaction().Create(item).WithinLimits(store, store.Current), cancellationToken);
         if (result.ConflictOrThrow() is { } conflict)
         {
             throw conflict.Reason == ConflictReason.NameInUse ? NameInUse(item) : Commits.Refusal(conflict);

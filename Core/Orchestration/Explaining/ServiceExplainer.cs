@@ -39,7 +39,7 @@ public static class ServiceExplainer
             ServiceId = service.Id,
             Name = service.Spec.Annotations.Name,
             Desired = Desired(service, work),
-            Running = (ulong)wanted.Count(t => t.IsServing() && !TaskFacts.IsDown(input.FindNode(t.NodeId))),
+            Running = (ulong)wanted.Count(t => t.IsServing() && !TaskFacts.HasLostItsTasks(input.FindNode(t.NodeId))),
             Starting = (ulong)wanted.Count(IsStarting),
             Pending = (ulong)pending.Count,
             Outdated = (ulong)wanted.Count(work.IsDirty),

@@ -108,6 +108,8 @@ public static class TaskExplainer
         {
             null => $"node {task.NodeId} is no longer in the swarm: its service replaces the task",
             _ when TaskFacts.IsDown(node) => $"node {explanation.NodeName} is DOWN: its service replaces it",
+            _ when NodeConditions.OfEngine(node) is { } engine =>
+                $"it was last {Word(task.Observed())} on node {explanation.NodeName}, where {engine.Message}",
             _ when explanation.Phase == Phase.Running =>
                 $"it runs on node {explanation.NodeName}{Restarts(task)}{Warnings(task)}",
             _ when task.LivePhase() is { } phase =>

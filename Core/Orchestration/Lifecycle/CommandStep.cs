@@ -51,7 +51,7 @@ internal static class CommandStep
                 work.Edit(task).Command = command;
             }
 
-            if (task.NodeId.Length > 0 && TaskFacts.IsDown(node))
+            if (task.NodeId.Length > 0 && TaskFacts.HasLostItsTasks(node))
             {
                 LostTaskStep.StopOrMark(work, work.Find(task.Id)!);
             }

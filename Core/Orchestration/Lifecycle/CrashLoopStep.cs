@@ -38,7 +38,8 @@ internal static class CrashLoopStep
         && task.Spec.Restart is null or { MaxAttempts: 0 }
         && !LocalMounts.Any(task.Spec);
 
-    private static bool HasOtherNode(Workspace work, SwarmTask task)
+    /// <summary>Another node takes tasks, and satisfies the constraints of this one.</summary>
+    public static bool HasOtherNode(Workspace work, SwarmTask task)
     {
         var fit = new NodeFit(work);
         var others = work.Nodes.Where(node => node.Id != task.NodeId && TaskFacts.IsOpen(node));

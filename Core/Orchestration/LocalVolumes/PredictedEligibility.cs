@@ -21,7 +21,8 @@ internal sealed class PredictedEligibility(Service service, ExplainInput input) 
 
     public bool IsTemporary(string nodeId) =>
         input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active, Status.State: NodeStatus.Types.State.Unknown or NodeStatus.Types.State.Disconnected }
-        || IsAwaited(nodeId);
+        || IsAwaited(nodeId)
+        || AwaitsEngine(input.FindNode(nodeId));
 
     public bool IsAwaited(string nodeId) =>
         input.FindNode(nodeId) is { Spec.Availability: NodeSpec.Types.Availability.Active } node
@@ -32,4 +33,7 @@ internal sealed class PredictedEligibility(Service service, ExplainInput input) 
         var active = input.TasksOnNode(nodeId).Where(t => t.IsWanted() && !t.HasEnded()).ToList();
         return (active.Count(t => t.ServiceId == service.Id), active.Count);
     }
+
+    private static bool AwaitsEngine(Node? node) =>
+        node is { Spec.Availability: NodeSpec.Types.Availability.Active } && NodeConditions.OfEngine(node) is not null;
 }

@@ -25,6 +25,13 @@ internal sealed class NodeLoad(string id, int index)
     /// <summary>READY and ACTIVE.</summary>
     public bool IsReady { get; private set; }
 
+    public bool IsEngineUnresponsive { get; private set; }
+
+    /// <summary>It gets a task only if no other node can.</summary>
+    public bool IsUnderPressure { get; private set; }
+
+    public bool TakesTasks => IsReady && !IsEngineUnresponsive;
+
     /// <summary>Tasks that are meant to run.</summary>
     public int ActiveTasks { get; private set; }
 
@@ -52,6 +59,8 @@ internal sealed class NodeLoad(string id, int index)
         Node = node;
         IsReady = node?.Status?.State == NodeStatus.Types.State.Ready
             && (node.Spec?.Availability ?? NodeSpec.Types.Availability.Active) == NodeSpec.Types.Availability.Active;
+        IsEngineUnresponsive = NodeConditions.OfEngine(node) is not null;
+        IsUnderPressure = NodeConditions.IsUnderPressure(node);
         var resources = node?.Description?.Resources;
         (_cpu, _memory) = (resources?.NanoCpus ?? 0, resources?.MemoryBytes ?? 0);
         _generic.Clear();

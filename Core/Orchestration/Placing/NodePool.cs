@@ -29,6 +29,9 @@ internal sealed class NodePool
     /// <summary>True when the fullest nodes come first, else those with the fewest tasks.</summary>
     public bool IsPacking { get; }
 
+    /// <summary>True when nodes under pressure are candidates too.</summary>
+    public bool IsLastResort { get; init; }
+
     /// <summary>The branches of the preferences.</summary>
     public SpreadTree Tree { get; }
 
@@ -103,7 +106,8 @@ internal sealed class NodePool
             return;
         }
 
-        var level = node.IsReady ? LevelOf(node) : LoadLevels.None;
+        var isCandidate = node.TakesTasks && (IsLastResort || !node.IsUnderPressure);
+        var level = isCandidate ? LevelOf(node) : LoadLevels.None;
         if (level == Links.Level[index])
         {
             return;

@@ -32,7 +32,8 @@ internal sealed class PlacementGroup
         OverlayKeys = OverlayDriverUsage.KeysOf(task);
         Filters = CreateFilters(task, volumes, engines ?? new EngineCensus(), drivers ?? new OverlayDriverUsage());
         StaticFilters = Array.FindAll(Filters, f => f.IsStatic);
-        LoadFilters = Array.FindAll(Filters, f => !f.IsStatic && f.Rule != PlacementRule.Ready);
+        LoadFilters = Array.FindAll(
+            Filters, f => !f.IsStatic && f.Rule is not (PlacementRule.Ready or PlacementRule.EngineResponsive));
         Strategy = task.Spec?.Placement?.Strategy ?? Placement.Types.Strategy.Default;
         PoolKey = CreatePoolKey(task);
     }
@@ -124,6 +125,7 @@ internal sealed class PlacementGroup
         PlacementFilter?[] filters =
         [
             ReadyFilter.Instance,
+            ResponsiveEngineFilter.Instance,
             ResourceFilter.For(task),
             PluginFilter.For(task),
             ConstraintFilter.For(task),

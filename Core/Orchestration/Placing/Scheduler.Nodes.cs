@@ -12,6 +12,7 @@ public sealed partial class Scheduler
     private readonly Dictionary<string, NodeLoad> _nodesById = [];
     private readonly Stack<int> _freeIndexes = [];
     private readonly List<NodePool> _pools = [];
+    private readonly HashSet<string> _underPressure = [];
     private readonly ChangeLog _log = new();
     private readonly EngineCensus _engines = new();
     private readonly OverlayDriverUsage _drivers = new();
@@ -29,6 +30,15 @@ public sealed partial class Scheduler
         var node = NodeOf(id);
         var isOther = _engines.Replace(node.Node, now);
         node.Set(now);
+        if (node.IsUnderPressure)
+        {
+            _underPressure.Add(id);
+        }
+        else
+        {
+            _underPressure.Remove(id);
+        }
+
         Reevaluate(node);
         RecountLost(id);
 
@@ -140,12 +150,29 @@ public sealed partial class Scheduler
         }
     }
 
-    private NodePool PoolOf(PlacementGroup group)
+    // The picker has begun with the group. Once the other nodes are used up, it goes on with those under pressure.
+    private NodeLoad? PickNext(PlacementGroup group)
+    {
+        var node = _picker.Next();
+        if (node is not null || _underPressure.Count == 0 || group.Pool!.IsLastResort)
+        {
+            return node;
+        }
+
+        _picker.End();
+        _picker.Begin(group, PoolOf(group, isLastResort: true));
+        return _picker.Next();
+    }
+
+    private NodePool PoolOf(PlacementGroup group, bool isLastResort = false)
     {
         var isPacking = IsPacking(group);
-        if (group.Pool is not { IsDropped: false } pool || pool.IsPacking != isPacking)
+        if (group.Pool is not { IsDropped: false } pool
+            || pool.IsPacking != isPacking
+            || pool.IsLastResort != isLastResort)
         {
-            pool = _pools.Find(p => p.IsPacking == isPacking && p.Key == group.PoolKey) ?? CreatePool(group, isPacking);
+            pool = _pools.Find(p => p.IsPacking == isPacking && p.IsLastResort == isLastResort && p.Key == group.PoolKey)
+                ?? CreatePool(group, isPacking, isLastResort);
             group.Pool = pool;
         }
 
@@ -158,7 +185,7 @@ public sealed partial class Scheduler
         (group.Cpu > 0 || group.Memory > 0)
         && (group.Strategy == Placement.Types.Strategy.Binpack || (group.Strategy == Placement.Types.Strategy.Default && _isPackingDefault));
 
-    private NodePool CreatePool(PlacementGroup group, bool isPacking)
+    private NodePool CreatePool(PlacementGroup group, bool isPacking, bool isLastResort)
     {
         if (_pools.Count == MaxPools)
         {
@@ -167,7 +194,7 @@ public sealed partial class Scheduler
             _pools.Remove(oldest);
         }
 
-        var pool = new NodePool(group, isPacking);
+        var pool = new NodePool(group, isPacking) { IsLastResort = isLastResort };
         foreach (var node in _nodes)
         {
             if (node?.Node is not null)

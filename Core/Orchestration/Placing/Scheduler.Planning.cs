@@ -124,7 +124,7 @@ public sealed partial class Scheduler
                 continue;
             }
 
-            if (_picker.Next() is not { } node)
+            if (PickNext(group) is not { } node)
             {
                 group.Blockage = new Blockage(group, _nodes, _log, _volumes, _drivers);
                 break;

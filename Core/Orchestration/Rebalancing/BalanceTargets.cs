@@ -27,7 +27,8 @@ internal sealed class BalanceTargets
     /// <summary>The node is READY and ACTIVE, suits the tasks, has been so for a while, and no task of the service failed there lately.</summary>
     public bool IsOpen(Node node)
     {
-        if (!TaskFacts.IsOpen(node) || !MatchesPlacement(node))
+        // The scheduler would not give a moved task to a node under pressure.
+        if (!TaskFacts.IsOpen(node) || NodeConditions.IsUnderPressure(node) || !MatchesPlacement(node))
         {
             return false;
         }

@@ -68,6 +68,7 @@ public static class ServiceReconciler
     {
         RestartStep.Run(work);
         CrashLoopStep.Run(work);
+        UnstartedTaskStep.Run(work);
         OverlapStep.Run(work);
         var slots = ScaleStep.Run(work, SlotView.Of(work));
         var version = work.SpecVersion;

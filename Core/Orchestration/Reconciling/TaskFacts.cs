@@ -23,7 +23,7 @@ public static class TaskFacts
     /// before its reconciler has let it continue (NOD-3).
     /// </summary>
     public static bool IsActiveOn(this SwarmTask task, Node? node) =>
-        task.DesiredState <= TaskState.Complete && !(task.Lost && IsDown(node));
+        task.DesiredState <= TaskState.Complete && !(task.Lost && HasLostItsTasks(node));
 
     /// <summary>It has ended or never will begin (TM-1).</summary>
     public static bool HasEnded(this SwarmTask task) => task.Observed() > TaskState.Running;
@@ -54,17 +54,22 @@ public static class TaskFacts
 
     /// <summary>The node is gone, down or being drained: its tasks belong elsewhere (DIR-9).</summary>
     public static bool IsInvalid(Node? node) =>
-        node is null || IsDown(node) || node.Spec?.Availability == NodeSpec.Types.Availability.Drain;
+        node is null || HasLostItsTasks(node) || node.Spec?.Availability == NodeSpec.Types.Availability.Drain;
 
     /// <summary>The node cannot report the status of its tasks.</summary>
     public static bool IsDown(Node? node) => node is null || node.Status?.State == NodeStatus.Types.State.Down;
 
+    /// <summary>The node is down, or its engine is away and has left none of its tasks' containers running.</summary>
+    public static bool HasLostItsTasks(Node? node) =>
+        IsDown(node) || NodeConditions.OfEngine(node) is { IsExhausted: true };
+
     /// <summary>The node's tasks must be moved gracefully: it is draining without force and is still reachable.</summary>
-    public static bool IsDraining(Node? node) => !IsDown(node) && node!.Spec is { Availability: NodeSpec.Types.Availability.Drain, ForceDrain: false };
+    public static bool IsDraining(Node? node) => !HasLostItsTasks(node) && node!.Spec is { Availability: NodeSpec.Types.Availability.Drain, ForceDrain: false };
 
     /// <summary>The node takes new tasks.</summary>
     public static bool IsOpen(Node? node) => node?.Status?.State == NodeStatus.Types.State.Ready
-        && (node.Spec?.Availability ?? NodeSpec.Types.Availability.Active) == NodeSpec.Types.Availability.Active;
+        && (node.Spec?.Availability ?? NodeSpec.Types.Availability.Active) == NodeSpec.Types.Availability.Active
+        && NodeConditions.OfEngine(node) is null;
 
     /// <summary>When its state was noted, by a manager's clock if known (DIR-10).</summary>
     public static DateTimeOffset StateTime(this SwarmTask task) =>

@@ -211,12 +211,12 @@ internal sealed class Workspace
     public bool IsLost(SwarmTask task)
     {
         var node = NodeOf(task);
-        if (node is not null && TaskFacts.IsDown(node))
+        if (node is not null && TaskFacts.HasLostItsTasks(node))
         {
             _lostNodes[node.Id] = node;
         }
 
-        return TaskFacts.IsDown(node);
+        return TaskFacts.HasLostItsTasks(node);
     }
 
     public Service EditService()

@@ -42,7 +42,7 @@ internal static class StopFirstFallback
     }
 
     private static bool IsStopping(Workspace work, SwarmTask task) =>
-        !task.IsWanted() && !task.IsSpent() && !TaskFacts.IsDown(work.NodeOf(task));
+        !task.IsWanted() && !task.IsSpent() && !TaskFacts.HasLostItsTasks(work.NodeOf(task));
 
     private static bool FitsInPlaceOf(Workspace work, SwarmTask old)
     {

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Raft.Journaling;
 
 /// <summary>
 /// The write-ahead log: records in fixed-size segment files, with group commit. A record supersedes all earlier records from its index on. One spare segment is
-/// preallocated: on a full disk, writes fill it and then block.
+/// preallocated: on a full disk, writes fill it, then the <see cref="JournalReserve"/>, and then block.
 /// </summary>
 internal sealed partial class Journal : IAsyncDisposable
 {
@@ -20,6 +20,8 @@ internal sealed partial class Journal : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly DiskThread _disk = new();
     private readonly Lock _lock = new();
+    private readonly JournalReserve _reserve;
+    private readonly Task _refilling;
     private ArrayBufferWriter<byte> _waiting = new();
     private ArrayBufferWriter<byte> _spare = new();
     private JournalFile? _file;
@@ -34,8 +36,13 @@ internal sealed partial class Journal : IAsyncDisposable
     {
         (_directory, _closed, _logger) = (directory, files, logger);
         _nextNumber = files.Count == 0 ? 1 : JournalFile.NumberOf(files[^1].Path) + 1;
-        _next = MakeNextAsync(JournalFile.DefaultLength);
+        _reserve = new JournalReserve(directory);
+        _refilling = _reserve.RunAsync(_stop.Token);
+        _next = MakeNextAsync(needed: 0);
     }
+
+    /// <summary>True while the disk is full, and the journal lives on its reserve.</summary>
+    public bool IsShortOfSpace => _reserve.IsShort;
 
     /// <summary>Opens a directory and reads what follows the snapshot.</summary>
     /// <exception cref="Store.Log.LogCorruptException">A file is damaged.</exception>
@@ -135,6 +142,7 @@ internal sealed partial class Journal : IAsyncDisposable
     {
         // A leader's flush may still be under way; for room it waits no longer.
         await _stop.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAny(_refilling).ConfigureAwait(false);
         await _writing.WaitAsync().ConfigureAwait(false);
         _file?.Dispose();
         try
@@ -209,7 +217,7 @@ internal sealed partial class Journal : IAsyncDisposable
 
         CloseFile();
         _file = next;
-        _next = MakeNextAsync(JournalFile.DefaultLength);
+        _next = MakeNextAsync(needed: 0);
     }
 
     private void CloseFile()
@@ -227,19 +235,19 @@ internal sealed partial class Journal : IAsyncDisposable
     }
 
     // Filling a file with zeros takes longer than many writes: it is done before the file is needed.
-    private Task<JournalFile> MakeNextAsync(long length)
+    private Task<JournalFile> MakeNextAsync(long needed)
     {
         var number = _nextNumber++;
-        return Task.Factory.StartNew(() => MakeNext(number, length), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return Task.Factory.StartNew(() => MakeNext(number, needed), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    private JournalFile MakeNext(long number, long length)
+    private JournalFile MakeNext(long number, long needed)
     {
         for (var isFirst = true; ; isFirst = false)
         {
             try
             {
-                return JournalFile.Create(_directory, number, length);
+                return CreateAnySize(number, needed);
             }
             catch (IOException e)
             {
@@ -253,6 +261,36 @@ internal sealed partial class Journal : IAsyncDisposable
             }
         }
     }
+
+    private JournalFile CreateAnySize(long number, long needed)
+    {
+        try
+        {
+            return JournalFile.Create(_directory, number, Math.Max(needed, JournalFile.DefaultLength));
+        }
+        catch (IOException) when (needed < JournalFile.DefaultLength)
+        {
+            // A nearly full disk may have room for less.
+        }
+
+        try
+        {
+            return JournalFile.Create(_directory, number, Math.Max(needed, JournalReserve.FileLength));
+        }
+        catch (IOException e) when (needed <= JournalReserve.FileLength)
+        {
+            if (JournalFile.TakeFrom(_reserve, _directory, number) is not { } reserved)
+            {
+                throw;
+            }
+
+            LogUsingReserve(_directory, e.Message);
+            return reserved;
+        }
+    }
+
+    [LoggerMessage(5450, LogLevel.Error, "the journal in {Directory} is using its reserve; free disk space: {Reason}")]
+    private partial void LogUsingReserve(string directory, string reason);
 
     [LoggerMessage(2020, LogLevel.Error, "cannot preallocate a journal segment in {Directory}; writes will block when the current one is full: {Reason}")]
     private partial void LogNoRoom(string directory, string reason);

@@ -34,7 +34,7 @@ internal sealed partial class JournalFile : IDisposable
     /// <summary>Makes file number <paramref name="number"/>, filled with zeros that are on the disk.</summary>
     public static JournalFile Create(string directory, long number, long length)
     {
-        var path = System.IO.Path.Combine(directory, number.ToString("D10", CultureInfo.InvariantCulture) + Extension);
+        var path = PathOf(directory, number);
         var handle = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.Read, FileOptions.None, length);
         try
         {
@@ -55,6 +55,19 @@ internal sealed partial class JournalFile : IDisposable
             File.Delete(path);
             throw;
         }
+    }
+
+    /// <summary>Makes file number <paramref name="number"/> of the reserve; null if that is used up.</summary>
+    public static JournalFile? TakeFrom(JournalReserve reserve, string directory, long number)
+    {
+        var path = PathOf(directory, number);
+        if (!reserve.TryMoveTo(path))
+        {
+            return null;
+        }
+
+        var handle = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.Read);
+        return new JournalFile(path, handle, JournalReserve.FileLength);
     }
 
     public static long NumberOf(string path) =>
@@ -79,6 +92,9 @@ internal sealed partial class JournalFile : IDisposable
     }
 
     public void Dispose() => _handle.Dispose();
+
+    private static string PathOf(string directory, long number) =>
+        System.IO.Path.Combine(directory, number.ToString("D10", CultureInfo.InvariantCulture) + Extension);
 
     private void Flush()
     {

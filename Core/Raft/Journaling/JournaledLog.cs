@@ -118,6 +118,9 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     public Task FlushQueuedAsync(CancellationToken cancellationToken) =>
         FlushAsync(_entries.LastTicket, cancellationToken).AsTask();
 
+    /// <inheritdoc cref="Journal.IsShortOfSpace"/>
+    public bool IsShortOfSpace => _journal.IsShortOfSpace;
+
     /// <inheritdoc cref="Journal.RunOnDiskThreadAsync"/>
     public Task RunOnDiskThreadAsync(Action write) => _journal.RunOnDiskThreadAsync(write);
 

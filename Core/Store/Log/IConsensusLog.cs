@@ -9,6 +9,9 @@ public interface IConsensusLog : IAsyncDisposable
     /// <summary>Who leads, as this member knows it now. Replaced whole; never blocks.</summary>
     LeadershipState Leadership { get; }
 
+    /// <summary>True while this manager's disk is full, and its log has only the room that it has reserved.</summary>
+    bool IsShortOfSpace => false;
+
     /// <summary>Members of the group as of the last applied configuration.</summary>
     IReadOnlyList<LogMember> Members { get; }
 

@@ -49,7 +49,7 @@ internal static class NodeMappings
 
     private static readonly JsonMapping<NodeStatus> Status = new JsonMapping<NodeStatus>()
         .Word("State", States, s => s.State)
-        .Text("Message", s => s.Message)
+        .Text("Message", MessageOf)
         .Text("Addr", s => s.Addr);
 
     private static readonly JsonMapping<ManagerStatus> Manager = new JsonMapping<ManagerStatus>()
@@ -89,5 +89,12 @@ internal static class NodeMappings
             .Text("TrustRoot", t => t.TrustRoot.ToStringUtf8())
             .Bytes("CertIssuerSubject", t => t.CertIssuerSubject)
             .Bytes("CertIssuerPublicKey", t => t.CertIssuerPublicKey);
+    }
+
+    // Docker's API has no field for conditions.
+    private static string MessageOf(NodeStatus status)
+    {
+        var messages = NodeConditions.Current(status).Select(condition => condition.Message).Prepend(status.Message);
+        return string.Join("; ", messages.Where(message => message.Length > 0));
     }
 }

@@ -1,0 +1,160 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+using Type = SwarmOrleans.Contracts.NodeCondition.Types.Type;
+
+namespace SwarmOrleans.Agent.Conditions;
+
+/// <summary>Keeps the node's conditions current, for its heartbeats.</summary>
+public sealed partial class ConditionMonitor
+{
+    // Longer than an ordinary restart of an engine, after which its tasks recover where they are.
+    private const int SamplesUntilLost = 6;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly IEngineHealth? _engine;
+    private readonly IReadOnlyList<WatchedDirectory> _directories;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly PressureTracker _tracker = new();
+    private readonly Lock _lock = new();
+    private bool _hasAdopted;
+    private int _samplesWithoutContainers;
+
+    /// <param name="engine">Null on a node without one.</param>
+    /// <param name="directories">The node's own directories.</param>
+    /// <param name="time">Clock.</param>
+    /// <param name="logger">Told when a condition starts or ends.</param>
+    public ConditionMonitor(
+        IEngineHealth? engine, IReadOnlyList<WatchedDirectory> directories, TimeProvider time, ILogger logger)
+    {
+        _engine = engine;
+        _directories = directories;
+        _time = time;
+        _logger = logger;
+    }
+
+    internal HostSampler Sampler { get; init; } = new(ProcFile.Read, FileSystemUsage.Of);
+
+    /// <summary>Null while the engine responds.</summary>
+    internal NodeCondition? OfEngine()
+    {
+        if (_engine?.Fault is not { } fault)
+        {
+            return null;
+        }
+
+        var isExhausted = Volatile.Read(ref _samplesWithoutContainers) >= SamplesUntilLost;
+        var state = isExhausted ? "is unresponsive, and its containers have stopped" : "is unresponsive";
+        return new NodeCondition
+        {
+            Type = Type.EngineUnresponsive,
+            IsExhausted = isExhausted,
+            Message = $"the engine {state}: {fault}",
+        };
+    }
+
+    internal NodeConditionReport Report()
+    {
+        var report = new NodeConditionReport();
+        if (OfEngine() is { } engine)
+        {
+            report.Conditions.Add(engine);
+        }
+
+        lock (_lock)
+        {
+            report.Conditions.AddRange(_tracker.Conditions);
+        }
+
+        return report;
+    }
+
+    /// <summary>Continues, once, what the managers have stored, so that a restart of the agent ends nothing.</summary>
+    internal void Adopt(NodeStatus? stored)
+    {
+        lock (_lock)
+        {
+            if (_hasAdopted || stored is null)
+            {
+                return;
+            }
+
+            _hasAdopted = true;
+            foreach (var condition in stored.Conditions)
+            {
+                if (condition.Type != Type.EngineUnresponsive)
+                {
+                    _tracker.Adopt(condition);
+                }
+                else if (condition.IsExhausted)
+                {
+                    _samplesWithoutContainers = SamplesUntilLost;
+                }
+            }
+        }
+    }
+
+    /// <summary>Samples until cancelled.</summary>
+    internal async Task RunAsync(
+        Func<IReadOnlyList<(SwarmTask Task, SwarmTaskStatus Status)>> tasks, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(Interval, _time, cancellationToken);
+            SampleContainers(tasks);
+            var ofEngine = _engine is null ? [] : await _engine.FindDirectoriesAsync(cancellationToken);
+            Track(Sampler.Sample([.. ofEngine, .. _directories]));
+        }
+    }
+
+    private void SampleContainers(Func<IReadOnlyList<(SwarmTask Task, SwarmTaskStatus Status)>> tasks)
+    {
+        if (_engine?.Fault is null)
+        {
+            Volatile.Write(ref _samplesWithoutContainers, 0);
+            return;
+        }
+
+        if (Volatile.Read(ref _samplesWithoutContainers) >= SamplesUntilLost)
+        {
+            return;
+        }
+
+        // A task that was being started may have no container ID yet, and cannot be looked for.
+        var ids = tasks()
+            .Where(task => task.Status.State is TaskState.Starting or TaskState.Running)
+            .Select(task => task.Status.Container?.ContainerId ?? "")
+            .ToList();
+        var haveStopped = ids.Count > 0 && !ids.Contains("") && _engine.HaveStopped(ids);
+        Volatile.Write(ref _samplesWithoutContainers, haveStopped ? _samplesWithoutContainers + 1 : 0);
+    }
+
+    private void Track(List<Reading> readings)
+    {
+        List<NodeCondition> before;
+        List<NodeCondition> after;
+        lock (_lock)
+        {
+            before = [.. _tracker.Conditions];
+            _tracker.Add(readings);
+            after = [.. _tracker.Conditions];
+        }
+
+        foreach (var condition in after.Except(before))
+        {
+            LogCondition(condition.Type, condition.Message);
+        }
+
+        foreach (var condition in before.ExceptBy(after.Select(c => (c.Type, c.Subject)), c => (c.Type, c.Subject)))
+        {
+            LogEnded(condition.Type, condition.Message);
+        }
+    }
+
+    [LoggerMessage(6802, LogLevel.Warning, "node condition {Condition}: {Detail}")]
+    private partial void LogCondition(Type condition, string detail);
+
+    [LoggerMessage(6803, LogLevel.Information, "node condition {Condition} has ended; it was: {Detail}")]
+    private partial void LogEnded(Type condition, string detail);
+}

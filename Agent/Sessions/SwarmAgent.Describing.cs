@@ -1,0 +1,78 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent;
+
+// The node's description. It comes from the engine, but no session depends on the engine.
+public sealed partial class SwarmAgent
+{
+    private static readonly TimeSpan DescriptionInterval = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FirstDescriptionInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DescriptionTimeout = TimeSpan.FromSeconds(2);
+
+    private volatile NodeDescription? _machine;
+
+    /// <summary>The executor's last description of the machine; null until it has given one.</summary>
+    public NodeDescription? Machine => _machine;
+
+    private async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var machine = await _executor.DescribeAsync(cancellationToken);
+        _machine = machine;
+        return Complete(machine);
+    }
+
+    // Null makes the managers keep the description that they have.
+    private async Task<NodeDescription?> DescribeForSessionAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var timeout = _machine is null ? Timeout.InfiniteTimeSpan : DescriptionTimeout;
+            return await DescribeAsync(cancellationToken).WaitAsync(timeout, options.TimeProvider, cancellationToken);
+        }
+        catch (Exception e) when (e is TaskException or TimeoutException && _machine is { } last)
+        {
+            return Complete(last);
+        }
+        catch (TaskException) when (options.Executor.EngineHealth?.Fault is not null)
+        {
+            return null;
+        }
+    }
+
+    private NodeDescription Complete(NodeDescription machine)
+    {
+        var description = machine.Clone();
+        if (options.Hostname.Length > 0)
+        {
+            description.Hostname = options.Hostname;
+        }
+
+        description.TlsInfo = options.TlsInfo?.Invoke() ?? description.TlsInfo;
+        description.Capabilities.Clear();
+        description.Capabilities.AddRange(NodeCapabilities.All
+            .Where(c => !options.DisablesExec || c != NodeCapabilities.ExecEnabled)
+            .Select(c => c.Name));
+        return description;
+    }
+
+    // The machine may change while the agent runs: a new description needs a new session.
+    private async Task WatchDescriptionAsync(NodeDescription? described, CancellationToken cancellationToken)
+    {
+        var interval = described is null ? FirstDescriptionInterval : DescriptionInterval;
+        while (true)
+        {
+            await Task.Delay(interval, options.TimeProvider, cancellationToken);
+            try
+            {
+                if (!(await DescribeAsync(cancellationToken)).Equals(described))
+                {
+                    throw new SessionOutdatedException("the node's description has changed");
+                }
+            }
+            catch (TaskException)
+            {
+                // The engine is away, which the node's conditions report.
+            }
+        }
+    }
+}
