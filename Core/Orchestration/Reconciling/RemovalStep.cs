@@ -21,7 +21,8 @@ internal static class RemovalStep
             }
 
             left++;
-            unheard += TaskFacts.IsDown(work.NodeOf(task)) ? 1 : 0;
+            var node = work.NodeOf(task);
+            unheard += TaskFacts.IsDown(node) || NodeConditions.OfEngine(node) is not null ? 1 : 0;
         }
 
         return work.Finish(isGone: left == 0, removesService: service is not null && left == unheard);

@@ -39,7 +39,17 @@ public sealed class IdentityUpdater(StateDirectory state, SecurityConfig securit
             }
 
             RootBundle.Parse(rootPem, time.GetUtcNow());
-            Take(NodeIdentity.Create(current.CertificatePem, current.KeyPem, rootPem, time.GetUtcNow()));
+            var next = NodeIdentity.Create(current.CertificatePem, current.KeyPem, rootPem, time.GetUtcNow());
+            try
+            {
+                Take(next);
+            }
+            catch (IOException e) when (Contracts.DiskErrors.IsFull(e))
+            {
+                // The node must keep its session. Its next renewal stores the root, and a restart gets it again.
+                security.Replace(next);
+            }
+
             return true;
         }
     }

@@ -8,7 +8,7 @@ public sealed class FullDiskTests
     private const int Block = 1 << 16;
 
     [Fact]
-    public async Task ManagerStartsOnAFullDisk_AndGoesOn()
+    public async Task ManagerStartsOnAFullDisk_CommitsRemovals_AndGoesOn()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root mounts a file system");
         await using var swarm = new TestSwarm();
@@ -22,8 +22,16 @@ public sealed class FullDiskTests
             var ballast = Path.Combine(disk, "ballast");
             Fill(ballast);
             Assert.Equal(0, new DriveInfo(disk).AvailableFreeSpace);
+
+            // The spare segment is deleted at the start, and another program may take its room.
+            File.Delete(Directory.GetFiles(disk, "*.journal", SearchOption.AllDirectories).Max(StringComparer.Ordinal)!);
+            Fill(ballast + "3");
             swarm.Restart("m1");
             await swarm.UntilAsync("it answers", async () => (await swarm.RunAsync("service", "ls")).Contains("before", StringComparison.Ordinal));
+            Fill(ballast + "2");
+            await swarm.DoAsync("service", "rm", "before");
+            var refusal = await swarm.TryAsync("service", "create", "--name", "more", "--image", "x", "--replicas", "0");
+            Assert.Contains("the disk of this manager is full", refusal.StandardError, StringComparison.Ordinal);
             File.Delete(ballast);
             await swarm.UntilAsync("it writes", async () => (await swarm.TryAsync("service", "create", "--name", "after", "--image", "x", "--replicas", "0")).ExitCode == 0);
             Assert.False(swarm["m1"].HasExited);

@@ -31,16 +31,23 @@ public sealed class ExecutorSelectionTests : IDisposable
     }
 
     [Fact]
-    public async Task NodeThatStartsBeforeItsEngine_WaitsForIt()
+    public async Task NodeThatStartsBeforeItsEngine_GoesOnWithoutIt_UntilItAnswers()
     {
         await using var engine = new FakeEngine();
         await engine.StartAsync();
         await (await CreateAsync(ExecutorKind.Docker, engine.Address)).DisposeAsync();
         await using var later = new FakeEngine();
         var waiting = ExecutorSelection.WaitAsync(ExecutorKind.Docker, later.Address, Processes, "here", TimeProvider.System, NullLogger.Instance, Stop);
-        await later.StartAsync();
         await using var executor = await waiting;
-        Assert.IsType<DockerExecutor>(executor);
+        var docker = Assert.IsType<DockerExecutor>(executor);
+        Assert.StartsWith("cannot connect to the Docker engine", docker.Fault, StringComparison.Ordinal);
+        await later.StartAsync();
+        while (docker.Fault is not null)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(20), Stop);
+        }
+
+        await docker.DescribeAsync(Stop);
     }
 
     [Fact]

@@ -26,6 +26,8 @@ internal sealed class FakeExecutor : IExecutor
 
     public NodeDescription Description { get; set; } = new() { Hostname = "machine" };
 
+    public SwarmOrleans.Agent.Conditions.IEngineHealth? EngineHealth { get; set; }
+
     public List<Node> Configured { get; } = [];
 
     /// <summary>What the runtime says of each task.</summary>

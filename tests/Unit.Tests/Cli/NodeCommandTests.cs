@@ -44,6 +44,18 @@ public sealed class NodeCommandTests : CommandLineTest
     }
 
     [Fact]
+    public async Task Conditions_AreListedAndInspected()
+    {
+        var node = new Node { Id = "n1", Spec = new NodeSpec() };
+        node.Status = new NodeStatus { State = NodeStatus.Types.State.Ready };
+        node.Status.Conditions.Add(
+            new NodeCondition { Type = NodeCondition.Types.Type.DiskPressure, Message = "it is full", Since = new() });
+        await World.CreateAsync(node);
+        Assert.Matches("READY +ACTIVE +DiskPressure", await DoAsync("node", "ls"));
+        Assert.Matches(@"DiskPressure.*it is full \(since 1970-01-01 00:00:00Z\)", await DoAsync("node", "inspect", "n1"));
+    }
+
+    [Fact]
     public async Task ManagerWithAProblem_SaysItInTheList()
     {
         var node = new Node { Id = "n1", Role = NodeRole.Manager, Spec = new NodeSpec { DesiredRole = NodeRole.Manager }, Description = new NodeDescription { Hostname = "alpha" } };

@@ -196,8 +196,24 @@ public sealed class SwarmAgentTests : IDisposable
         Assert.Single(_first.Requests);
         _executor.Silence = null;
         _thread.Advance(Second * 10);
-        Assert.Equal(2, _first.Requests.Count + _second.Requests.Count);
+        Assert.Equal(1, _first.Requests.Count + _second.Requests.Count);
         Assert.Empty(_executor.Calls);
+    }
+
+    [Fact]
+    public void EngineThatIsAwayAtTheStart_DelaysOnlyTheDescription()
+    {
+        var engine = new Conditions.FakeEngineHealth { Fault = "refused" };
+        _executor.EngineHealth = engine;
+        _executor.Silence = new TaskException("the Docker engine is unreachable", isTemporary: true);
+        Start();
+        _thread.Advance(Second * 6);
+        Assert.Null(Assert.Single(_first.Requests).Description);
+        Assert.Equal(2, _first.Heartbeats.Count);
+        engine.Fault = null;
+        _executor.Silence = null;
+        _thread.Advance(Second * 3);
+        Assert.Single(_first.Requests.Concat(_second.Requests), r => r.Description?.Hostname == "machine");
     }
 
     [Fact]

@@ -226,6 +226,44 @@ public sealed class TaskRunnerTests : IDisposable
         Assert.Equal(["t1 wait", "t1 wait cancelled", "t1 shutdown", "t1 remove"], _executor.Calls);
     }
 
+    [Fact]
+    public void EngineThatIsAway_IsReportedOnce_AndForgottenWhenItIsBack()
+    {
+        var runner = Start(Assignments.Task());
+        var away = new TaskException("unreachable", isTemporary: true);
+        _reports.Clear();
+        _executor.Finish("t1 wait", away);
+        _thread.Advance(Second * 3);
+        Assert.Equal(["unreachable", ""], _reports.Select(r => r.Err));
+        Assert.Equal(TaskState.Running, runner.Status.State);
+    }
+
+    [Fact]
+    public void StepThatKeepsFailing_IsReportedOnce()
+    {
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            _executor.FailNext("prepare", new TaskException("unreachable", isTemporary: true));
+        }
+
+        var runner = Start(Assignments.Task());
+        _thread.Advance(Second * 5);
+        Assert.Single(_reports, r => r.Err.Length > 0);
+        Assert.Equal(TaskState.Running, runner.Status.State);
+    }
+
+    [Theory]
+    [InlineData("prepare", TaskState.Shutdown)]
+    [InlineData("start", TaskState.Starting)]
+    public void UnresponsiveEngine_DelaysTheShutdownOnlyOfATaskThatMayHaveStarted(string step, TaskState expected)
+    {
+        _executor.EngineHealth = new Conditions.FakeEngineHealth { Fault = "frozen" };
+        _executor.Lasting.UnionWith([step, "shutdown"]);
+        var runner = Start(Assignments.Task());
+        Update(runner, TaskState.Shutdown);
+        Assert.Equal(expected, runner.Status.State);
+    }
+
     private TaskRunner Start(SwarmTask task)
     {
         var runner = new TaskRunner(task, _executor, _executor.Inputs, _thread.Time, (_, status) => _reports.Add(status));

@@ -184,7 +184,7 @@ internal sealed class ClaimWorld : IVolumeAgents
             goal = TaskState.Complete;
         }
 
-        if (goal > task.Observed() && !TaskFacts.IsDown(View.Find<Node>(task.NodeId)))
+        if (goal > task.Observed() && !TaskFacts.HasLostItsTasks(View.Find<Node>(task.NodeId)))
         {
             SetState(task, goal);
         }

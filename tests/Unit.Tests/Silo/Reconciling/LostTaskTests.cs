@@ -190,6 +190,24 @@ public sealed class LostTaskTests
         Assert.Matches("^[bc]$", _world.NodesOf("db"));
     }
 
+    [Theory]
+    [InlineData(VolumeAffinity.None, false, "a")]
+    [InlineData(VolumeAffinity.None, true, "[bc]")]
+    [InlineData(VolumeAffinity.Prefer, true, "-")]
+    public async Task UnresponsiveEngine_LosesOnlyTasksThatHaveStopped_AndThoseWithDataWait(
+        VolumeAffinity affinity, bool haveStopped, string node)
+    {
+        await _world.DeployAsync(ClaimWorld.Spec("db", "data", affinity: affinity));
+        _id = _world.Tasks("db").Single().Id;
+        var away = new NodeCondition { Type = NodeCondition.Types.Type.EngineUnresponsive, IsExhausted = haveStopped };
+
+        await _world.ChangeNodeAsync("a", changed => changed.Status.Conditions.Add(away));
+        Assert.Matches($"^{node}$", _world.NodesOf("db"));
+
+        await _world.SetNodeAsync("a", NodeState.Ready);
+        Assert.Equal(node != "[bc]", _world.Tasks("db").Single().Id == _id);
+    }
+
     private async Task LoseAsync(Action<ServiceSpec> change)
     {
         var spec = ClaimWorld.Spec("db", "data", affinity: VolumeAffinity.Require);

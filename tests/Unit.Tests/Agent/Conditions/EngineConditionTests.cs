@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Conditions;
+using SwarmOrleans.Agent.Docker.Connecting;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.Agent.Conditions;
+
+public sealed class EngineConditionTests : IDisposable
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly VirtualThread _thread = new();
+    private readonly List<bool> _negotiations = [];
+    private bool _isAway;
+
+    public void Dispose() => _thread.Dispose();
+
+    [Fact]
+    public void ShortAbsence_IsNoCondition_ButTheVersionIsNegotiatedAgain()
+    {
+        var monitor = StartMonitor();
+        _isAway = true;
+        _thread.Advance(Second * 14.5);
+        Assert.Null(monitor.Fault);
+        _isAway = false;
+        _negotiations.Clear();
+        _thread.Advance(Second);
+        Assert.Equal([true], _negotiations);
+    }
+
+    [Fact]
+    public void LongAbsence_IsAnOutage_UntilTheFirstAnswer()
+    {
+        var monitor = StartMonitor();
+        _isAway = true;
+        _thread.Advance(Second * 21);
+        Assert.Equal("refused", monitor.Fault);
+        Assert.True(monitor.Outage.IsCancellationRequested);
+        _isAway = false;
+        _thread.Advance(Second);
+        Assert.Null(monitor.Fault);
+        Assert.False(monitor.Outage.IsCancellationRequested);
+    }
+
+    [Theory]
+    [InlineData("c1", true, false)]
+    [InlineData("", false, false)]
+    [InlineData("c1", false, true)]
+    public void TasksAreLost_OnlyIfTheirContainersAreKnownToHaveStopped(string id, bool isRunning, bool isExhausted)
+    {
+        var engine = new FakeEngineHealth { Fault = "refused" };
+        engine.RunningContainers.Add(isRunning ? id : "another");
+        var status = new SwarmTaskStatus { State = TaskState.Running, Container = new() { ContainerId = id } };
+        var monitor = new ConditionMonitor(engine, [], _thread.Time, NullLogger.Instance)
+        {
+            Sampler = new HostSampler(_ => null, _ => null),
+        };
+        _ = monitor.RunAsync(() => [(new SwarmTask(), status)], CancellationToken.None);
+        _thread.Advance(Second * 26);
+        Assert.False(Assert.Single(monitor.Report().Conditions).IsExhausted);
+        _thread.Advance(Second * 5);
+        Assert.Equal(isExhausted, Assert.Single(monitor.Report().Conditions).IsExhausted);
+        engine.Fault = null;
+        Assert.Empty(monitor.Report().Conditions);
+    }
+
+    private EngineMonitor StartMonitor()
+    {
+        var monitor = new EngineMonitor(ProbeAsync, _thread.Time, NullLogger.Instance);
+        _ = monitor.RunAsync(CancellationToken.None);
+        return monitor;
+    }
+
+    private Task ProbeAsync(bool negotiates, CancellationToken cancellationToken)
+    {
+        _negotiations.Add(negotiates);
+        return _isAway ? Task.FromException(new TaskException("refused")) : Task.CompletedTask;
+    }
+}
