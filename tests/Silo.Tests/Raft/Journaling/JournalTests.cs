@@ -27,6 +27,22 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
+    public void Reserve_GivesEmptySegmentsUntilItIsUsedUp_AndIsRefilledAtTheNextStart()
+    {
+        var reserve = new JournalReserve(_directory);
+        Assert.False(reserve.IsShort);
+        for (var number = 1; number <= JournalReserve.FileCount; number++)
+        {
+            using var segment = JournalFile.TakeFrom(reserve, _directory, number)!;
+            Assert.Equal(new byte[JournalReserve.FileLength], File.ReadAllBytes(segment.Path));
+        }
+
+        Assert.Null(JournalFile.TakeFrom(reserve, _directory, 9));
+        using var later = JournalFile.TakeFrom(new JournalReserve(_directory), _directory, 9);
+        Assert.NotNull(later);
+    }
+
+    [Fact]
     public async Task EntryThatReplacesAnother_DropsWhatFollowed()
     {
         await using (var journal = Journal.Open(_directory, 0, 0, 0, out _))
