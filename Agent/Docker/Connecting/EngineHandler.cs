@@ -5,7 +5,7 @@ namespace SwarmOrleans.Agent.Docker.Connecting;
 /// <summary>Gives every request to the engine its API version and its deadline.</summary>
 internal sealed class EngineHandler(IEngineState engine, TimeProvider time) : DelegatingHandler
 {
-    internal const string Unresponsive = "it is unresponsive";
+    internal const string Unresponsive = "it does not answer probes";
 
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)

@@ -19,16 +19,12 @@ public sealed class FullDiskTests
             await swarm.StartFirstAsync("m1");
             await swarm.DoAsync("service", "create", "--name", "before", "--image", "x", "--replicas", "0");
             await swarm.KillAsync("m1");
+            TrimSegments(disk);
             var ballast = Path.Combine(disk, "ballast");
             Fill(ballast);
             Assert.Equal(0, new DriveInfo(disk).AvailableFreeSpace);
-
-            // The spare segment is deleted at the start, and another program may take its room.
-            File.Delete(Directory.GetFiles(disk, "*.journal", SearchOption.AllDirectories).Max(StringComparer.Ordinal)!);
-            Fill(ballast + "3");
             swarm.Restart("m1");
             await swarm.UntilAsync("it answers", async () => (await swarm.RunAsync("service", "ls")).Contains("before", StringComparison.Ordinal));
-            Fill(ballast + "2");
             await swarm.DoAsync("service", "rm", "before");
             var refusal = await swarm.TryAsync("service", "create", "--name", "more", "--image", "x", "--replicas", "0");
             Assert.Contains("the disk of this manager is full", refusal.StandardError, StringComparison.Ordinal);
@@ -40,6 +36,18 @@ public sealed class FullDiskTests
         {
             await swarm.KillAsync("m1");
             await Cli.Wrap("umount").WithArguments([disk]).ExecuteAsync(CancellationToken.None);
+        }
+    }
+
+    // A start frees the unused part of the journal, and whatever has filled the disk may take that room first.
+    private static void TrimSegments(string disk)
+    {
+        const int Padding = 64;
+        foreach (var segment in Directory.GetFiles(disk, "*.journal", SearchOption.AllDirectories))
+        {
+            var used = File.ReadAllBytes(segment).AsSpan().TrimEnd((byte)0).Length;
+            using var file = File.OpenWrite(segment);
+            file.SetLength(used + Padding);
         }
     }
 
