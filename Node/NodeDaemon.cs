@@ -186,7 +186,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),
         });
-        using var gauges = options.ListenMetrics is null ? null : new NodeGauges(security, () => agent.Machine, database);
+        using var gauges =
+            options.ListenMetrics is null ? null : new NodeGauges(security, () => agent.Machine, database);
         startup.Step = "the engine's description and a session with a manager";
         var running = agent.RunAsync(() => options.StopTasksOnExit, cancellationToken);
         if (await Task.WhenAny(agent.Ready, running) == agent.Ready)

@@ -48,7 +48,7 @@ public sealed partial class DockerExecutor : IEngineHealth
         return _isLocal && ContainerProcesses.AreVisible() && !ContainerProcesses.AnyRuns("/proc", containerIds);
     }
 
-    /// <summary>Waits for work that needs the engine, but leaves it in the background if that is unresponsive.</summary>
+    /// <summary>Waits for work that needs the engine, unless that is unresponsive. The work goes on.</summary>
     public async Task UnlessUnresponsiveAsync(Task work)
     {
         ArgumentNullException.ThrowIfNull(work);

@@ -291,7 +291,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             // It was created before a restart of the agent. If the conflict is another one, there is none to start.
             if (_isCreateInDoubt && await InspectAsync(CancellationToken.None) is null)
             {
-                throw new TaskException("the Docker engine is still creating the container", isTemporary: true, inner: e);
+                throw new TaskException("the engine is still creating the container", isTemporary: true, inner: e);
             }
         }
         catch (EngineTimeoutException)

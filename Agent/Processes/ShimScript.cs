@@ -6,7 +6,7 @@ namespace SwarmOrleans.Agent.Processes;
 /// </summary>
 internal static class ShimScript
 {
-    /// <summary>The agent fills these with spaces. The script overwrites them in place, which works on a full disk.</summary>
+    /// <summary>The agent fills these with spaces. The script overwrites them, which works on a full disk.</summary>
     public static readonly string[] Drafts = ["shim.tmp", "pid.tmp", "exit.tmp"];
 
     /// <summary>

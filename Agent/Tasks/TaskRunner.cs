@@ -234,7 +234,8 @@ internal sealed partial class TaskRunner
 
     private async Task DoAsync(TaskStep step, TaskState state, string message, SwarmTask task)
     {
-        if (step == TaskStep.Shutdown && _status.State < TaskState.Starting && _executor.EngineHealth?.Fault is not null)
+        var stopsUnstartedTask = step == TaskStep.Shutdown && _status.State < TaskState.Starting;
+        if (stopsUnstartedTask && _executor.EngineHealth?.Fault is not null)
         {
             // It was never started, so its replacement need not wait for the engine.
             Report(state, message, "", null);

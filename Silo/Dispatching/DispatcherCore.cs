@@ -250,7 +250,8 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     {
         var ready = node.Clone();
         ready.Description = request.Description ?? ready.Description;
-        var conditions = ConditionChanges.AtRegistration(ready, request.EngineCondition, options.TimeProvider.GetUtcNow());
+        var conditions = ConditionChanges.AtRegistration(
+            ready, request.EngineCondition, options.TimeProvider.GetUtcNow());
         ready.Status = new NodeStatus
         {
             Conditions = { conditions },

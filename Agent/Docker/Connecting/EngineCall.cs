@@ -57,7 +57,8 @@ internal sealed record EngineCall(TimeSpan Deadline, ResponseBody Body, bool End
     }
 
     // Timers have an upper limit.
-    private static TimeSpan GraceOf(string? seconds) => long.TryParse(seconds, CultureInfo.InvariantCulture, out var grace)
-        ? TimeSpan.FromSeconds(Math.Clamp(grace, 0, LongestGraceSeconds))
-        : TimeSpan.Zero;
+    private static TimeSpan GraceOf(string? seconds) =>
+        long.TryParse(seconds, CultureInfo.InvariantCulture, out var grace)
+            ? TimeSpan.FromSeconds(Math.Clamp(grace, 0, LongestGraceSeconds))
+            : TimeSpan.Zero;
 }

@@ -65,7 +65,8 @@ internal sealed class EngineConnection : IEngineState, IDisposable
         catch (Exception e) when (IsFailure(e))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var reason = deadline.IsCancellationRequested ? $"timed out after {timeout.TotalSeconds} seconds" : e.Message;
+            var reason =
+                deadline.IsCancellationRequested ? $"timed out after {timeout.TotalSeconds} seconds" : e.Message;
             throw new TaskException(
                 $"cannot connect to the Docker engine at {_endpoint}: {reason}", isTemporary: true, inner: e);
         }

@@ -73,7 +73,8 @@ internal sealed class EngineHandler(IEngineState engine, TimeProvider time) : De
         else if (call.Body == ResponseBody.Streamed)
         {
             var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-            response.Content = new StreamContent(new DeadlineStream(body, response.Content, call.Deadline, time, abort));
+            response.Content = new StreamContent(
+                new DeadlineStream(body, response.Content, call.Deadline, time, abort));
         }
     }
 }

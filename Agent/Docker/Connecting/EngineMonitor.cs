@@ -8,7 +8,8 @@ namespace SwarmOrleans.Agent.Docker.Connecting;
 /// </param>
 /// <param name="time">Clock.</param>
 /// <param name="logger">Log.</param>
-internal sealed partial class EngineMonitor(Func<bool, CancellationToken, Task> probe, TimeProvider time, ILogger logger)
+internal sealed partial class EngineMonitor(
+    Func<bool, CancellationToken, Task> probe, TimeProvider time, ILogger logger)
 {
     // A negotiation also involves containerd, but makes the engine run programs.
     private const int ProbesPerNegotiation = 4;

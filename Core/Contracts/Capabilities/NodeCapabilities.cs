@@ -108,7 +108,7 @@ public static class NodeCapabilities
     /// <summary>The agent reports node conditions, and managers store them.</summary>
     public static NodeCapability Conditions { get; } = new("node-conditions", "node conditions");
 
-    /// <summary>The agent limits json-file logs, and managers tell it whether the cluster has turned that off.</summary>
+    /// <summary>The agent limits json-file logs, and managers tell it if that is turned off.</summary>
     public static NodeCapability LogLimit { get; } = new("log-limit", "the log limit");
 
     /// <summary>Every capability. The agent advertises them in its node description.</summary>

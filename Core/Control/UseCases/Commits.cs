@@ -70,7 +70,7 @@ internal static class Commits
         return result.ConflictOrThrow();
     }
 
-    /// <summary>Returns the transaction, unless it exceeds the transaction size limit, the cluster's data limit or the disk.</summary>
+    /// <summary>Returns the transaction, unless it exceeds the size limit, the data limit or the disk.</summary>
     /// <exception cref="UseCaseException">It is, or does.</exception>
     public static StoreTransaction WithinLimits(this StoreTransaction transaction, ISwarmStore store, StoreView view)
     {

@@ -171,7 +171,8 @@ public sealed partial class Scheduler
             || pool.IsPacking != isPacking
             || pool.IsLastResort != isLastResort)
         {
-            pool = _pools.Find(p => p.IsPacking == isPacking && p.IsLastResort == isLastResort && p.Key == group.PoolKey)
+            pool = _pools.Find(
+                p => p.IsPacking == isPacking && p.IsLastResort == isLastResort && p.Key == group.PoolKey)
                 ?? CreatePool(group, isPacking, isLastResort);
             group.Pool = pool;
         }

@@ -33,7 +33,7 @@ internal static class ConditionChanges
         return next.SequenceEqual(stored) ? null : next;
     }
 
-    /// <summary>The conditions of a node that registers. Those of its resources last until its next heartbeat.</summary>
+    /// <summary>The conditions of a node that registers. Its next heartbeat corrects them.</summary>
     /// <param name="node">The node, with its new description and its old status.</param>
     /// <param name="engine">Null if its engine responds.</param>
     /// <param name="now">The time.</param>

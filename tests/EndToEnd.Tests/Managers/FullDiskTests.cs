@@ -26,7 +26,8 @@ public sealed class FullDiskTests
             swarm.Restart("m1");
             await swarm.UntilAsync("it answers", async () => (await swarm.RunAsync("service", "ls")).Contains("before", StringComparison.Ordinal));
             await swarm.DoAsync("service", "rm", "before");
-            var refusal = await swarm.TryAsync("service", "create", "--name", "more", "--image", "x", "--replicas", "0");
+            var refusal = await swarm.TryAsync(
+                "service", "create", "--name", "more", "--image", "x", "--replicas", "0");
             Assert.Contains("the disk of this manager is full", refusal.StandardError, StringComparison.Ordinal);
             File.Delete(ballast);
             await swarm.UntilAsync("it writes", async () => (await swarm.TryAsync("service", "create", "--name", "after", "--image", "x", "--replicas", "0")).ExitCode == 0);

@@ -82,7 +82,8 @@ public sealed class NodeConditionTests : LabTest
         const string State = "/var/lib/swarmd/worker";
         await StartAsync(new LabOptions { Hosts = 2 });
         await Worker.Swarmd.Process.StopAsync();
-        await Worker.ShellAsync($"cp -a {State} kept && mount -t tmpfs -o size=8m none {State} && cp -a kept/. {State}");
+        await Worker.ShellAsync(
+            $"cp -a {State} kept && mount -t tmpfs -o size=8m none {State} && cp -a kept/. {State}");
         await Worker.Swarmd.StartAsync();
         await CreateAsync("web", "--constraint node.hostname==h1 --restart-delay 1s");
         await Swarm.UntilRunningAsync("web");
@@ -96,7 +97,8 @@ public sealed class NodeConditionTests : LabTest
         await KillAndAwaitReplacementAsync("web");
 
         await Worker.ShellAsync($"rm {State}/filler");
-        await Wait.UntilAsync("it catches up", () => Worker.Swarmd.Process.Log.Contains("database is up to date again"));
+        await Wait.UntilAsync(
+            "it catches up", () => Worker.Swarmd.Process.Log.Contains("database is up to date again"));
         Assert.True(Worker.Swarmd.Process.IsRunning);
     }
 
@@ -143,6 +145,7 @@ public sealed class NodeConditionTests : LabTest
         await CreateAsync(service, "");
         await Swarm.UntilRunningAsync(service);
         var container = (await Manager.Engine.ContainersAsync(service)).Single();
-        return await Manager.Engine.InspectAsync(container, "{{.HostConfig.LogConfig.Type}} {{.HostConfig.LogConfig.Config}}");
+        return await Manager.Engine.InspectAsync(
+            container, "{{.HostConfig.LogConfig.Type}} {{.HostConfig.LogConfig.Config}}");
     }
 }

@@ -52,7 +52,8 @@ public sealed class NodeCommandTests : CommandLineTest
             new NodeCondition { Type = NodeCondition.Types.Type.DiskPressure, Message = "it is full", Since = new() });
         await World.CreateAsync(node);
         Assert.Matches("READY +ACTIVE +DiskPressure", await DoAsync("node", "ls"));
-        Assert.Matches(@"DiskPressure.*it is full \(since 1970-01-01 00:00:00Z\)", await DoAsync("node", "inspect", "n1"));
+        Assert.Matches(
+            @"DiskPressure.*it is full \(since 1970-01-01 00:00:00Z\)", await DoAsync("node", "inspect", "n1"));
     }
 
     [Fact]

@@ -72,7 +72,8 @@ public sealed class PressureTests
         _disks["/state"] = new FileSystemUsage(1, 5, 100, 0, 0);
         _disks["/images"] = new FileSystemUsage(2, 5, 100, 1, 10);
         var readings = Sampler().Sample(
-            [new("engine", "A", "/docker"), new("state", "B", "/state"), new("images", "C", "/images"), new("x", "", "/no")]);
+            [new("engine", "A", "/docker"), new("state", "B", "/state"), new("images", "C", "/images"),
+             new("x", "", "/no")]);
         Assert.Equal(
             ["DiskPressure engine", "DiskPressure images", "InodePressure images"],
             readings.Select(r => $"{r.Type} {r.Subject}"));

@@ -38,6 +38,7 @@ public sealed class LogLimitTests
             return null;
         }
 
-        return new LogConfig { Type = driver, Config = options.ToDictionary(o => o.Split('=')[0], o => o.Split('=')[1]) };
+        var config = options.ToDictionary(o => o.Split('=')[0], o => o.Split('=')[1]);
+        return new LogConfig { Type = driver, Config = config };
     }
 }

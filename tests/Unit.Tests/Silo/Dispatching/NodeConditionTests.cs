@@ -45,7 +45,8 @@ public sealed class NodeConditionTests : IDisposable
     {
         var engine = new NodeCondition { Type = Type.EngineUnresponsive };
         var stored = ConditionChanges.Next([], [Disk("9 free"), engine], DateTimeOffset.UnixEpoch)!;
-        var node = new Node { Description = new NodeDescription(), Status = new NodeStatus { Conditions = { stored } } };
+        var node =
+            new Node { Description = new NodeDescription(), Status = new NodeStatus { Conditions = { stored } } };
         node.Description.Capabilities.Add(reports ? NodeCapabilities.Conditions.Name : "exec");
         var kept = ConditionChanges.AtRegistration(node, isEngineAway ? engine : null, DateTimeOffset.MaxValue);
         Assert.Equal(expected, string.Join(' ', kept.Select(c => c.Type)));
