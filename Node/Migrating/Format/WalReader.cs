@@ -54,6 +54,12 @@ internal sealed class WalReader
                 return;
             }
 
+            // The checksum does not cover the padding. Read from a wrong offset, the next frame can look torn.
+            if (end % HeaderLength != 0)
+            {
+                throw position.Error("the frame's padding is wrong");
+            }
+
             Add(record, position);
             offset = (int)end;
         }
@@ -121,6 +127,9 @@ internal sealed class WalReader
         _crc = record.Crc;
         switch (record.Kind)
         {
+            case Kind.HardState when position.Parse(() => Entry.Parser.ParseFrom(record.Data)).HasData:
+                // The checksum does not cover a record's type, and an entry also decodes as a hard state.
+                throw position.Error("the hard state has the data of an entry");
             case Kind.HardState:
                 _committed = (position.Parse(() => HardState.Parser.ParseFrom(record.Data)).Commit, position);
                 break;
