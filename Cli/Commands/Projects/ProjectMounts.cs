@@ -35,14 +35,18 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
         var nodes = (await _client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, StringComparer.Ordinal);
         var isPlaced = record.NodeId is not null;
-        var site = SiteOf(record, nodes, await LocateAsync(record, mounts, nodes, cancellationToken)) with
+        var reports = await LocateAsync(record, mounts, nodes, cancellationToken);
+        var repinning = IsNodeRemoved(record, nodes) ? Repin(record, mounts, nodes, reports) : [];
+        var site = SiteOf(record, nodes, reports) with
         {
             PlacedVolumes = await PlacedVolumesAsync(record, mounts, cancellationToken),
         };
         var (secrets, notes) = new MountPlanner(project, mounts, record, site, files).Plan();
+        StackReport.Warn(globals, repinning);
         if (record.NodeId is { } id && !IsUsable(nodes.GetValueOrDefault(id)))
         {
-            var problem = $"services of project {project.Name} must run on node {site.NodeName}, which is not ready and active";
+            var state = nodes.ContainsKey(id) ? "is not ready and active" : "was removed";
+            var problem = $"services of project {project.Name} must run on node {site.NodeName}, which {state}";
             StackReport.Warn(globals, [isPlaced ? $"{problem}; --relocate-mounts chooses another" : throw new CommandException($"{problem}; activate it, or pass --ship")]);
         }
 
@@ -56,6 +60,33 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     private static bool IsUsable(Node? node) => node is { Status.State: NodeStatus.Types.State.Ready, Spec.Availability: NodeSpec.Types.Availability.Active };
 
     private static string NameOf(Dictionary<string, Node> nodes, string id) => nodes.TryGetValue(id, out var node) ? Lookup.NameOf(node) : id;
+
+    private static bool IsNodeRemoved(MountRecord record, Dictionary<string, Node> nodes) =>
+        record.NodeId is { } id && !nodes.ContainsKey(id);
+
+    /// <returns>What to tell the user; nothing if no node can take the removed one's place.</returns>
+    private List<string> Repin(
+        MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, IReadOnlyList<DirectoryReport> reports)
+    {
+        if (RemovedNodeSuccessor.Find(record, mounts, reports) is not { } successor)
+        {
+            return [];
+        }
+
+        var name = NameOf(nodes, successor.NodeId);
+        List<string> lines =
+        [
+            $"node {record.NodeId} was removed; pinning the services of project {project.Name} that ran there to node "
+            + $"{name}, which has their directory",
+        ];
+        foreach (var source in RemovedNodeSuccessor.EmptySources(record, mounts, successor))
+        {
+            lines.Add($"node {name} has no data in {source}; the removed node's data is not copied");
+        }
+
+        record.NodeId = successor.NodeId;
+        return lines;
+    }
 
     private async Task<MountRecord> ReadRecordAsync(CancellationToken cancellationToken)
     {
@@ -84,7 +115,8 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     // A guess could put an empty volume in the place of a node's data, so every node that is asked must answer.
     private async Task<IReadOnlyList<DirectoryReport>> LocateAsync(MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, CancellationToken cancellationToken)
     {
-        if (Ships || (record is { HasCopies: true, Directory: null } && mounts.TrueForAll(m => record[m.Name] is not null)))
+        var isDecided = record is { HasCopies: true, Directory: null } && mounts.TrueForAll(m => record[m.Name] is not null);
+        if (Ships || (isDecided && !IsNodeRemoved(record, nodes)))
         {
             return [];
         }

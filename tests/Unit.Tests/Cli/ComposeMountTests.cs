@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
@@ -22,6 +23,59 @@ public sealed class ComposeMountTests : ComposeTest
         await DoAsync("stack", "rm", "shop");
         Directories.Root = "/another-machine";
         await FailsAsync($"it is bound from {Files.Root} on node n1", Up);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ServicesOfARemovedNode_ArePinnedToTheNodeWithTheirDirectory(bool hasData)
+    {
+        Directories.Root = "";
+        Services(Database, "volumes: {v: }");
+        await DoAsync(Up);
+        await ReplaceNodeAsync();
+        if (hasData)
+        {
+            Files.Write("data/rows", "1");
+        }
+
+        Says("bound on node n2", await DoAsync(Up));
+
+        Says("node node1 was removed; pinning the services of project shop that ran there to node n2", LastError);
+        Assert.Equal(!hasData, LastError.Contains($"n2 has no data in {Files.Root}/data", StringComparison.Ordinal));
+        Assert.Equal(["node.id==node2", "node.id==node2", ""], Constraints("db", "backup", "web"));
+        await DoAsync(Up);
+        Assert.DoesNotContain("was removed", LastError, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ServicesOfARemovedNode_StayPinned_IfNoNodeHasTheirDirectory()
+    {
+        Directories.Root = "";
+        Services(Database, "volumes: {v: }");
+        await DoAsync(Up);
+        await ReplaceNodeAsync();
+        Directories.Root = "/another-machine";
+
+        await FailsAsync("--relocate-mounts", Up);
+
+        Assert.Equal(["node.id==node1"], Constraints("db"));
+    }
+
+    [Fact]
+    public async Task ServicesThatShareAHostPath_FollowItsData_AfterTheirNodeWasRemoved()
+    {
+        Services("a: {image: x, volumes: ['/srv/shared:/s']}, b: {image: x, volumes: ['/srv/shared:/s']}");
+        await DoAsync(Up);
+        await ReplaceNodeAsync();
+        await DoAsync(Up);
+        Says("must run on node node1, which was removed", LastError);
+
+        Files.Write("machine/srv/shared/rows", "1");
+        Directories.Root = $"{Files.Root}/machine";
+        await DoAsync(Up);
+
+        Assert.Equal(["node.id==node2", "node.id==node2"], Constraints("a", "b"));
     }
 
     [Fact]
@@ -189,5 +243,14 @@ public sealed class ComposeMountTests : ComposeTest
     {
         ShippedFiles.Extract([.. TaskOf(key).Container.Secrets.SelectMany(s => World.Store.Current.Find<Secret>(s.SecretId)!.Spec.Data)], $"{Files.Root}/copy", TaskUsers.Same);
         return $"{Files.Root}/copy/{ShippedArchive.Root}";
+    }
+
+    private async Task ReplaceNodeAsync()
+    {
+        var removed = World.Store.Current.Find<Node>("node1")!;
+        Directories.NodeId = "node2";
+        var successor = new Node(removed) { Id = Directories.NodeId, Meta = null };
+        successor.Description.Hostname = "n2";
+        await World.CommitAsync(new StoreTransaction().Remove(removed).Create(successor));
     }
 }
