@@ -7,6 +7,7 @@ using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.Agents;
+using SwarmOrleans.Daemon.Certificates;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Metrics;
 using SwarmOrleans.EngineApi.Membership;
@@ -45,12 +46,18 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         }
 
         var newCluster = await ObtainIdentityAsync(state, cancellationToken);
-        var security = new SecurityConfig(state.LoadIdentity(allowExpired: options.ForceNewCluster));
+        var security = new SecurityConfig(state.LoadNearestIdentity(TimeProvider.System.GetUtcNow()));
         var self = security.Current.Self;
         if (options.ForceNewCluster && self.Role != NodeRole.Manager)
         {
             throw new JoinException("--force-new-cluster: this node is a worker; only a manager holds the cluster's state", isFinal: true);
         }
+
+        var identity = new IdentityUpdater(state, security, TimeProvider.System);
+        var authority = new OwnAuthority(state, self.NodeId);
+        var keeper = new CertificateKeeper(
+            identity, authority.FindAsync, TimeProvider.System, loggers.CreateLogger<CertificateKeeper>());
+        await WaitForValidCertificateAsync(keeper, security, cancellationToken);
 
         Telemetry.NodeId = self.NodeId;
         local.Enter(options, security, state.ManagersFile);
@@ -62,11 +69,12 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, loggers);
         await using var metrics = options.ListenMetrics is null ? null : await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
+        authority.Supervisor = duty;
         var manager = duty.RunAsync(newCluster, stopping.Token);
 
         var renewer = new CertificateRenewer(
-            new IdentityUpdater(state, security, TimeProvider.System), managers, TimeProvider.System, new Random(random.Next()), loggers.CreateLogger<CertificateRenewer>());
-        var renewing = renewer.RunAsync(stopping.Token);
+            identity, managers, TimeProvider.System, new Random(random.Next()), loggers.CreateLogger<CertificateRenewer>());
+        var renewing = LoopGroup.RunAsync(stopping.Token, renewer.RunAsync, stop => keeper.RunAsync(renewer, stop));
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
         await Task.WhenAny(duty.Settled, manager, Task.Delay(ManagerTimeout, cancellationToken));
@@ -92,6 +100,26 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             await Task.WhenAny(Task.WhenAll(manager, renewing));
             newCluster?.Dispose();
         }
+    }
+
+    private async Task WaitForValidCertificateAsync(
+        CertificateKeeper keeper, SecurityConfig security, CancellationToken cancellationToken)
+    {
+        if (await keeper.TryRecoverAsync(cancellationToken))
+        {
+            return;
+        }
+
+        // The only manager of a new group needs no certificate to ask an external CA for one.
+        var now = TimeProvider.System.GetUtcNow();
+        if (options.ForceNewCluster && now >= security.Current.Validity.End)
+        {
+            return;
+        }
+
+        local.Become(LocalNodeState.Error, CertificateAdvice.For(security.Current, now) ?? "");
+        await keeper.WaitUntilValidAsync(cancellationToken);
+        local.Become(LocalNodeState.Pending);
     }
 
     private async Task<RootCa?> ObtainIdentityAsync(StateDirectory state, CancellationToken cancellationToken)
@@ -139,6 +167,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Managers = managers,
             FilesDirectory = files,
             ClusterVolumes = docker.ClusterVolumes,
+            AgentId = RandomIdSource.Secure.NewId(),
             Hostname = options.Hostname,
             TlsInfo = () => security.Current.TlsInfo,
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),

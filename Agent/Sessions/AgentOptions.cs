@@ -29,6 +29,9 @@ public sealed class AgentOptions
     /// <summary>Mounts cluster volumes; null if the executor has no mounts.</summary>
     public VolumeMounter? ClusterVolumes { get; init; }
 
+    /// <summary>Random for each run, so that managers can tell a clone from this agent; empty to do without.</summary>
+    public string AgentId { get; init; } = "";
+
     /// <summary>Host name to show instead of the executor's; empty for that.</summary>
     public string Hostname { get; init; } = "";
 

@@ -24,6 +24,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private readonly StreamAcceptor _streams = new(options.StreamHandlers, options.Logger);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _logger = options.Logger;
+    private readonly CloneRefusals _refusals = new(options.TimeProvider, options.Logger);
+    private readonly AsyncSignal _heartbeatWanted = new();
     private string _sessionId = "";
     private Node? _node;
     private VolumeGuard? _guard;
@@ -54,7 +56,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             worker.Guard = _guard.Starts;
         }
 
-        worker.Adopt();
+        worker.Adopt(firstSession: Ready);
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
         var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
@@ -113,7 +115,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         {
             try
             {
-                await RunSessionAsync(worker, link, identity, cancellationToken);
+                await _refusals.RetryAsync(
+                    () => RunSessionAsync(worker, link, identity, cancellationToken), cancellationToken);
             }
             catch (SessionOutdatedException e)
             {
@@ -142,6 +145,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var description = await DescribeAsync(cancellationToken);
         var request = new SessionRequest { Description = description, SessionId = _sessionId, TakesExaminations = options.Diagnostics is not null && link.Invoker is not null };
+        request.AgentId = options.AgentId;
+        request.WasRefused = _refusals.WasRefused;
         await using var messages = link.Dispatcher.SessionAsync(request, ending.Token).GetAsyncEnumerator(ending.Token);
         var first = messages.MoveNextAsync().AsTask();
         try
@@ -161,6 +166,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         _sessionId = messages.Current.SessionId;
         _backoff = TimeSpan.Zero;
         _hadSession = true;
+        _refusals.NoteSession();
         await HandleAsync(messages.Current, link, ending.Token);
         LogSessionBegun(link.Address, _sessionId);
         worker.ReportAll();
@@ -233,6 +239,11 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     private async Task HandleAsync(SessionMessage message, IManagerLink link, CancellationToken cancellationToken)
     {
+        if (message.WantsHeartbeat)
+        {
+            _heartbeatWanted.Set();
+        }
+
         options.Managers.Observe(message.Managers);
         options.OnSessionMessage?.Invoke(message);
         options.Diagnostics?.Observe(message);
@@ -270,7 +281,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
             // A manager that is frozen or cut off closes no connection. The node counts as down after three periods: the third is for finding another.
             timeout = TimeSpan.FromSeconds(Math.Clamp(period.TotalSeconds, 1, AnswerTimeout.TotalSeconds));
-            await Task.Delay(period, options.TimeProvider, cancellationToken);
+            await _heartbeatWanted.WaitAsync(period, options.TimeProvider, cancellationToken);
         }
     }
 

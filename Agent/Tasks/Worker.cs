@@ -30,13 +30,17 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     public Task NextTask => Volatile.Read(ref _nextTask).Task;
 
     /// <summary>Takes up the tasks that were assigned before the agent stopped.</summary>
-    public void Adopt()
+    /// <param name="firstSession">
+    /// Tasks that have yet to start wait for it: on a clone of this machine, they would run twice.
+    /// </param>
+    public void Adopt(Task? firstSession = null)
     {
         var tasks = database.Load();
         inputs.KeepOnly(tasks.Select(t => t.Id));
         foreach (var task in tasks)
         {
-            Run(task);
+            var hasYetToStart = task.Status?.State is null or < TaskState.Running;
+            Run(task, hasYetToStart && task.DesiredState <= TaskState.Running ? firstSession : null);
         }
     }
 
@@ -172,7 +176,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         return Array.Find(await Task.WhenAll(removals), failure => failure is not null);
     }
 
-    private void Run(SwarmTask task)
+    private void Run(SwarmTask task, Task? permission = null)
     {
         TaskRunner? runner;
         Task? removal;
@@ -200,7 +204,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             older.NoteSuccessor();
         }
 
-        runner.Start(removal);
+        runner.Start(removal ?? permission);
         Interlocked.Exchange(ref _nextTask, NewSignal()).TrySetResult();
     }
 

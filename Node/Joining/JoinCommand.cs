@@ -53,7 +53,13 @@ internal static class JoinCommand
             state.RollBackBootstrap();
             var client = new JoinClient(time) { OnApprovalNeeded = id => output.WriteLine($"Waiting for approval; on a manager, run: swarmctl node accept {id}") };
             await client.EnsureIdentityAsync(state, managers, token, NodeSpec.Types.Availability.Active, cancellationToken);
-            return state.LoadIdentity().Self;
+            var identity = state.LoadNearestIdentity(time.GetUtcNow());
+            if (CertificateAdvice.For(identity, time.GetUtcNow()) is { } advice)
+            {
+                throw new InvalidDataException(advice);
+            }
+
+            return identity.Self;
         }
         catch (IOException e) when (e.InnerException is IOException)
         {

@@ -10,6 +10,7 @@ using SwarmOrleans.Silo;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Hosting;
 using SwarmOrleans.Silo.Tracing;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Daemon;
 
@@ -24,6 +25,9 @@ internal sealed partial class ManagerSupervisor(
 
     /// <summary>Completes when the node's first manager is ready, or there is none to wait for.</summary>
     public Task Settled => _settled.Task;
+
+    /// <summary>The replica of the manager that runs; null while none does.</summary>
+    public ISwarmStore? Replica { get; private set; }
 
     /// <summary>Runs until cancelled, or until a manager that the node was started with fails.</summary>
     /// <param name="newCluster">The authority, on the first manager of a new cluster.</param>
@@ -84,6 +88,7 @@ internal sealed partial class ManagerSupervisor(
             await using var console = await ConsoleHost.StartAsync(options, manager.Store, () => manager.UsageClient, loggers, serving.Token);
             managers.Local = new LocalManager(options.ControlSocket, options.AdvertiseRemoteApi.ToString(), () => manager.IsServing, options.ListenRemoteApi);
             local.Manager = manager.Api;
+            Replica = manager.Store;
             _settled.TrySetResult();
             using var gauges = new ManagerGauges(manager.Store);
             using var named = new SwarmKitGauges(manager.Store);
@@ -94,6 +99,7 @@ internal sealed partial class ManagerSupervisor(
             finally
             {
                 (managers.Local, local.Manager) = (null, null);
+                Replica = null;
             }
         }
         catch (OperationCanceledException) when (demoted.IsCompletedSuccessfully)

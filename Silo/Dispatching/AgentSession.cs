@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.Dispatching.Clones;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
@@ -10,6 +11,7 @@ internal sealed class AgentSession(string nodeId, string sessionId)
 
     private readonly CancellationTokenSource _ended = new();
     private ConcurrentQueue<StreamOffer>? _offers;
+    private SessionProbe? _probe;
     private SessionReader _messages = new();
     private SessionReader _tasks = new();
 
@@ -28,6 +30,9 @@ internal sealed class AgentSession(string nodeId, string sessionId)
 
     /// <summary>How many sessions in a row, up to this one, replaced one that was young.</summary>
     public int Repeats { get; init; }
+
+    /// <summary>Finds out whether its agent is alive.</summary>
+    public SessionProbe Probe => _probe ?? LazyInitializer.EnsureInitialized(ref _probe, () => new(MarkMessage));
 
     /// <summary>Its agent follows examination orders.</summary>
     public bool TakesExaminations { get; set; }
@@ -124,6 +129,9 @@ public enum DispatcherError
 
     /// <summary>The agent must turn to another manager.</summary>
     Aborted,
+
+    /// <summary>Another agent that is alive has the node's session.</summary>
+    AlreadyExists,
 }
 
 /// <summary>A dispatcher's refusal.</summary>

@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Dispatching.Clones;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
@@ -18,13 +19,24 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     private readonly SessionMessages _messages = new();
     private readonly NetworkSubscriptions _networks = new();
     private readonly AgentDiagnostics _diagnostics = new(ids, options.TimeProvider);
+    private CloneDetector? _clones;
+
+    private CloneDetector Clones =>
+        LazyInitializer.EnsureInitialized(ref _clones, () => new CloneDetector(store, _sessions, options));
 
     private TimeSpan Period => store.Current.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() is { } period && period > TimeSpan.Zero
         ? period
         : DefaultPeriod;
 
     /// <summary>Routes changes to sessions and watches heartbeats and leadership until cancelled; then ends all sessions.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => new SessionMonitor(store, _sessions, _messages, _networks, options).RunAsync(cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
+        cancellationToken,
+        new SessionMonitor(store, _sessions, _messages, _networks, options).RunAsync,
+        Clones.Duplicates.RunAsync);
+
+    /// <summary>Finds out whether the agent of a session that this manager serves is alive (DSP-9).</summary>
+    public Task<AgentLiveness> ProbeAgentAsync(ProbeAgentRequest request, CancellationToken cancellationToken) =>
+        Clones.ProbeAsync(request, cancellationToken);
 
     /// <summary>Opens or resumes a session and yields its messages: at once, and whenever something in them has changed (DSP-2).</summary>
     /// <param name="nodeId">The caller.</param>
@@ -38,6 +50,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         ArgumentNullException.ThrowIfNull(request);
         var session = await RegisterAsync(nodeId, address, request, cancellationToken);
         var reader = session.ReadMessages();
+        using var connection = session.Probe.Connect();
         session.TakesExaminations = request.TakesExaminations;
         var told = (Version: 0ul, Common: (SessionMessages.Common?)null, Order: (ExaminationOrder?)null);
         while (true)
@@ -50,12 +63,14 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
             var news = (node.Meta.Version.Index, _messages.CommonTo(view), (session.TakesExaminations ? _diagnostics.Order : null) ?? told.Order);
             var offers = session.TakeOffers().ToList();
-            if (news != told || offers.Count > 0)
+            var wantsHeartbeat = session.Probe.TakeRequest();
+            if (news != told || offers.Count > 0 || wantsHeartbeat)
             {
                 var order = news.Item3 == told.Order ? null : news.Item3;
                 told = news;
                 var message = SessionMessages.Create(session.SessionId, node, news.Item2, order);
                 message.StreamOffers.AddRange(offers);
+                message.WantsHeartbeat = wantsHeartbeat;
                 yield return message;
             }
 
@@ -72,6 +87,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         var spread = (options.Random.NextDouble() * 2 - 1) * PeriodSpread;
         var period = Period + spread > TimeSpan.Zero ? Period + spread : Period;
         _sessions.Extend(session, period);
+        session.Probe.NoteHeartbeat();
         return period;
     }
 
@@ -199,14 +215,17 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
         for (var attempt = 1; ; attempt++)
         {
+            var held = await Clones.AdmitAsync(nodeId, address, request, cancellationToken);
             if (!store.Current.All<Cluster>().Any() || store.Current.Find<Node>(nodeId) is not { } node)
             {
                 throw new DispatcherException(DispatcherError.NotFound, $"node {nodeId} not found");
             }
 
-            var result = await store.CommitAsync(Registration(node, sessionId, Place(nodeId, address), request.Description), cancellationToken);
+            var registration = Registration(node, held, sessionId, Place(nodeId, address), request);
+            var result = await store.CommitAsync(registration, cancellationToken);
             if (result.IsCommitted)
             {
+                Clones.EndContest(nodeId);
                 return _sessions.Open(nodeId, sessionId, Period);
             }
 
@@ -238,14 +257,16 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         }
     }
 
-    private StoreTransaction Registration(Node node, string sessionId, string address, NodeDescription? description)
+    private StoreTransaction Registration(
+        Node node, NodeSession? stored, string sessionId, string address, SessionRequest request)
     {
         var ready = node.Clone();
-        ready.Description = description ?? ready.Description;
+        ready.Description = request.Description ?? ready.Description;
         ready.Status = new NodeStatus
         {
             State = NodeStatus.Types.State.Ready,
             Addr = address.Length > 0 ? address : node.Status?.Addr ?? "",
+            DuplicateIdentity = request.WasRefused ? null : ready.Status?.DuplicateIdentity,
         };
         var transaction = new StoreTransaction();
         if (!ready.Equals(node))
@@ -262,9 +283,9 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
             transaction.Update(engine);
         }
 
-        var stored = store.Current.Find<NodeSession>(node.Id);
         var row = stored?.Clone() ?? new NodeSession { Id = node.Id };
         (row.SessionId, row.ManagerId, row.ManagerBootId) = (sessionId, store.ManagerId, store.BootId);
+        row.AgentId = request.AgentId;
         return stored is null ? transaction.Create(row) : transaction.Update(row);
     }
 

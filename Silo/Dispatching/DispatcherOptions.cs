@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
@@ -10,6 +11,9 @@ public sealed class DispatcherOptions
 
     /// <summary>Log; null for none.</summary>
     public ILogger? Logger { get; init; }
+
+    /// <summary>Probes an agent through the manager at host:port; null where managers cannot call each other.</summary>
+    public Func<string, ProbeAgentRequest, CancellationToken, Task<AgentLiveness>>? ProbeRemoteAgent { get; init; }
 
     /// <summary>Spreads heartbeats.</summary>
     public required Random Random { get; init; }

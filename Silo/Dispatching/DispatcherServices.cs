@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Silo.Dispatching.Clones;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Loops;
 
 namespace SwarmOrleans.Silo.Dispatching;
@@ -14,6 +16,8 @@ internal static class DispatcherServices
     {
         services.AddSingleton(DispatcherOf);
         services.AddRpc<DispatcherService>(LargestReport);
+        services.AddSingleton(s => new CloneProbeService(s.Get<DispatcherCore>(), s.Replica()));
+        services.AddRpc<CloneProbeService>();
         services.AddBackground((s, stop) => s.Get<DispatcherCore>().RunAsync(stop));
         services.AddLeaderLoop((store, s) => new NodeMonitorLoop(
             store, s.Get<IManagerReachability>().IsReachable, s.Time(), logger: s.Logger<NodeMonitorLoop>()));
@@ -23,6 +27,7 @@ internal static class DispatcherServices
     {
         TimeProvider = s.Time(),
         Logger = s.Logger<DispatcherCore>(),
+        ProbeRemoteAgent = new CloneProbeClient(s.Get<PeerChannels>(), s.Time()).ProbeAgentAsync,
         Random = new Random(s.Replica().ManagerId.GetHashCode(StringComparison.Ordinal)),
     });
 }

@@ -20,6 +20,9 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
     /// <summary>host:port of the members.</summary>
     public IReadOnlyList<LogMember> All => log.Members;
 
+    /// <summary>Finds the manager that runs at host:port; null if none answers.</summary>
+    public Func<string, CancellationToken, Task<ProbeManagerResponse?>>? ProbeManager { get; init; }
+
     /// <summary>host:port of the manager that is being added. The leader lists it as a member before the others have applied the change.</summary>
     public string? Joining { get; private set; }
 
@@ -52,6 +55,7 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
                 return known;
             }
 
+            await RefuseCloneAsync(view.Find<Manager>(nodeId), address, bootId, cancellationToken);
             if (!await answers(address, cancellationToken))
             {
                 throw new MembershipChangeException($"could not connect to prospective new cluster member using its advertised address: {address}");
@@ -122,6 +126,22 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
         if (node.Role != NodeRole.Manager)
         {
             throw new JoinRefusedException($"node {nodeId} is a worker: promote it first");
+        }
+    }
+
+    // A manager that has moved may still listen at its previous address too.
+    private async Task RefuseCloneAsync(
+        Manager? known, string address, string bootId, CancellationToken cancellationToken)
+    {
+        if (known is null || known.Addr == address || ProbeManager is null)
+        {
+            return;
+        }
+
+        var running = await ProbeManager(known.Addr, cancellationToken);
+        if (running is not null && running.NodeId == known.Id && running.BootId != bootId)
+        {
+            throw new JoinRefusedException($"this machine is a clone: manager {known.Id} is running at {known.Addr}");
         }
     }
 

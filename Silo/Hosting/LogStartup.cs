@@ -54,7 +54,11 @@ internal static class LogStartup
             },
             cancellationToken);
         store.Attach(log);
-        services.Get<RaftGroup>().Attach(log, new GroupMembers(store, log, peers.AnswersAsync));
+        var members = new GroupMembers(store, log, peers.AnswersAsync)
+        {
+            ProbeManager = new CloneProbeClient(peers, options.TimeProvider).ProbeManagerAsync,
+        };
+        services.Get<RaftGroup>().Attach(log, members);
         if (isNew && options.NewCluster is null)
         {
             await joiner.JoinAsync(store.BootId, log.LearnMembersAsync, cancellationToken);

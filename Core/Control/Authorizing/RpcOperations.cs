@@ -65,6 +65,7 @@ public static class RpcOperations
         (Operation.Administer, SwarmKit + "Raft", "ProcessRaftMessage StreamRaftMessage ResolveAddress"),
         (Operation.Administer, SwarmKit + "RaftMembership", "Join Leave"),
         (Operation.Administer, SwarmKit + "ResourceAllocator", "AttachNetwork DetachNetwork"),
+        (Operation.Administer, Ours + "CloneProbes", "ProbeAgent ProbeManager"),
         (Operation.Administer, Ours + "Doctor", "Examine Probe Report"),
         (Operation.Administer, Ours + "ImageTransfers", "GetImage ReadBlob FindUsedImages ListBlobs ReplicateBlobs"),
         (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes AdmitTask IdentifyContainers"),
@@ -78,7 +79,7 @@ public static class RpcOperations
     [
         ".Dispatcher/", ".LogBroker/", ".NodeCA/", ".Raft/", ".RaftMembership/", ".ResourceAllocator/", ".Doctor/", ".ManagerGroup/", ".NodeLogs/", ".Watch/", ".Audit/",
         ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn", ".ImageTransfers/", "/PreparePush", "/WriteBlob", "/FinishBlob",
-        "/AdmitTask", "/IdentifyContainers",
+        "/AdmitTask", "/IdentifyContainers", ".CloneProbes/",
     ];
 
     private static readonly FrozenSet<string> Audited =

@@ -14,6 +14,13 @@ internal static class CertificateBlacklist
 
     public static void Add(Cluster cluster, Node node, DateTimeOffset now)
     {
+        if (node.Certificate?.Role == NodeRole.Manager)
+        {
+            // It has not heard of its demotion, so it still has the CA's key and renews its own certificate (CA-12).
+            cluster.BlacklistedCertificates[node.Id] = new BlacklistedCertificate();
+            return;
+        }
+
         var expiry = ExpiryOf(node) ?? now + (cluster.Spec.CaConfig?.NodeCertExpiry?.ToTimeSpan() ?? RootCa.DefaultNodeValidity);
         cluster.BlacklistedCertificates[node.Id] = new BlacklistedCertificate { Expiry = Timestamp.FromDateTimeOffset(expiry + Grace) };
     }

@@ -13,6 +13,19 @@ public sealed record CertificateSigningRequest(byte[] CsrPem, string KeyPem)
     public static CertificateSigningRequest Create()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return For(key);
+    }
+
+    /// <summary>A request for a key that the node has already.</summary>
+    internal static CertificateSigningRequest For(string keyPem)
+    {
+        using var key = ECDsa.Create();
+        key.ImportFromPem(keyPem);
+        return For(key);
+    }
+
+    private static CertificateSigningRequest For(ECDsa key)
+    {
         var request = new CertificateRequest(new X500DistinguishedName([0x30, 0x00]), key, HashAlgorithmName.SHA256);
         return new CertificateSigningRequest(Encoding.ASCII.GetBytes(request.CreateSigningRequestPem() + "\n"), key.ExportPkcs8PrivateKeyPem());
     }

@@ -18,6 +18,7 @@ public sealed class NodeIdentity
         Roots = roots;
         RootPem = rootPem;
         Self = self;
+        Validity = ValidityPeriod.Of(chain, roots);
         var issuer = CertificateChains.IssuerOf(Certificate, chain.Skip(1).Concat(roots));
         TlsInfo = new NodeTLSInfo
         {
@@ -46,6 +47,9 @@ public sealed class NodeIdentity
 
     /// <summary>Node id, role and cluster id.</summary>
     public PeerIdentity Self { get; }
+
+    /// <summary>When the certificate can be used.</summary>
+    public ValidityPeriod Validity { get; }
 
     /// <summary>Whom the node trusts and who has certified it, as its description tells the managers.</summary>
     public NodeTLSInfo TlsInfo { get; }

@@ -20,7 +20,10 @@ public static class ForeignManager
         if (joinAddress.Length > 0 && !hadSession && IsUntrusted(failure))
         {
             throw new JoinException(
-                $"the manager at {joinAddress} does not belong to the cluster that issued this node's certificate; remove the state directory to join another", isFinal: true, failure);
+                $"the manager at {joinAddress} does not belong to the cluster that issued this node's certificate, "
+                + "or one of the two clocks is wrong; remove the state directory to join another cluster",
+                isFinal: true,
+                failure);
         }
     }
 

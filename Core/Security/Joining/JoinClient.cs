@@ -39,7 +39,7 @@ public sealed class JoinClient(TimeProvider time)
 
             state.SaveIdentity(joined.CertificatePem, joined.KeyPem, joined.RootPem);
         }
-        else if (token.Length > 0 && !JoinToken.Matches(token, state.LoadIdentity(allowExpired: true).RootPem))
+        else if (token.Length > 0 && !JoinToken.Matches(token, state.LoadNearestIdentity(time.GetUtcNow()).RootPem))
         {
             // A state directory belongs to one cluster; joining another with it would mix them up.
             throw new JoinException(

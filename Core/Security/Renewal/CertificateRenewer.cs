@@ -19,11 +19,20 @@ public sealed partial class CertificateRenewer(
     // Timers cannot wait for as long as a certificate lasts.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
+    // A renewal that is this late follows a time without power, or a jump of the clock.
+    private static readonly TimeSpan Overdue = TimeSpan.FromHours(1);
+
+    // By a clock that is far ahead of the issuer's, each new certificate is due at once.
+    private static readonly TimeSpan ShortestInterval = TimeSpan.FromMinutes(5);
+
     private readonly CertificateClient _client = new(managers, time, random);
     private readonly ILogger _logger = logger;
     private readonly AsyncSignal _asked = new();
     private readonly Lock _lock = new();
     private bool _isAsked;
+    private bool _needsNewKey;
+    private bool _isForSameKey;
+    private long? _renewedAt;
     private NodeRole? _expected;
     private int _failures;
     private ByteString _rotated = ByteString.Empty;
@@ -38,6 +47,20 @@ public sealed partial class CertificateRenewer(
         lock (_lock)
         {
             (_isAsked, _expected, _failures) = (true, expected ?? _expected, 0);
+            _needsNewKey = true;
+        }
+
+        _asked.Set();
+    }
+
+    /// <summary>Renews soon, and keeps the key, so that its earlier certificates stay usable.</summary>
+    internal void RequestForSameKey()
+    {
+        lock (_lock)
+        {
+            _isAsked = true;
+            _isForSameKey = true;
+            _failures = 0;
         }
 
         _asked.Set();
@@ -127,8 +150,32 @@ public sealed partial class CertificateRenewer(
         {
             return _failures > 0 ? RenewalTimes.Backoff(_failures, random)
                 : _isAsked ? Settling
-                : _due.At > time.GetUtcNow() ? _due.At - time.GetUtcNow() : TimeSpan.Zero;
+                : UntilDue();
         }
+    }
+
+    private TimeSpan UntilDue()
+    {
+        var untilDue = _due.At - time.GetUtcNow();
+        var untilAllowed = _renewedAt is { } at ? ShortestInterval - time.GetElapsedTime(at) : TimeSpan.Zero;
+        return TimeSpan.FromTicks(Math.Max(0, Math.Max(untilDue.Ticks, untilAllowed.Ticks)));
+    }
+
+    // If the clock is wrong, the new certificate is not yet valid after its correction, and the present one is needed.
+    private CertificateSigningRequest CreateRequest()
+    {
+        if (time.GetUtcNow() < identity.Current.Validity.Begin)
+        {
+            throw new InvalidDataException("the present certificate is not yet valid; correct the clock");
+        }
+
+        bool keepsKey;
+        lock (_lock)
+        {
+            keepsKey = !_needsNewKey && (_isForSameKey || time.GetUtcNow() - _due.At > Overdue);
+        }
+
+        return keepsKey ? CertificateSigningRequest.For(identity.Current.KeyPem) : CertificateSigningRequest.Create();
     }
 
     private async Task TryAsync(CancellationToken cancellationToken)
@@ -143,7 +190,7 @@ public sealed partial class CertificateRenewer(
         {
             using var limit = new CancellationTokenSource(RenewalTimeout, time);
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
-            var request = CertificateSigningRequest.Create();
+            var request = CreateRequest();
             identity.Renew(await _client.RequestAsync(request, "", NodeSpec.Types.Availability.Active, remoteOnly, ending.Token), request.KeyPem);
             LogRenewed(NodeRoleNames.Of(identity.Current.Self.Role), identity.Current.Certificate.NotAfter);
             End(isRenewed: true);
@@ -163,6 +210,9 @@ public sealed partial class CertificateRenewer(
             if (isRenewed && (_expected is null || _expected == identity.Current.Self.Role))
             {
                 (_expected, _failures) = (null, 0);
+                _needsNewKey &= _isAsked;
+                _isForSameKey &= _isAsked;
+                _renewedAt = time.GetTimestamp();
             }
             else if (!_isAsked)
             {

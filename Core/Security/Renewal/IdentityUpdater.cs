@@ -25,6 +25,32 @@ public sealed class IdentityUpdater(StateDirectory state, SecurityConfig securit
         }
     }
 
+    /// <summary>Certifies the present key again, with a CA whose key this node has.</summary>
+    /// <exception cref="InvalidDataException">The result is not trusted; nothing has changed.</exception>
+    internal void RenewWith(NodeAuthority authority)
+    {
+        lock (_lock)
+        {
+            var self = Current.Self;
+            var request = CertificateSigningRequest.For(Current.KeyPem);
+            var issued = authority.Issue(request.CsrPem, self.NodeId, self.Role, self.ClusterId, time.GetUtcNow());
+            Renew(issued, request.KeyPem);
+        }
+    }
+
+    /// <summary>Changes to the stored certificate that suits the clock best.</summary>
+    internal void Reload()
+    {
+        lock (_lock)
+        {
+            var stored = state.LoadNearestIdentity(time.GetUtcNow());
+            if (!stored.Certificate.Equals(Current.Certificate))
+            {
+                security.Replace(stored);
+            }
+        }
+    }
+
     /// <summary>Trusts other roots, as a manager has said in a session: only if they vouch for this node's own certificate.</summary>
     /// <returns>False when nothing has changed.</returns>
     /// <exception cref="InvalidDataException">They do not, or are no roots; nothing has changed.</exception>

@@ -77,6 +77,8 @@ public sealed partial class StateDirectory : IDisposable
 
     private string CertificateFile => System.IO.Path.Combine(Path, "certificates", "swarm-node.crt");
 
+    private EarlierCertificates Earlier => new(System.IO.Path.Combine(Path, "certificates", "earlier"));
+
     /// <summary>Makes the directory if it is not there, and takes its lock.</summary>
     /// <exception cref="IOException">Another process holds it.</exception>
     /// <exception cref="InvalidDataException">A newer version has written it.</exception>
@@ -172,13 +174,24 @@ public sealed partial class StateDirectory : IDisposable
     {
         var key = _keys.Load().PrivateKey;
         FinishRenewal(key);
-        var certificate = File.ReadAllBytes(CertificateFile);
         var now = at ?? TimeProvider.System.GetUtcNow();
+        var certificate = Earlier.Choose(File.ReadAllBytes(CertificateFile), now);
         return NodeIdentity.Create(
             certificate,
             new string(PemEncoding.Write("PRIVATE KEY", key)),
             File.ReadAllBytes(RootFile),
             allowExpired ? LastValid(certificate, now) : now);
+    }
+
+    /// <summary>The stored identity that suits the time best, even if it has expired or is not yet valid.</summary>
+    /// <exception cref="InvalidDataException">It is damaged or not of one piece.</exception>
+    /// <exception cref="NodeLockedException">The node is locked.</exception>
+    public NodeIdentity LoadNearestIdentity(DateTimeOffset now)
+    {
+        FinishRenewal(_keys.Load().PrivateKey);
+        var chain = RootBundle.Read(Earlier.Choose(File.ReadAllBytes(CertificateFile), now));
+        var validity = ValidityPeriod.Of(chain, RootBundle.Read(File.ReadAllBytes(RootFile)));
+        return LoadIdentity(validity.Nearest(now));
     }
 
     /// <summary>
@@ -193,6 +206,11 @@ public sealed partial class StateDirectory : IDisposable
         if (!File.Exists(RootFile) || !File.ReadAllBytes(RootFile).AsSpan().SequenceEqual(rootPem))
         {
             DurableFile.Replace(RootFile, rootPem, Readable);
+        }
+
+        if (File.Exists(CertificateFile))
+        {
+            Earlier.Replace(File.ReadAllBytes(CertificateFile), certificatePem);
         }
 
         DurableFile.Write(DurableFile.TemporaryOf(CertificateFile), certificatePem, Readable);

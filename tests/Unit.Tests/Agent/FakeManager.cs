@@ -18,6 +18,8 @@ internal sealed class FakeManager(string address, TimeProvider time) : IManagerL
     /// <summary>True while it refuses every session.</summary>
     public bool IsRefusing { get; set; }
 
+    public StatusCode Refusal { get; set; } = StatusCode.Unavailable;
+
     /// <summary>True while it takes sessions and never says a word.</summary>
     public bool IsSilent { get; set; }
 
@@ -58,7 +60,7 @@ internal sealed class FakeManager(string address, TimeProvider time) : IManagerL
         Requests.Add(request.Clone());
         if (IsRefusing)
         {
-            throw new RpcException(new Status(StatusCode.Unavailable, "refused"));
+            throw new RpcException(new Status(Refusal, "refused"));
         }
 
         _session = new MessageStream<SessionMessage>();

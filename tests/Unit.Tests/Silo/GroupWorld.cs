@@ -16,7 +16,10 @@ internal sealed class GroupWorld : IDisposable
     public GroupWorld()
     {
         _test = TestStore.Create(Thread.Time);
-        Members = new GroupMembers(Store, Log, (address, _) => Task.FromResult(!Silent.Contains(address)));
+        Members = new GroupMembers(Store, Log, (address, _) => Task.FromResult(!Silent.Contains(address)))
+        {
+            ProbeManager = (address, _) => Task.FromResult(Running.GetValueOrDefault(address)),
+        };
         Run(_test.CreateAsync(
             new Cluster { Id = "c", Spec = new ClusterSpec { Annotations = new Annotations { Name = "default" } } },
             NodeOf(Leader, NodeRole.Manager),
@@ -35,6 +38,9 @@ internal sealed class GroupWorld : IDisposable
 
     /// <summary>host:port of managers that do not answer.</summary>
     public HashSet<string> Silent { get; } = [];
+
+    /// <summary>The answers to probes, by host:port.</summary>
+    public Dictionary<string, ProbeManagerResponse> Running { get; } = [];
 
     public IEnumerable<string> Addresses => Log.Members.Select(m => m.Address).Order(StringComparer.Ordinal);
 

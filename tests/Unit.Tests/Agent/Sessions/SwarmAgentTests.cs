@@ -294,6 +294,43 @@ public sealed class SwarmAgentTests : IDisposable
         Assert.Equal(TaskState.Running, Assert.Single(_database.Load()).Status.State);
     }
 
+    [Fact]
+    public void RefusedAsAClone_StaysWithThatManager_AndNeitherStartsNorReportsTasks()
+    {
+        var task = new SwarmTask
+        {
+            Id = "t",
+            Spec = new TaskSpec { Container = new ContainerSpec { Image = "x" } },
+            DesiredState = TaskState.Running,
+            Status = new SwarmTaskStatus { State = TaskState.Assigned },
+        };
+        _database.Save([task]);
+        _first.IsRefusing = true;
+        _first.Refusal = StatusCode.AlreadyExists;
+
+        Start();
+        _thread.Advance(Second * 11);
+
+        Assert.Equal([false, true, true], _first.Requests.Select(request => request.WasRefused));
+        Assert.Empty(_second.Requests);
+        Assert.Empty(_first.Reports);
+        Assert.Equal(TaskState.Assigned, Assert.Single(_database.Load()).Status.State);
+
+        _first.IsRefusing = false;
+        _thread.Advance(Second * 5);
+        Assert.NotEqual(TaskState.Assigned, Assert.Single(_database.Load()).Status.State);
+    }
+
+    [Fact]
+    public void Probe_IsAnsweredWithAHeartbeatAtOnce()
+    {
+        Start();
+
+        Say(new SessionMessage { WantsHeartbeat = true });
+
+        Assert.Equal(2, _first.Heartbeats.Count);
+    }
+
     private SwarmAgent Start(string hostname = "", FakeManagers? managers = null)
     {
         _ = Run(out var agent, stopTasks: false, hostname, managers);

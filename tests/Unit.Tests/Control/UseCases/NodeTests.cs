@@ -54,6 +54,19 @@ public sealed class NodeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task ManagerThatWasRemovedWhileItWasOff_IsRefusedForever()
+    {
+        var certificate = new Certificate { Role = NodeRole.Manager };
+        await _world.CreateAsync(NodeOf("n1", "a", n => n.Certificate = certificate), NodeOf("n2", "b"), Settings());
+        await _world.Nodes.RemoveAsync("n1", true, Stop);
+
+        _world.Time.Advance(TimeSpan.FromDays(1000));
+        await _world.Nodes.RemoveAsync("n2", true, Stop);
+
+        Assert.Contains("n1", _world.Store.Current.Cluster!.BlacklistedCertificates.Keys);
+    }
+
+    [Fact]
     [Covers("AT-API-30", "TestRemoveNodes")]
     public async Task ReadyNode_IsRemovedByForceOnly_AndItsCertificateRefused()
     {

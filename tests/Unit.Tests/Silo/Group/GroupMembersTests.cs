@@ -84,6 +84,24 @@ public sealed class GroupMembersTests : IDisposable
     }
 
     [Fact]
+    public void CloneOfARunningManager_MayNotJoin_ButOneThatHasMovedMay()
+    {
+        _world.Add(2);
+        _world.Add(3);
+        _world.Running["10.0.0.2:1"] = new ProbeManagerResponse { NodeId = "m2", BootId = "boot-m2" };
+
+        var refusal = Assert.Throws<JoinRefusedException>(() => Join("m2", "10.0.0.4:1", "new boot"));
+
+        Assert.Equal("this machine is a clone: manager m2 is running at 10.0.0.2:1", refusal.Message);
+        Assert.Equal(["10.0.0.2:1", "10.0.0.3:1", "local"], _world.Addresses);
+
+        // The new process also answers at the previous address.
+        _world.Running["10.0.0.2:1"].BootId = "new boot";
+        Join("m2", "10.0.0.4:1", "new boot");
+        Assert.Equal(["10.0.0.3:1", "10.0.0.4:1", "local"], _world.Addresses);
+    }
+
+    [Fact]
     public void SilosOfAManagerThatLeaves_AreDeadAtOnce()
     {
         _world.Add(2);
