@@ -6,19 +6,28 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>
 /// A project with a database on three hosts, under random commands and faults. CAMPAIGN_SEED chooses them, and
-/// CAMPAIGN_MINUTES says for how long new ones begin.
+/// CAMPAIGN_MINUTES says for how long new ones begin. CAMPAIGN_FAULTS names the faults instead.
 /// </summary>
 [Collection(typeof(Exclusive))]
 public sealed class ApplicationCampaignTests : LabTest
 {
     private const int DefaultSeed = 1;
     private const int DefaultMinutes = 3;
+    private const int MinutesForLongFaults = 10;
 
     [Fact]
     public async Task Application_KeepsItsRows_AndReturnsByItself()
     {
         var seed = ReadSetting("CAMPAIGN_SEED", DefaultSeed);
         var minutes = ReadSetting("CAMPAIGN_MINUTES", DefaultMinutes);
+        var duration = TimeSpan.FromMinutes(minutes);
+        var steps = minutes >= MinutesForLongFaults ? Schedule.WithLongFaults(seed) : Schedule.From(seed);
+        if (Environment.GetEnvironmentVariable("CAMPAIGN_FAULTS") is { Length: > 0 } faults)
+        {
+            steps = [.. Schedule.Parse(faults)];
+            duration = TimeSpan.MaxValue;
+        }
+
         await StartAsync(new LabOptions
         {
             Managers = 3,
@@ -30,7 +39,7 @@ public sealed class ApplicationCampaignTests : LabTest
         history.Note($"seed {seed}, {minutes} minutes");
         using var campaign = new CampaignRun(Lab, history);
 
-        await campaign.RunAsync(Schedule.From(seed), TimeSpan.FromMinutes(minutes));
+        await campaign.RunAsync(steps, duration);
 
         Assert.True(history.Violations.Count == 0, $"seed {seed}:\n{string.Join('\n', history.Violations)}");
     }

@@ -60,13 +60,37 @@ internal sealed class CampaignRun : IDisposable
         var watch = Stopwatch.StartNew();
         foreach (var step in steps.TakeWhile(_ => watch.Elapsed < duration))
         {
-            if (!await RunStepAsync(step))
+            if (!await RunWatchedStepAsync(step))
             {
                 return false;
             }
         }
 
         return true;
+    }
+
+    private async Task<bool> RunWatchedStepAsync(Step step)
+    {
+        var outage = new OutageWatch(_lab, _site, _history);
+        using var stop = new CancellationTokenSource();
+        var watching = outage.RunAsync(stop.Token);
+        bool hasReturned;
+        try
+        {
+            hasReturned = await RunStepAsync(step);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await watching;
+        }
+
+        if (hasReturned && (step.IsLong || outage.HasSeenOutage))
+        {
+            await outage.ProblemsEndAsync();
+        }
+
+        return hasReturned;
     }
 
     private async Task<bool> RunStepAsync(Step step)

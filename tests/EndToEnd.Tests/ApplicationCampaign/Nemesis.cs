@@ -6,6 +6,8 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// <summary>Causes a step's fault, and ends it. It repairs nothing that the fault has broken in the swarm.</summary>
 internal sealed class Nemesis(TestLab lab, History history)
 {
+    private readonly ClonedNode _clone = new(lab, history);
+
     public async Task RunAsync(Step step, Host host)
     {
         if (step.Fault == FaultKind.None)
@@ -36,6 +38,9 @@ internal sealed class Nemesis(TestLab lab, History history)
         FaultKind.KillSwarmd => host.Swarmd.Process.KillAsync(),
         FaultKind.PowerCut => host.PowerOffAsync(),
         FaultKind.PowerCutEverywhere => TestLab.PowerOffAsync(lab.Hosts),
+        FaultKind.FreezeEngine => host.Engine.Process.FreezeAsync(),
+        FaultKind.FullDisk => Task.Run(host.Disk.Fill),
+        FaultKind.CloneNode => _clone.StartAsync(host),
         _ => throw new ArgumentOutOfRangeException(nameof(fault)),
     };
 
@@ -46,6 +51,9 @@ internal sealed class Nemesis(TestLab lab, History history)
         FaultKind.KillSwarmd => host.Swarmd.StartAsync(),
         FaultKind.PowerCut => host.PowerOnAsync(),
         FaultKind.PowerCutEverywhere => Task.WhenAll(lab.Hosts.Select(each => each.PowerOnAsync())),
+        FaultKind.FreezeEngine => host.Engine.Process.ThawAsync(),
+        FaultKind.FullDisk => Task.Run(host.Disk.Free),
+        FaultKind.CloneNode => _clone.RemoveAsync(),
         _ => throw new ArgumentOutOfRangeException(nameof(fault)),
     };
 }

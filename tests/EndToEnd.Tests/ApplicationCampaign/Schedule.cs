@@ -3,6 +3,46 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// <summary>The steps of a seed. Kinds are dealt like cards, so that even a short run meets many.</summary>
 internal static class Schedule
 {
+    private const string LongSuffix = ":long";
+    private const int StepsPerLongFault = 6;
+
+    private static readonly TimeSpan LongDuration = TimeSpan.FromSeconds(150);
+
+    // Long enough for a node's conditions to change.
+    private static readonly TimeSpan ConditionDuration = TimeSpan.FromSeconds(15);
+
+    /// <summary>One step for each name in a list such as "FullDisk,PowerCut:long", on the database's host.</summary>
+    public static IEnumerable<Step> Parse(string faults)
+    {
+        foreach (var item in faults.Split(','))
+        {
+            var isLong = item.EndsWith(LongSuffix, StringComparison.Ordinal);
+            var name = isLong ? item[..^LongSuffix.Length] : item;
+            Assert.True(
+                Enum.GetNames<FaultKind>().Contains(name),
+                $"CAMPAIGN_FAULTS: '{name}' is not one of {string.Join(", ", Enum.GetNames<FaultKind>())}");
+            yield return OnTheDatabase(Enum.Parse<FaultKind>(name), isLong ? LongDuration : ConditionDuration);
+        }
+    }
+
+    /// <summary>The seed's steps, and before every sixth a long fault on the database's host.</summary>
+    public static IEnumerable<Step> WithLongFaults(int seed)
+    {
+        // The first is certain to stop the site, so that every run has an outage.
+        FaultKind[] others = [FaultKind.FreezeEngine, FaultKind.FullDisk, FaultKind.Partition];
+        new Random(seed).Shuffle(others);
+        FaultKind[] faults = [FaultKind.PowerCut, .. others];
+        foreach (var (index, step) in From(seed).Index())
+        {
+            if (index % StepsPerLongFault == 0)
+            {
+                yield return OnTheDatabase(faults[index / StepsPerLongFault % faults.Length], LongDuration);
+            }
+
+            yield return step;
+        }
+    }
+
     public static IEnumerable<Step> From(int seed)
     {
         var random = new Random(seed);
@@ -18,6 +58,7 @@ internal static class Schedule
             }
 
             var silencesHost = fault is FaultKind.Partition or FaultKind.KillSwarmd or FaultKind.PowerCut;
+            var minimum = fault is FaultKind.FreezeEngine or FaultKind.FullDisk ? ConditionDuration : TimeSpan.Zero;
             yield return new Step
             {
                 Command = command,
@@ -26,10 +67,21 @@ internal static class Schedule
                 FaultHost = ChooseHost(random),
                 FaultDelay = TimeSpan.FromMilliseconds(command == CommandKind.None ? 0 : random.Next(12_000)),
                 LastsUntilDown = silencesHost && random.Next(3) > 0,
-                FaultDuration = TimeSpan.FromMilliseconds(random.Next(1_000, 8_000)),
+                FaultDuration = minimum + TimeSpan.FromMilliseconds(random.Next(1_000, 8_000)),
             };
         }
     }
+
+    private static Step OnTheDatabase(FaultKind fault, TimeSpan duration) => new()
+    {
+        Command = CommandKind.None,
+        CommandHost = 0,
+        Fault = fault,
+        FaultHost = 0,
+        FaultDelay = TimeSpan.Zero,
+        LastsUntilDown = false,
+        FaultDuration = duration,
+    };
 
     // The database's host is chosen three times in five.
     private static int ChooseHost(Random random) => Math.Max(0, random.Next(-2, 3));

@@ -12,10 +12,14 @@ internal sealed class Site(TestLab lab) : IDisposable
     private readonly HttpClient _http = new(lab.Client.CreateHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
     private readonly ConcurrentQueue<long> _acknowledged = new();
     private long _lastOrder;
+    private long _acknowledgedAt = TimeProvider.System.GetTimestamp();
 
     public IReadOnlyList<long> Acknowledged => [.. _acknowledged];
 
     public long Attempts => Interlocked.Read(ref _lastOrder);
+
+    /// <summary>The time since the last write that was acknowledged, through any host.</summary>
+    public TimeSpan Downtime => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _acknowledgedAt));
 
     /// <summary>Stores a new order through one host's proxy, and returns the release that answered.</summary>
     public async Task<long> WriteAsync(Host proxy, CancellationToken cancellationToken = default)
@@ -28,6 +32,7 @@ internal sealed class Site(TestLab lab) : IDisposable
         }
 
         _acknowledged.Enqueue(order);
+        Interlocked.Exchange(ref _acknowledgedAt, TimeProvider.System.GetTimestamp());
         return release;
     }
 

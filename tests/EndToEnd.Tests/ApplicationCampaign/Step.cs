@@ -18,6 +18,11 @@ internal enum FaultKind
     KillSwarmd,
     PowerCut,
     PowerCutEverywhere,
+    FreezeEngine,
+
+    /// <summary>The disk of the engine, the volumes and swarmd's state.</summary>
+    FullDisk,
+    CloneNode,
 }
 
 /// <summary>An operator's command, and a fault that strikes while it runs.</summary>
@@ -40,4 +45,7 @@ internal sealed record Step
     public required bool LastsUntilDown { get; init; }
 
     public required TimeSpan FaultDuration { get; init; }
+
+    /// <summary>Whether the fault lasts long enough for an outage of two minutes.</summary>
+    public bool IsLong => FaultDuration > TimeSpan.FromMinutes(2);
 }

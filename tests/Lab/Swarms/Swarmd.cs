@@ -82,6 +82,27 @@ public sealed class Swarmd
         await _host.RunAsync("rm", "-rf", StateDirectory);
     }
 
+    /// <summary>Replaces the state directory with another host's, as a snapshot of that machine has it.</summary>
+    public async Task CopyStateAsync(Host original)
+    {
+        ArgumentNullException.ThrowIfNull(original);
+        var archive = Path.Combine(_host.Directory, "state.tar");
+        await original.Swarmd.Process.FreezeAsync();
+        var packed = await original.TryAsync("tar", "--create", "--sparse", "--file", archive, "-C", StateDirectory, ".");
+        await original.Swarmd.Process.ThawAsync();
+
+        // Status 1 says that a file has changed meanwhile, such as the proxy's log.
+        if (packed.ExitCode > 1)
+        {
+            throw new LabException($"cannot copy the state of {original}: {packed.StandardError}");
+        }
+
+        await _host.RunAsync("rm", "-rf", StateDirectory);
+        await _host.RunAsync("mkdir", StateDirectory);
+        await _host.RunAsync("tar", "--extract", "--file", archive, "-C", StateDirectory);
+        File.Delete(archive);
+    }
+
     /// <summary>The step of a boot that comes before the engine's start.</summary>
     public async Task RestoreNetworksAsync() => await _host.RunAsync(
         "sh", "-c", """ "$0" restore-networks --state-dir "$1" >> "$2" 2>&1 """,
