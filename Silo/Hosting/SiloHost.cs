@@ -102,6 +102,11 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             return;
         }
 
+        if (!await TryBuryFutureSiloAsync(cancellationToken))
+        {
+            return;
+        }
+
         var dead = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var endPoint = _link.NewEndPoint(options.AdvertiseRemoteApi.Address);
@@ -148,6 +153,18 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         }
     }
 
+    // The next silo gets another endpoint then, and would wait for an answer from the former one.
+    private async Task<bool> TryBuryFutureSiloAsync(CancellationToken cancellationToken)
+    {
+        var transaction = new StoreTransaction();
+        if (_link.HasSiloFromFuture())
+        {
+            SiloRows.Bury(store.Current, store.ManagerId, transaction);
+        }
+
+        return transaction.IsEmpty || (await store.CommitAsync(transaction, cancellationToken)).IsCommitted;
+    }
+
     private async Task KeepHistoriesAsync(IServiceProvider silo, CancellationToken cancellationToken)
     {
         await silo.GetRequiredService<HistoryReplicas>().CatchUpAsync();
@@ -186,6 +203,10 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             AddGrains(silo, store, options.TimeProvider, _cache, journal);
             silo.Configure<SiloConnectionOptions>(o => o.ConfigureSiloOutboundConnection(c => c.UseSwarmTls(options.Security, peers, cut)));
             ConfigureTimes(silo);
+
+            // Orleans activates no grain while this clock is behind its last collection of idle ones.
+            silo.Services.AddKeyedSingleton<TimeProvider>(
+                TimeProviderNames.ActivationManagement, new SteadyClock(TimeProvider.System));
         });
         return builder.Build();
     }

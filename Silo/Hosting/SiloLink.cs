@@ -41,11 +41,7 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
     /// </summary>
     public IPEndPoint NewEndPoint(IPAddress advertised)
     {
-        var former = store.Current.All<SiloMember>()
-            .Where(s => s.SiloName == store.ManagerId)
-            .Select(s => SiloAddress.FromParsableString(s.Id))
-            .MaxBy(s => s.Generation);
-        if (former is not null)
+        if (FormerSilo() is { } former && !HasSiloFromFuture())
         {
             return former.Endpoint;
         }
@@ -59,6 +55,17 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
             }
         }
     }
+
+    /// <summary>
+    /// True if a former silo was started by a clock that was ahead. Orleans numbers the silos of an endpoint by their
+    /// start time, and would stop the next one there as outdated.
+    /// </summary>
+    internal bool HasSiloFromFuture() => FormerSilo()?.Generation > SiloAddress.AllocateNewGeneration();
+
+    private SiloAddress? FormerSilo() => store.Current.All<SiloMember>()
+        .Where(s => s.SiloName == store.ManagerId)
+        .Select(s => SiloAddress.FromParsableString(s.Id))
+        .MaxBy(s => s.Generation);
 
     /// <summary>Makes Orleans use this link instead of ports of its own.</summary>
     public void AddTo(IServiceCollection services)

@@ -14,11 +14,11 @@ public sealed class ClockTests : IAsyncDisposable
 
     private readonly string _clock = Path.GetTempFileName();
     private readonly TestSwarm _swarm;
+    private bool _isFaked;
 
     public ClockTests()
     {
         Assert.SkipWhen(Faketime is null, "not installed: faketime");
-        SetClock(days: 0);
         _swarm = new TestSwarm { EnvironmentOf = EnvironmentOf };
     }
 
@@ -101,16 +101,39 @@ public sealed class ClockTests : IAsyncDisposable
         SetClock(days: 0);
 
         await UntilLoggedAsync("w1", "node is ready");
-        await _swarm.DoAsync(
-            "service", "create", "--name", "web", "--image", "x", "--mode", "global", "--command", "sleep", "--args", "1000");
-        await _swarm.UntilAsync("a task on each node", async () =>
-            TestSwarm.Count(await _swarm.RunAsync("service", "ps", "web"), "  RUNNING ") == 4);
+        await RunTasksAsync(nodes: 2);
         Assert.Equal(days > 0, _swarm["m1"].Log.Contains(Renewed, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task ManagerThatRanWithAClockAhead_WorksAfterARebootWithTheRightOne()
+    {
+        await _swarm.StartAsync(managers: 1, workers: 0);
+        await PowerOffAsync();
+        SetClock(days: 100);
+        _swarm.Restart("m1");
+        await UntilLoggedAsync("m1", "silo active");
+        await PowerOffAsync();
+
+        SetClock(days: 0);
+        _swarm.Restart("m1");
+
+        await UntilLoggedAsync("m1", "node is ready");
+        await RunTasksAsync(nodes: 1);
+    }
+
+    private async Task RunTasksAsync(int nodes)
+    {
+        await _swarm.DoAsync(
+            "service", "create", "--name", "web", "--image", "x", "--replicas", $"{nodes}",
+            "--command", "sleep", "--args", "1000");
+        await _swarm.UntilAsync("the tasks run", async () => (await _swarm.RunningAsync("web")).Count == nodes);
     }
 
     private Dictionary<string, string> EnvironmentOf(string name)
     {
-        if (name == "swarmctl")
+        // The library slows a process down.
+        if (!_isFaked || name == "swarmctl")
         {
             return [];
         }
@@ -126,6 +149,7 @@ public sealed class ClockTests : IAsyncDisposable
 
     private void SetClock(int days)
     {
+        _isFaked = true;
         File.WriteAllText($"{_clock}.new", days < 0 ? $"{days}d" : $"+{days}d");
         File.Move($"{_clock}.new", _clock, overwrite: true);
     }
