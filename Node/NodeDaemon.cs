@@ -42,7 +42,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         local.Become(state.IsLocked ? LocalNodeState.Locked : LocalNodeState.Pending);
         if (state.IsLocked)
         {
-            await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
+            await UnlockAsync(state, cancellationToken);
         }
 
         var newCluster = await ObtainIdentityAsync(state, cancellationToken);
@@ -120,6 +120,21 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         local.Become(LocalNodeState.Error, CertificateAdvice.For(security.Current, now) ?? "");
         await keeper.WaitUntilValidAsync(cancellationToken);
         local.Become(LocalNodeState.Pending);
+    }
+
+    private async Task UnlockAsync(StateDirectory state, CancellationToken cancellationToken)
+    {
+        using var unlocked = new CancellationTokenSource();
+        var notice = Silo.Monitoring.LockNotice.ShowAsync(options.ListenRemoteApi, unlocked.Token);
+        try
+        {
+            await LockedManager.OpenAsync(state, options.UnlockKey, options.ControlSocket, loggers, cancellationToken);
+        }
+        finally
+        {
+            await unlocked.CancelAsync();
+            await notice;
+        }
     }
 
     private async Task<RootCa?> ObtainIdentityAsync(StateDirectory state, CancellationToken cancellationToken)

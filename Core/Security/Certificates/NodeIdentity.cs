@@ -18,7 +18,7 @@ public sealed class NodeIdentity
         Roots = roots;
         RootPem = rootPem;
         Self = self;
-        Validity = ValidityPeriod.Of(chain, roots);
+        Validity = IdentityValidity.Of(chain, roots);
         var issuer = CertificateChains.IssuerOf(Certificate, chain.Skip(1).Concat(roots));
         TlsInfo = new NodeTLSInfo
         {
@@ -49,7 +49,7 @@ public sealed class NodeIdentity
     public PeerIdentity Self { get; }
 
     /// <summary>When the certificate can be used.</summary>
-    public ValidityPeriod Validity { get; }
+    public IdentityValidity Validity { get; }
 
     /// <summary>Whom the node trusts and who has certified it, as its description tells the managers.</summary>
     public NodeTLSInfo TlsInfo { get; }

@@ -190,7 +190,7 @@ public sealed partial class StateDirectory : IDisposable
     {
         FinishRenewal(_keys.Load().PrivateKey);
         var chain = RootBundle.Read(Earlier.Choose(File.ReadAllBytes(CertificateFile), now));
-        var validity = ValidityPeriod.Of(chain, RootBundle.Read(File.ReadAllBytes(RootFile)));
+        var validity = IdentityValidity.Of(chain, RootBundle.Read(File.ReadAllBytes(RootFile)));
         return LoadIdentity(validity.Nearest(now));
     }
 

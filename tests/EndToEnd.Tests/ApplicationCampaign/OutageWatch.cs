@@ -91,7 +91,7 @@ internal sealed class OutageWatch(TestLab lab, Site site, History history)
             var list = await TryListAsync(host) ?? throw new LabException($"{host} does not answer swarmctl status");
 
             // A release that has failed stays a problem until the next one.
-            var left = list.Where(IsCause).Where(problem => !problem.Kind.Contains("release", StringComparison.Ordinal));
+            var left = list.Where(IsCause).Where(problem => problem.Kind is not ("release-failed" or "update-paused"));
             if (Describe(left) is { Length: > 0 } description)
             {
                 throw new LabException($"{host} lists {description}");

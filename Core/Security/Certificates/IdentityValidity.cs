@@ -5,13 +5,13 @@ namespace SwarmOrleans.Security;
 /// <summary>The time in which a certificate, its intermediates and a root are all valid.</summary>
 /// <param name="Begin">Its first moment.</param>
 /// <param name="End">The first moment after it.</param>
-public readonly record struct ValidityPeriod(DateTimeOffset Begin, DateTimeOffset End)
+public readonly record struct IdentityValidity(DateTimeOffset Begin, DateTimeOffset End)
 {
     /// <summary>Whether they are valid at that time.</summary>
     public bool Contains(DateTimeOffset time) => Begin <= time && time < End;
 
     /// <exception cref="InvalidDataException">There is no certificate, or no root.</exception>
-    internal static ValidityPeriod Of(X509Certificate2Collection chain, X509Certificate2Collection roots)
+    internal static IdentityValidity Of(X509Certificate2Collection chain, X509Certificate2Collection roots)
     {
         if (chain.Count == 0 || roots.Count == 0)
         {
@@ -20,7 +20,7 @@ public readonly record struct ValidityPeriod(DateTimeOffset Begin, DateTimeOffse
 
         var begin = chain.Select(c => c.NotBefore).Append(roots.Min(root => root.NotBefore)).Max();
         var end = chain.Select(c => c.NotAfter).Append(roots.Max(root => root.NotAfter)).Min();
-        return new ValidityPeriod(begin.ToUniversalTime(), end.ToUniversalTime());
+        return new IdentityValidity(begin.ToUniversalTime(), end.ToUniversalTime());
     }
 
     /// <summary>The time within the period that is nearest to <paramref name="time"/>.</summary>

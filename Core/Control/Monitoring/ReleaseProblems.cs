@@ -1,0 +1,66 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problem of a stack whose last release has failed. Pure.</summary>
+public static class ReleaseProblems
+{
+    // Nothing is left to undo after a rollback, so the warning would stay until the next deployment.
+    private static readonly TimeSpan RolledBackWarning = TimeSpan.FromHours(1);
+
+    /// <summary>Assesses a stack.</summary>
+    public static Assessment Of(StoreView view, string stack, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var assessment = new Assessment();
+        if (FailedRelease(view, stack) is not { } release)
+        {
+            return assessment;
+        }
+
+        var endedAt = release.EndedAt?.ToDateTimeOffset() ?? now;
+        var severity = Severity.Warning;
+        var cause = $"release {release.Number} has failed: {release.Reason}";
+        var remedy = $"deploy a fix, or run \"swarmctl stack rollback {stack}\"";
+        if (release.Outcome == Outcome.RolledBack)
+        {
+            cause = $"release {release.Number} has failed and was rolled back: {release.Reason}";
+            remedy = "deploy a fix";
+            if (now < endedAt + RolledBackWarning)
+            {
+                assessment.Recheck(endedAt + RolledBackWarning);
+            }
+            else
+            {
+                severity = Severity.Advice;
+            }
+        }
+
+        var subject = new ProblemObject
+        {
+            Type = ProblemObject.Types.Type.Stack,
+            Id = stack,
+            Name = stack,
+            Stack = stack,
+        };
+        assessment.Add(new Symptom(ProblemKinds.ReleaseFailed, severity, subject, cause, remedy) { Since = endedAt });
+        return assessment;
+    }
+
+    /// <summary>The stack's last release with a verdict, if that has failed and one of its services is left.</summary>
+    internal static Release? FailedRelease(StoreView view, string stack)
+    {
+        var last = view.ReleasesOf(stack)
+            .LastOrDefault(release => release.Outcome is not (Outcome.Running or Outcome.Superseded));
+        if (last is null || last.Outcome == Outcome.Succeeded)
+        {
+            return null;
+        }
+
+        var remains = last.Services.Any(s => view.Find<Service>(s.ServiceId) is { PendingDelete: false });
+        return remains ? last : null;
+    }
+}
