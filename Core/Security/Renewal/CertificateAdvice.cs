@@ -28,7 +28,8 @@ public static class CertificateAdvice
             + (isManager ? " --force" : "")
             + ", and join again with the command that swarmctl cluster join-command prints on a manager; then run "
             + (isManager ? "swarmctl node demote and " : "")
-            + $"swarmctl node remove {identity.Self.NodeId} there";
+            + $"swarmctl node remove {identity.Self.NodeId} there, "
+            + "and swarmctl volume claim for each local volume of this node";
         return isManager ? $"{advice}. If no other manager works, restart with --force-new-cluster instead" : advice;
     }
 

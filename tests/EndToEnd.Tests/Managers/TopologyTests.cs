@@ -127,7 +127,9 @@ public sealed class TopologyTests
         async () =>
         {
             var status = await swarm.RunAsync("cluster", "status");
-            return TestSwarm.Count(status, " REACHABLE") == names.Length && status.Contains('*', StringComparison.Ordinal)
+            var isSettled = !status.Contains("UNREACHABLE", StringComparison.Ordinal)
+                && !status.Contains("JOINING", StringComparison.Ordinal);
+            return isSettled && TestSwarm.Count(status, " REACHABLE") == names.Length && status.Contains('*', StringComparison.Ordinal)
                 && names.All(n => status.Contains($"  {n} ", StringComparison.Ordinal));
         },
         90);

@@ -118,6 +118,18 @@ public sealed class NodeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task UnreachableManagerThatIsAlreadyLeaving_DoesNotBlockTheNextDemotion()
+    {
+        await AddManagersAsync(3);
+        _world.Unreachable.Add("m3:1");
+        await WishAsync("m3", NodeRole.Worker);
+
+        await WishAsync("m1", NodeRole.Worker);
+
+        Assert.Equal(NodeRole.Worker, (await _world.Nodes.GetAsync("m1", Stop)).Spec.DesiredRole);
+    }
+
+    [Fact]
     public async Task DockerEngine_IsNotPromoted_AndOneThatWasCanBeDemoted()
     {
         var engine = NodeOf("e1", "e1");
