@@ -34,13 +34,17 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         _writes ?? LazyInitializer.EnsureInitialized(ref _writes, () => new(database, time, Logger));
 
     /// <summary>Takes up the tasks that were assigned before the agent stopped.</summary>
-    public void Adopt()
+    /// <param name="firstSession">
+    /// Tasks that have yet to start wait for it: on a clone of this machine, they would run twice.
+    /// </param>
+    public void Adopt(Task? firstSession = null)
     {
         var tasks = database.Load();
         inputs.KeepOnly(tasks.Select(t => t.Id));
         foreach (var task in tasks)
         {
-            Run(task);
+            var hasYetToStart = task.Status?.State is null or < TaskState.Running;
+            Run(task, hasYetToStart && task.DesiredState <= TaskState.Running ? firstSession : null);
         }
     }
 
@@ -178,7 +182,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         return Array.Find(failures, failure => failure is not null);
     }
 
-    private void Run(SwarmTask task)
+    private void Run(SwarmTask task, Task? permission = null)
     {
         TaskRunner? runner;
         Task? removal;
@@ -206,7 +210,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             older.NoteSuccessor();
         }
 
-        runner.Start(removal);
+        runner.Start(removal ?? permission);
         Interlocked.Exchange(ref _nextTask, NewSignal()).TrySetResult();
     }
 

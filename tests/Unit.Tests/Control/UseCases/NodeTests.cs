@@ -54,6 +54,19 @@ public sealed class NodeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task ManagerThatWasRemovedWhileItWasOff_IsRefusedForever()
+    {
+        var certificate = new Certificate { Role = NodeRole.Manager };
+        await _world.CreateAsync(NodeOf("n1", "a", n => n.Certificate = certificate), NodeOf("n2", "b"), Settings());
+        await _world.Nodes.RemoveAsync("n1", true, Stop);
+
+        _world.Time.Advance(TimeSpan.FromDays(1000));
+        await _world.Nodes.RemoveAsync("n2", true, Stop);
+
+        Assert.Contains("n1", _world.Store.Current.Cluster!.BlacklistedCertificates.Keys);
+    }
+
+    [Fact]
     [Covers("AT-API-30", "TestRemoveNodes")]
     public async Task ReadyNode_IsRemovedByForceOnly_AndItsCertificateRefused()
     {
@@ -102,6 +115,18 @@ public sealed class NodeTests : IAsyncDisposable
         await WishAsync("x", NodeRole.Worker);
         _world.Unreachable.Add("m3:1");
         await DemoteAsync("m1", UseCaseError.FailedPrecondition, "this would result in a loss of quorum");
+    }
+
+    [Fact]
+    public async Task UnreachableManagerThatIsAlreadyLeaving_DoesNotBlockTheNextDemotion()
+    {
+        await AddManagersAsync(3);
+        _world.Unreachable.Add("m3:1");
+        await WishAsync("m3", NodeRole.Worker);
+
+        await WishAsync("m1", NodeRole.Worker);
+
+        Assert.Equal(NodeRole.Worker, (await _world.Nodes.GetAsync("m1", Stop)).Spec.DesiredRole);
     }
 
     [Fact]
