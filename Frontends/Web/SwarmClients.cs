@@ -20,6 +20,10 @@ internal sealed class SwarmClients(CallInvoker invoker)
 
     public Logs.LogsClient Logs { get; } = new(invoker);
 
+    public Contracts.Problems.ProblemsClient Problems { get; } = new(invoker);
+
+    public ReleaseControl.ReleaseControlClient Releases { get; } = new(invoker);
+
     /// <summary>Whether a change was refused because another one came first.</summary>
     public static bool IsVersionConflict(RpcException e) => ErrorInfo.Of(e)?.Reason == ErrorReason.VersionConflict;
 }

@@ -66,10 +66,12 @@ public static class WebConsole
         AssetEndpoints.Map(app);
         new LoginEndpoints(clients, sessions, pages, audit, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
         new ActionEndpoints(clients, store, pages, loggers.CreateLogger<ActionEndpoints>()).Map(app);
+        new Stacks.RollbackEndpoints(clients, store, pages, loggers.CreateLogger<Stacks.RollbackEndpoints>()).Map(app);
         new AuditEndpoint(clients, pages).Map(app);
         new LiveEndpoint(live, sessions, store, time).Map(app);
         new Terminals.TerminalEndpoints(manager.ForwardingCaller(), sessions, store, pages, time).Map(app);
         new LogEndpoint(clients, sessions, store, changes, time).Map(app);
+        new TaskLogs.LogDownload(clients, store, time).Map(app);
         app.For(Operation.ReadStack).MapGet("/{**path}", context => pages.AnswerAsync(context));
         return app;
     }

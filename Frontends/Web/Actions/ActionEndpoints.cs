@@ -34,6 +34,14 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
         }
     }
 
+    /// <summary>The HTTP status for a call that has failed.</summary>
+    public static int StatusOf(RpcException e) => e.StatusCode switch
+    {
+        StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
+        StatusCode.PermissionDenied => StatusCodes.Status403Forbidden,
+        _ => StatusCodes.Status400BadRequest,
+    };
+
     private static string Id(HttpContext context) => (string)context.Request.RouteValues["id"]!;
 
     private async Task AnswerAsync(HttpContext context, Func<OperatorAction?> find, Func<HttpContext, OperatorAction, Task> answerAsync)
@@ -48,13 +56,7 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
         }
         catch (RpcException e) when (!context.RequestAborted.IsCancellationRequested)
         {
-            var status = e.StatusCode switch
-            {
-                StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
-                StatusCode.PermissionDenied => StatusCodes.Status403Forbidden,
-                _ => StatusCodes.Status400BadRequest,
-            };
-            await RefuseAsync(context, status, e.Status.Detail);
+            await RefuseAsync(context, StatusOf(e), e.Status.Detail);
         }
     }
 
@@ -93,7 +95,7 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
     // Into the manager's log, and the service's history.
     private async Task RecordAsync(string name, OperatorAction act, string result)
     {
-        LogAction(name, act.What, result);
+        LogAction(logger, name, act.What, result);
         if (act.ServiceId.Length > 0)
         {
             try
@@ -120,5 +122,5 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
     }
 
     [LoggerMessage(7204, LogLevel.Information, "{Name} at the web console: {Act}: {Result}")]
-    private partial void LogAction(string name, string act, string result);
+    public static partial void LogAction(ILogger logger, string name, string act, string result);
 }

@@ -113,44 +113,82 @@
     form.submit();
   }
 
-  // Logs are read while they are open.
+  // Logs are read while they are open. Tasks send their lines independently, so each is put in at its time.
   const maxLines = 2000;
-  const colours = /\u001b\[[0-9;]*[A-Za-z]/g;
-  function openLog(log) {
+  const clock = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
+  function insertLine(lines, { task, at, text, isError }) {
+    const name = document.createElement("b");
+    name.textContent = `${clock.format(new Date(at))} ${task}`;
+    const line = document.createElement("span");
+    line.append(name, ` ${text}`);
+    line.className = isError ? "error" : "";
+    line.dataset.at = at;
+    let earlier = lines.lastElementChild;
+    while (earlier && earlier.dataset.at > at) {
+      earlier = earlier.previousElementSibling;
+    }
+
+    lines.insertBefore(line, earlier ? earlier.nextSibling : lines.firstChild);
+    if (lines.childElementCount > maxLines) {
+      lines.firstElementChild.remove();
+    }
+  }
+
+  let logSocket = null;
+  function readLog(log) {
+    logSocket?.close();
+    logSocket = null;
+    if (!log.open) {
+      return;
+    }
+
     const lines = log.querySelector("pre");
+    const status = log.querySelector("[role=status]");
+    const term = log.querySelector("input").value;
+    const query = term ? `?q=${encodeURIComponent(term)}` : "";
+    log.querySelector("a").href = `/log${log.dataset.log}/download${query}`;
     lines.replaceChildren();
-    const socket = new WebSocket(`${location.origin.replace("http", "ws")}/log${log.dataset.log}`);
+    status.textContent = term ? "No line has matched so far." : "No lines so far.";
+
+    const socket = new WebSocket(`${location.origin.replace("http", "ws")}/log${log.dataset.log}${query}`);
+    let notice = "";
+    logSocket = socket;
     socket.onmessage = event => {
       const atEnd = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40;
-      for (const { task, at, text, isError } of JSON.parse(event.data)) {
-        const line = document.createElement("span");
-        const name = document.createElement("b");
-        name.textContent = `${at} ${task}`;
-        line.append(name, ` ${text.replace(colours, "")}\n`);
-        line.className = isError ? "error" : "";
-        lines.append(line);
+      for (const line of JSON.parse(event.data)) {
+        if (line.at) {
+          insertLine(lines, line);
+        } else {
+          notice = line.text;
+        }
       }
 
-      while (lines.childElementCount > maxLines) {
-        lines.firstElementChild.remove();
-      }
-
+      status.textContent = notice || (lines.childElementCount < maxLines ? "" : `The newest ${maxLines} lines.`);
       if (atEnd) {
         lines.scrollTop = lines.scrollHeight;
       }
     };
-    return socket;
+    socket.onclose = () => {
+      if (socket === logSocket) {
+        status.textContent = notice || "The connection has ended. Close and open the log to read on.";
+      }
+    };
   }
 
-  const logs = new Map();
-
   document.addEventListener("toggle", event => {
-    const log = event.target;
-    if (log.dataset?.log) {
-      logs.get(log)?.close();
-      logs.set(log, log.open ? openLog(log) : null);
+    if (event.target.dataset?.log) {
+      readLog(event.target);
     }
   }, true);
+
+  let typing = 0;
+  document.addEventListener("input", event => {
+    const log = event.target.closest("[data-log]");
+    if (log) {
+      clearTimeout(typing);
+      typing = setTimeout(() => readLog(log), 400);
+    }
+  });
 
   tellTimes();
   setInterval(tellTimes, 10000);

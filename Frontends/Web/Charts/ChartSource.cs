@@ -22,10 +22,13 @@ internal sealed class ChartSource(Func<IClusterClient?> client, TimeProvider tim
         return new ChartSet(
         [
             new("Rate", ChartUnit.PerSecond, Line("", p => p.Requests)),
-            new("Errors", ChartUnit.Percent, Line("", p => 100 * p.Errors / p.Requests)),
+            new("Errors", ChartUnit.Percent, Line("", ErrorPercent)),
             new("Latency", ChartUnit.Milliseconds, Line("median", p => p.Median), Line("p99", p => p.P99)),
         ]);
     }
+
+    /// <summary>NaN without requests. A rounding error above 100 would double the chart's axis.</summary>
+    internal static double ErrorPercent(RequestPoint point) => Math.Min(100, 100.0 * point.Errors / point.Requests);
 
     private async Task<ChartSet> UsageAsync(Func<IGrainFactory, Task<UsageHistory>> read)
     {

@@ -30,6 +30,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
             _readers.Add(reader);
             if (_readers.Count == 1)
             {
+                // Its calls are made as the first viewer. All viewers may read the same: the request has their stacks.
                 _ = RunAsync(_stop.Token);
             }
         }
@@ -72,6 +73,11 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
                 var begin = time.GetTimestamp();
                 var content = await MakeAsync(cancellationToken);
                 var refreshAfter = (hasChanged ? content?.RefreshAfterChange : null) ?? content?.RefreshAfter;
+                if (content is null)
+                {
+                    refreshAfter = LivePages.Beat;
+                }
+
                 var pause = time.GetElapsedTime(begin) * PauseForWork;
                 pause = pause < ShortestPause ? ShortestPause : pause > LongestPause ? LongestPause : pause;
                 var changed = changes.AfterAsync(seen);
@@ -100,7 +106,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
 
             return content;
         }
-#pragma warning disable CA1031 // It stays as it was; the next change may do it good.
+#pragma warning disable CA1031 // It stays as it was, and is tried again.
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {

@@ -8,15 +8,20 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
-using SwarmOrleans.Web.Tasks;
+using SwarmOrleans.Web.TaskLogs;
 
 namespace SwarmOrleans.Web.Live;
 
-/// <summary>Streams task logs over a WebSocket, with backpressure, while the user's session is valid.</summary>
+/// <summary>
+/// Streams task logs over a WebSocket, with backpressure, while the user's session is valid. The browser sorts them.
+/// </summary>
 internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmStore store, SwarmChanges changes, TimeProvider time)
 {
-    // Of each task, from the end of its log; -n-1 says it in the protocol.
+    // Of each task, from the end of its log.
     private const int Lines = 100;
+
+    // Bounds the browser's memory. A download has whole lines.
+    private const int MaxLineLength = 4000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -32,11 +37,12 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
         var refused = WaitForRefusalAsync(AuthenticationMiddleware.UserOf(context), ending);
         try
         {
-            await SendAsync(socket, select((string)context.Request.RouteValues["id"]!), ending.Token);
+            var selector = select((string)context.Request.RouteValues["id"]!);
+            await SendAsync(socket, selector, context.Request.Query["q"].ToString(), ending.Token);
         }
         catch (RpcException e) when (!ending.IsCancellationRequested)
         {
-            await socket.WriteAsync(new[] { new Line("", "", e.Status.Detail, true) }, cancellationToken);
+            await socket.WriteAsync(new[] { new LogLine("", "", e.Status.Detail, true) }, cancellationToken);
         }
         finally
         {
@@ -45,22 +51,35 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
         }
     });
 
-    private async Task SendAsync(LiveSocket socket, LogSelector selector, CancellationToken cancellationToken)
+    private async Task SendAsync(
+        LiveSocket socket, LogSelector selector, string term, CancellationToken cancellationToken)
     {
-        var request = new SubscribeLogsRequest { Selector = selector, Options = new LogSubscriptionOptions { Follow = true, Tail = -Lines - 1 } };
+        var tail = LogLine.Tail(term.Length > 0 ? LogLine.Depth : Lines);
+        var options = new LogSubscriptionOptions { Follow = true, Tail = tail };
+        var request = new SubscribeLogsRequest { Selector = selector, Options = options };
         using var call = swarm.Logs.SubscribeLogs(request, cancellationToken: cancellationToken);
         await foreach (var batch in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
             var view = store.Current;
-            await socket.WriteAsync(batch.Messages.Select(m => LineOf(m, view)), cancellationToken);
+            var lines = batch.Messages.Select(message => LogLine.Of(message, view, time.GetUtcNow()));
+            var matches = lines.Where(line => line.Has(term)).Select(Shortened).ToList();
+            if (matches.Count > 0)
+            {
+                await socket.WriteAsync(matches, cancellationToken);
+            }
         }
     }
 
-    private static Line LineOf(LogMessage message, StoreView view) => new(
-        view.Find<SwarmTask>(message.Context.TaskId) is { } task ? TaskRow.NameOf(task, view) : message.Context.TaskId,
-        message.Timestamp?.ToDateTime().ToString("HH:mm:ss", System.Globalization.CultureInfo.InvariantCulture) ?? "",
-        message.Data.ToStringUtf8().TrimEnd('\n', '\r'),
-        message.Stream == LogStream.Stderr);
+    private static LogLine Shortened(LogLine line)
+    {
+        if (line.Text.Length <= MaxLineLength)
+        {
+            return line;
+        }
+
+        var length = char.IsHighSurrogate(line.Text[MaxLineLength - 1]) ? MaxLineLength - 1 : MaxLineLength;
+        return line with { Text = $"{line.Text[..length]}…" };
+    }
 
     private async Task WaitForRefusalAsync(ConsoleUser user, CancellationTokenSource ending)
     {
@@ -72,6 +91,4 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
 
         await ending.CancelAsync();
     }
-
-    private sealed record Line(string Task, string At, string Text, bool IsError);
 }

@@ -20,7 +20,8 @@ internal sealed class PageRenderer(PageTable table, IServiceProvider services, I
     public async Task AnswerAsync(HttpContext context)
     {
         var user = AuthenticationMiddleware.UserOf(context);
-        var request = new PageRequest(context.Request.Path, context.Request.QueryString.ToString(), user.IsOperator, user.Stacks);
+        var path = context.Request.Path.Value ?? "/";
+        var request = new PageRequest(path, context.Request.QueryString.ToString(), user.IsOperator, user.Stacks);
         var content = await table.FindAsync(request, context.RequestAborted);
         context.Response.StatusCode = content.Status;
         await WriteAsync(context, content, user);

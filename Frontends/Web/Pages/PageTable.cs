@@ -1,3 +1,4 @@
+using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.WebUtilities;
 using SwarmOrleans.Contracts;
@@ -9,9 +10,11 @@ using SwarmOrleans.Web.Events;
 using SwarmOrleans.Web.Files;
 using SwarmOrleans.Web.Live;
 using SwarmOrleans.Web.Nodes;
+using SwarmOrleans.Web.Problems;
 using SwarmOrleans.Web.Routes;
 using SwarmOrleans.Web.Search;
 using SwarmOrleans.Web.Services;
+using SwarmOrleans.Web.Stacks;
 using SwarmOrleans.Web.Swarm;
 using SwarmOrleans.Web.Tasks;
 
@@ -28,36 +31,98 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
 
     private static readonly PageContent NotFound = new("Not found", typeof(NotFoundPage), []) { Status = 404 };
 
+    private readonly ProblemSource _problems = new(swarm, time);
+
     public async Task<PageContent> FindAsync(PageRequest request, CancellationToken cancellationToken)
     {
         var (view, leader, now) = (store.Current, store.Leadership.LeaderAddress, time.GetUtcNow());
         (view, request) = DeployerPages.Limit(view, request);
         return request.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
-            [] => new PageContent("Swarm", typeof(SwarmPage), new() { ["Overview"] = Overview.Of(view, leader, now) }),
+            [] => await OfSwarmAsync(Overview.Of(view, leader), request, cancellationToken),
+            ["stacks", var name] => await OfStackAsync(view, StackLink.NameIn(name), request, cancellationToken),
             ["services", var id] when ServiceView.Of(view, id, now) is { } service => await OfServiceAsync(service, request.IsOperator, cancellationToken),
             ["nodes", var id] when NodeView.Of(view, id, leader) is { } node => await OfNodeAsync(node, request, cancellationToken),
             ["tasks", var id] when view.Find<SwarmTask>(id) is { } task => OfTask(view, task, now, await charts.OfTaskAsync(id)),
             ["search"] => new PageContent("Search", typeof(SearchPage), new() { ["Results"] = SearchResults.Of(view, Parameter(request, "q")) }) { IsLive = false },
-            ["routes"] => new PageContent("Routes", typeof(RoutesPage), new() { ["List"] = RouteQueries.List(view) }),
-            ["routes", var host] => await OfRouteAsync(view, host, Parameter(request, "path")),
-            ["volumes"] => new PageContent("Volumes", typeof(Volumes.VolumesPage), new() { ["View"] = view }),
+            ["routes"] => await OfRoutesAsync(view, cancellationToken),
+            ["routes", var host] => await OfRouteAsync(view, host, Parameter(request, "path"), cancellationToken),
+            ["volumes"] => await OfVolumesAsync(view, cancellationToken),
             ["files"] => new PageContent("Secrets and configs", typeof(FilesPage), new() { ["Files"] = FileList.Of(view) }),
             ["events"] when request.Stacks is null => new PageContent("Events", typeof(EventsPage), new() { ["Events"] = changes.Events(), ["Max"] = SwarmChanges.MaxEvents }),
             _ => NotFound,
         };
     }
 
+    // A page that starts with problems, and keeps them current.
+    private static PageContent WithProblems(
+        string title, Type component, ProblemList problems, Dictionary<string, object?> parameters)
+    {
+        parameters["Problems"] = problems;
+        return new PageContent(title, component, parameters) { RefreshAfter = ProblemSource.Period };
+    }
+
+    private async Task<PageContent> OfSwarmAsync(
+        Overview overview, PageRequest request, CancellationToken cancellationToken)
+    {
+        var problems = await _problems.AllAsync(cancellationToken);
+        return WithProblems("Swarm", typeof(SwarmPage), problems, new()
+        {
+            ["Overview"] = overview,
+            ["IsDeployer"] = request.Stacks is not null,
+        });
+    }
+
+    private async Task<PageContent> OfStackAsync(
+        StoreView view, string name, PageRequest request, CancellationToken cancellationToken)
+    {
+        // A deployer's view has no releases.
+        var isDeployerOfStack = request.Stacks?.Split(' ').Contains(name) == true;
+        var isOwn = request.Stacks is null || isDeployerOfStack;
+        if (StackView.Of(view, name, isOwn ? store.Current.ReleasesOf(name) : []) is not { } stack)
+        {
+            return NotFound;
+        }
+
+        var problems = isOwn ? await _problems.OfStackAsync(name, cancellationToken) : new ProblemList([]);
+        var isWatching = ulong.TryParse(Parameter(request, "release"), CultureInfo.InvariantCulture, out var watched);
+        return WithProblems(name, typeof(StackPage), problems, new()
+        {
+            ["View"] = stack,
+            ["Store"] = view,
+            ["IsOwn"] = isOwn,
+            ["MayRollBack"] = request.IsOperator || isDeployerOfStack,
+            ["Watched"] = isWatching ? watched : 0UL,
+        });
+    }
+
     private async Task<PageContent> OfServiceAsync(ServiceView service, bool isOperator, CancellationToken cancellationToken)
     {
-        var request = new ListServiceEventsRequest { ServiceId = service.Service.Id, FromCopy = true };
-        var history = await swarm.Histories.ListServiceEventsAsync(request, cancellationToken: cancellationToken);
-        var usage = await charts.OfServiceAsync(service.Service.Id);
-        return new PageContent(service.Summary.Name, typeof(ServicePage), new() { ["View"] = service, ["Charts"] = usage, ["History"] = history.Events, ["IsOperator"] = isOperator })
+        var id = service.Service.Id;
+        var hosts = service.Service.ActiveSpec().Routes.Select(route => route.Host);
+        var problems = await _problems.OfObjectsAsync([id, .. hosts], cancellationToken);
+        var page = WithProblems(service.Summary.Name, typeof(ServicePage), problems, new()
         {
-            RefreshAfter = UsageSampling.Period,
-            RefreshAfterChange = HistoryDelay,
-        };
+            ["View"] = service,
+            ["Charts"] = await charts.OfServiceAsync(id),
+            ["History"] = await HistoryOfAsync(id, cancellationToken),
+            ["IsOperator"] = isOperator,
+        });
+        return page with { RefreshAfterChange = HistoryDelay };
+    }
+
+    // Null if the manager does not answer. The rest of the page is needed most then.
+    private async Task<IReadOnlyList<ServiceEvent>?> HistoryOfAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var request = new ListServiceEventsRequest { ServiceId = id, FromCopy = true };
+            return (await swarm.Histories.ListServiceEventsAsync(request, cancellationToken: cancellationToken)).Events;
+        }
+        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
     }
 
     private async Task<PageContent> OfNodeAsync(NodeView node, PageRequest request, CancellationToken cancellationToken)
@@ -73,25 +138,58 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         }
 
         var history = await charts.OfNodeAsync(node.Node.Id);
-        return new PageContent(node.Summary.Name, typeof(NodePage), new() { ["View"] = node, ["Charts"] = history, ["Usage"] = usage, ["IsOperator"] = request.IsOperator }) { RefreshAfter = UsagePeriod };
+        var problems = await _problems.OfObjectsAsync([node.Node.Id], cancellationToken);
+        var page = WithProblems(node.Summary.Name, typeof(NodePage), problems, new()
+        {
+            ["View"] = node,
+            ["Charts"] = history,
+            ["Usage"] = usage,
+            ["IsOperator"] = request.IsOperator,
+        });
+        return page with { RefreshAfter = UsagePeriod };
     }
 
-    private async Task<PageContent> OfRouteAsync(StoreView view, string host, string path)
+    private async Task<PageContent> OfRoutesAsync(StoreView view, CancellationToken cancellationToken)
     {
-        if (RouteQueries.List(view).Routes.FirstOrDefault(r => r.Route.Host == host && r.Route.Path == path) is not { } route)
+        var problems = (await _problems.AllAsync(cancellationToken)).OfType(ProblemObject.Types.Type.Route);
+        return WithProblems("Routes", typeof(RoutesPage), problems, new() { ["List"] = RouteQueries.List(view) });
+    }
+
+    private async Task<PageContent> OfVolumesAsync(StoreView view, CancellationToken cancellationToken)
+    {
+        var problems = (await _problems.AllAsync(cancellationToken)).OfType(ProblemObject.Types.Type.Volume);
+        return WithProblems("Volumes", typeof(Volumes.VolumesPage), problems, new() { ["View"] = view });
+    }
+
+    private async Task<PageContent> OfRouteAsync(
+        StoreView view, string host, string path, CancellationToken cancellationToken)
+    {
+        // A problem may name only the host, all of whose routes have paths.
+        var routes = RouteQueries.List(view).Routes.Where(r => r.Route.Host == host).ToList();
+        var route = routes.Find(r => r.Route.Path == path) ?? (path.Length == 0 ? routes.FirstOrDefault() : null);
+        if (route is null)
         {
             return NotFound;
         }
 
-        var requests = await charts.OfRouteAsync(route.ServiceId, host + path);
-        return new PageContent(host + path, typeof(RoutePage), new() { ["Status"] = route, ["View"] = view, ["Charts"] = requests }) { RefreshAfter = UsageSampling.Period };
+        var name = host + route.Route.Path;
+        var problems = await _problems.OfObjectsAsync([host, route.ServiceId], cancellationToken);
+        return WithProblems(name, typeof(RoutePage), problems, new()
+        {
+            ["Status"] = route,
+            ["View"] = view,
+            ["Charts"] = await charts.OfRouteAsync(route.ServiceId, name),
+        });
     }
 
     private static string Parameter(PageRequest request, string name) => QueryHelpers.ParseQuery(request.Query).GetValueOrDefault(name).ToString();
 
     private static PageContent OfTask(StoreView view, SwarmTask task, DateTimeOffset now, ChartSet usage)
     {
-        var row = TaskRow.Of(task, view);
+        var earlier = view.Tasks.OfService(task.ServiceId)
+            .Where(other => RestartCount.KeyOf(other) == RestartCount.KeyOf(task))
+            .Where(other => other.Id != task.Id && other.StateTime() <= task.StateTime());
+        var row = TaskRow.Of(task, view) with { Restarts = RestartCount.Of(task, earlier) };
         var explanation = TaskExplainer.Explain(task, Explanations.InputOf(view, now));
         return new PageContent(row.Name, typeof(TaskPage), new() { ["Row"] = row, ["Explanation"] = explanation, ["Charts"] = usage }) { RefreshAfter = UsageSampling.Period };
     }

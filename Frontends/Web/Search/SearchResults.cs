@@ -2,6 +2,8 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Routes;
+using SwarmOrleans.Web.Stacks;
+using SwarmOrleans.Web.Swarm;
 using SwarmOrleans.Web.Tasks;
 
 namespace SwarmOrleans.Web.Search;
@@ -21,8 +23,10 @@ public sealed record SearchResults(string Text, IReadOnlyList<(string Kind, List
         ArgumentNullException.ThrowIfNull(text);
         text = text.Trim();
         var services = view.All<Service>().ToList();
+        var stacks = services.Select(ServiceSummary.StackOf).Distinct();
         (string Kind, List<SearchHit> Hits)[] groups =
         [
+            ("Stacks", Find(stacks, name => new(name, StackLink.Of(name)), _ => false)),
             ("Services", Find(services, s => new(s.Spec.Annotations.Name, $"/services/{s.Id}", s.Spec.Task?.Container?.Image ?? ""), s => IsId(s.Id))),
             ("Nodes", Find(view.All<Node>(), n => new(n.DisplayName(), $"/nodes/{n.Id}", n.Status?.Addr ?? ""), n => IsId(n.Id))),
             ("Routes", Find(services.SelectMany(s => s.ActiveSpec().Routes), r => new(r.Name, RouteLink.Of(r)), _ => false)),

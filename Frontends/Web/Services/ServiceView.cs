@@ -40,7 +40,7 @@ public sealed class ServiceView
         var progress = view.Find<ServiceProgress>(id);
         return new ServiceView
         {
-            Summary = new ServiceSummary(service, ServiceStatuses.Of(id, service, tasks)) { Tasks = list.Tally },
+            Summary = ServiceSummary.Of(service, tasks),
             Explanation = ServiceExplainer.Explain(service, Explanations.InputOf(view, now)),
             Tasks = list,
             VolumeWarnings = [.. LocalVolumeQueries.LeftBehindBy(view, service)],

@@ -1,4 +1,7 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Web.Tasks;
 using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Web.Swarm;
@@ -11,7 +14,7 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public string Name => service.Spec.Annotations.Name;
 
     /// <summary>Its stack or Compose project; empty for none.</summary>
-    public string Stack => service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
+    public string Stack => StackOf(service);
 
     /// <summary>Without those that are to stop, as one on a node that is down.</summary>
     public ulong Running => (ulong)Tasks[TaskCondition.Running];
@@ -40,12 +43,46 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
         _ => "",
     };
 
-    /// <summary>Missing tasks are not being replaced, or an update needs an operator's decision.</summary>
-    public bool NeedsAttention => !service.PendingDelete
-        && (Tasks[TaskCondition.Waiting] > 0 || Tasks[TaskCondition.Failed] > 0 || Tasks[TaskCondition.Lost] > 0
-            || service.DependencyWait is { Failed: true }
-            || service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused);
+    /// <summary>Why it rightly runs no task, such as <c>completed</c>; null if it should run some.</summary>
+    public string? Rest { get; init; }
 
     /// <summary>Ports that the swarm publishes for it, as <c>8080</c>.</summary>
     public IEnumerable<PortConfig> Ports => (service.Endpoint?.Ports ?? []).Where(p => p.PublishedPort > 0);
+
+    public static ServiceSummary Of(Service service, IReadOnlyCollection<SwarmTask> tasks)
+    {
+        var tally = new Tally();
+        foreach (var task in tasks)
+        {
+            tally.Add(TaskConditions.Of(task));
+        }
+
+        var status = ServiceStatuses.Of(service.Id, service, tasks);
+        return new ServiceSummary(service, status) { Tasks = tally, Rest = RestOf(service, tasks, tally) };
+    }
+
+    /// <summary>The service's stack or Compose project; empty for none.</summary>
+    public static string StackOf(Service service) =>
+        service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
+
+    private static string? RestOf(Service service, IReadOnlyCollection<SwarmTask> tasks, Tally tally)
+    {
+        if (service.IsStopped() && tally[TaskCondition.Running] == 0)
+        {
+            return "stopped";
+        }
+
+        if (tally.Total > 0 || service.PendingDelete)
+        {
+            return null;
+        }
+
+        if (tasks.Count == 0)
+        {
+            return service.Spec.Schedule is null ? null : "scheduled";
+        }
+
+        var lastOfSlots = tasks.GroupBy(RestartCount.KeyOf).Select(slot => slot.InTime().Last());
+        return lastOfSlots.All(TaskConditions.HasCompleted) ? "completed" : null;
+    }
 }

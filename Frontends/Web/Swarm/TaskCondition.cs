@@ -30,6 +30,13 @@ public enum TaskCondition
 /// <summary>Classifies tasks.</summary>
 public static class TaskConditions
 {
+    /// <summary>It has done its work. A job's task has even if its restart policy is the default, "any".</summary>
+    public static bool HasCompleted(SwarmTask task)
+    {
+        var isOfJob = task.JobIteration is not null || task.DesiredState == TaskState.Complete;
+        return task.Observed() == TaskState.Complete && task.HasEndedItself() && (isOfJob || !task.HasFailed());
+    }
+
     public static TaskCondition Of(SwarmTask task)
     {
         if (task.IsLost)
@@ -40,6 +47,7 @@ public static class TaskConditions
         var state = task.Observed();
         return (task.IsWanted(), state) switch
         {
+            _ when HasCompleted(task) => TaskCondition.Past,
             (true, > TaskState.Running) => task.HasFailed() ? TaskCondition.Failed : TaskCondition.Past,
             (false, > TaskState.Running or < TaskState.Assigned) => TaskCondition.Past,
             (false, _) => TaskCondition.Stopping,

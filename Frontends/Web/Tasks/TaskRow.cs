@@ -22,6 +22,8 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     public string State =>
         Task.IsLost ? "lost" : (Task.LivePhase()?.ToString() ?? Task.Observed().ToString()).ToLowerInvariant();
 
+    public RestartCount Restarts { get; init; } = RestartCount.Of(Task, []);
+
     public Timestamp? Since => Task.Status?.AppliedAt ?? Task.Status?.Timestamp;
 
     public string Image => Task.Spec?.Container?.Image ?? "";
@@ -62,12 +64,17 @@ public sealed class TaskList
             tally.Add(condition);
             return condition == TaskCondition.Past;
         });
+        var pastOfSlots = parts[true].ToLookup(RestartCount.KeyOf);
         return new TaskList
         {
             Present =
             [
                 .. parts[false].OrderByDescending(TaskConditions.Of).ThenBy(t => t.ServiceAnnotations?.Name, StringComparer.Ordinal)
-                    .ThenBy(t => t.Slot).ThenBy(t => t.NodeId, StringComparer.Ordinal).Take(MaxPresent).Select(t => TaskRow.Of(t, view)),
+                    .ThenBy(t => t.Slot).ThenBy(t => t.NodeId, StringComparer.Ordinal).Take(MaxPresent)
+                    .Select(t => TaskRow.Of(t, view) with
+                    {
+                        Restarts = RestartCount.Of(t, pastOfSlots[RestartCount.KeyOf(t)]),
+                    }),
             ],
             Past = [.. parts[true].OrderByDescending(t => t.StateTime()).Take(MaxPast).Select(t => TaskRow.Of(t, view))],
             LeftOff = Math.Max(0, tally.Total - MaxPresent),

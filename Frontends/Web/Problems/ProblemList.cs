@@ -1,0 +1,69 @@
+using SwarmOrleans.Contracts;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Web.Problems;
+
+/// <summary>A part of the managers' list of problems. Pages take every verdict on health from it.</summary>
+public sealed class ProblemList
+{
+    private readonly ILookup<string, Problem> _byObject;
+    private readonly ILookup<string, Problem> _byStack;
+
+    public ProblemList(IEnumerable<Problem> problems)
+    {
+        Items = [.. problems.OrderByDescending(problem => problem.Severity).ThenBy(problem => problem.Since)];
+        _byObject = Items.ToLookup(problem => problem.Object?.Id ?? "");
+        _byStack = Items.ToLookup(problem => problem.Object?.Stack ?? "");
+    }
+
+    /// <summary>The most severe first, then the oldest.</summary>
+    public IReadOnlyList<Problem> Items { get; }
+
+    /// <summary>How many more the manager knows.</summary>
+    public long Omitted { get; init; }
+
+    /// <summary>Why the list could not be read; null if it was.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>The severity's name, which is also its CSS class.</summary>
+    public static string NameOf(Severity severity) => severity switch
+    {
+        Severity.Advice => "advice",
+        Severity.Warning => "warning",
+        _ => "critical",
+    };
+
+    /// <summary>The name of the object's worst severity; null if it has only advice, or nothing.</summary>
+    public string? SeverityOf(string objectId) => WorstOf(_byObject[objectId]);
+
+    /// <summary>The same for everything in a stack.</summary>
+    public string? SeverityOfStack(string stack) => stack.Length == 0 ? null : WorstOf(_byStack[stack]);
+
+    /// <summary>The same for a route. A problem of its host counts unless it names another path.</summary>
+    public string? SeverityOf(ServiceRoute route) =>
+        WorstOf(_byObject[route.Host].Where(problem => IsAbout(problem, route)));
+
+    /// <summary>The same for a service and its routes.</summary>
+    public string? SeverityOf(Service service)
+    {
+        var routes = service.ActiveSpec().Routes;
+        var ofRoutes = routes.SelectMany(route => _byObject[route.Host].Where(problem => IsAbout(problem, route)));
+        return WorstOf(_byObject[service.Id].Concat(ofRoutes));
+    }
+
+    /// <summary>Only the problems of one type of object.</summary>
+    public ProblemList OfType(ProblemObject.Types.Type type) =>
+        new(Items.Where(problem => problem.Object?.Type == type)) { Error = Error, Omitted = Omitted };
+
+    private static bool IsAbout(Problem problem, ServiceRoute route)
+    {
+        var name = problem.Object.Name;
+        return name == route.Name || !name.StartsWith($"{route.Host}/", StringComparison.Ordinal);
+    }
+
+    private static string? WorstOf(IEnumerable<Problem> problems)
+    {
+        var worst = problems.Select(problem => problem.Severity).DefaultIfEmpty().Max();
+        return worst == Severity.Advice ? null : NameOf(worst);
+    }
+}

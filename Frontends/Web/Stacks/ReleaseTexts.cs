@@ -1,0 +1,62 @@
+using SwarmOrleans.Contracts;
+using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+
+namespace SwarmOrleans.Web.Stacks;
+
+/// <summary>What pages say about a release. Pure.</summary>
+internal static class ReleaseTexts
+{
+    private const int CommitLength = 12;
+
+    public static string OutcomeOf(Release release) =>
+        release.Outcome == Outcome.RolledBack ? "rolled back" : release.Outcome.ToString().ToLowerInvariant();
+
+    /// <summary>The CSS class of the outcome.</summary>
+    public static string ColorOf(Release release) => release.Outcome switch
+    {
+        Outcome.Running => "starting",
+        Outcome.Succeeded => "running",
+        Outcome.Failed or Outcome.RolledBack => "failed",
+        _ => "stopping",
+    };
+
+    /// <summary>As <c>Release 8, the rollback to 6, is running.</c></summary>
+    public static string Sentence(Release release)
+    {
+        var kind = release.RollbackTo > 0 ? $", the rollback to {release.RollbackTo}," : "";
+        var verb = release.Outcome switch
+        {
+            Outcome.Running => "is",
+            Outcome.Succeeded or Outcome.Failed => "has",
+            _ => "was",
+        };
+        return $"Release {release.Number}{kind} {verb} {OutcomeOf(release)}.";
+    }
+
+    /// <summary>The services that it has changed, without the stack's prefix.</summary>
+    public static string ChangesOf(Release release)
+    {
+        var prefix = $"{release.Stack}_";
+        var names = new List<string>();
+        foreach (var service in release.Services.Where(service => service.Change != Change.None))
+        {
+            var hasPrefix = service.Name.StartsWith(prefix, StringComparison.Ordinal);
+            var name = hasPrefix ? service.Name[prefix.Length..] : service.Name;
+            names.Add(service.Change == Change.Removed ? $"{name} (removed)" : name);
+        }
+
+        return string.Join(", ", names);
+    }
+
+    public static string MessageOf(Release release) =>
+        release.RollbackTo == 0 ? release.Message : $"(rollback to {release.RollbackTo}) {release.Message}";
+
+    /// <summary>The start of the hash, and whatever follows the hash.</summary>
+    public static string CommitOf(Release release)
+    {
+        var commit = release.GitCommit;
+        var digits = commit.TakeWhile(char.IsAsciiHexDigit).Count();
+        return digits > CommitLength ? commit[..CommitLength] + commit[digits..] : commit;
+    }
+}
