@@ -26,12 +26,15 @@ public sealed class ConsoleSwarm : IAsyncLifetime
 
     public static bool HasBrowser => File.Exists(Chromium);
 
-    // Where the README's pictures are to be made; there are workers then, as there would be elsewhere.
-    private static string? Pictures => Environment.GetEnvironmentVariable("CONSOLE_PICTURES") is { Length: > 0 } directory ? directory : null;
-
     internal TestSwarm Swarm { get; }
 
     public ConsoleSwarm() => Swarm = new() { ArgumentsOf = name => _consoles.TryGetValue(name, out var address) ? ["--listen-web", address] : [] };
+
+    internal static Task<IBrowser> LaunchAsync() => Puppeteer.LaunchAsync(new LaunchOptions
+    {
+        ExecutablePath = Chromium,
+        Args = ["--no-sandbox", "--disable-gpu", $"--host-resolver-rules=\"MAP {ForeignName} 127.0.0.1\""],
+    });
 
     public async ValueTask InitializeAsync()
     {
@@ -40,12 +43,8 @@ public sealed class ConsoleSwarm : IAsyncLifetime
             return;
         }
 
-        _browser = await Puppeteer.LaunchAsync(new LaunchOptions
-        {
-            ExecutablePath = Chromium,
-            Args = ["--no-sandbox", "--disable-gpu", $"--host-resolver-rules=\"MAP {ForeignName} 127.0.0.1\""],
-        });
-        await Swarm.StartAsync(managers: 3, workers: Pictures is null ? 0 : 2);
+        _browser = await LaunchAsync();
+        await Swarm.StartAsync(managers: 3, workers: 0);
         _token = await TokenAsync("ana");
         await Swarm.UntilAsync("a secret", async () => (await Swarm.TryWithInputAsync("a-very-hidden-word", "secret", "create", "db-password")).ExitCode == 0);
         await CreateAsync("web", 4, "sh", "-c", $"while :; do echo '{LogLine}'; sleep 1; done");
@@ -76,14 +75,7 @@ public sealed class ConsoleSwarm : IAsyncLifetime
     ]);
 
     /// <summary>A new browser, in which nobody has logged in, at a manager's login page.</summary>
-    internal async Task<Visit> OpenAsync(string manager)
-    {
-        var context = await _browser!.CreateBrowserContextAsync();
-        var page = await context.NewPageAsync();
-        await page.SetViewportAsync(new ViewPortOptions { Width = 1280, Height = 760 });
-        await page.GoToAsync(AddressOf(manager));
-        return new Visit(context, page, Pictures);
-    }
+    internal Task<Visit> OpenAsync(string manager) => Visit.OpenAsync(_browser!, AddressOf(manager));
 
     /// <summary>A new browser in which an operator has followed a link that logs in.</summary>
     internal async Task<Visit> LogInAsync(string manager, string? token = null)

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>The web console as its users see it. With <c>CONSOLE_PICTURES</c> set to a directory, the README's pictures are made there.</summary>
+/// <summary>The web console as its users see it.</summary>
 public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<ConsoleSwarm>
 {
     [Fact(Skip = ConsoleSwarm.BrowserIsMissing, SkipType = typeof(ConsoleSwarm), SkipUnless = nameof(ConsoleSwarm.HasBrowser))]
@@ -27,11 +27,10 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
     {
         await using var visit = await console.LogInAsync("m1");
         Assert.Equal($"{console.AddressOf("m1")}/", visit.Page.Url);
-        await visit.ShowsAsync("trainer: 0 of 2 running");
+        await visit.ShowsAsync("service trainer");
         await visit.ShowsAsync("4/4");
         await visit.ShowsAsync("3/3");
-        await visit.PictureAsync("console.png");
-        await visit.FitsOnAPhoneAsync("console-phone.png");
+        await visit.FitsOnAPhoneAsync();
 
         // A change is seen without loading anything again.
         await visit.Page.EvaluateExpressionAsync("document.stays = true");
@@ -45,17 +44,19 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.ShowsAsync(ConsoleSwarm.Markup);
         await visit.FollowAsync("2 tasks");
         await visit.ShowsAsync("node.labels.gpu == yes");
-        await visit.PictureAsync("console-task.png");
         await visit.FitsOnAPhoneAsync();
 
         await visit.FollowAsync("Swarm");
+        await visit.FollowAsync("store");
+        await visit.FitsOnAPhoneAsync();
         await visit.FollowAsync("web");
         await visit.ShowsAsync("Service events");
         await visit.ChartsAsync("Memory [0-9.]+ MiB");
         await visit.Page.ClickAsync("details.log summary");
         await visit.ShowsAsync(ConsoleSwarm.LogLine);
-        await visit.Page.EvaluateExpressionAsync("scrollTo(0, 0)");
-        await visit.PictureAsync("console-service.png");
+        await visit.ShowsLogInTimeOrderAsync(tasks: 4);
+        await visit.Page.TypeAsync(".log input", "boots");
+        await visit.ShowsAsync("No line has matched");
         await visit.FitsOnAPhoneAsync();
         Assert.Equal("web · SwarmOrleans", await visit.Page.GetTitleAsync());
 
@@ -70,7 +71,6 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.FollowAsync("m1");
         await visit.ShowsAsync("in use");
         await visit.ChartsAsync("CPU [0-9.]+%");
-        await visit.PictureAsync("console-node.png");
         await visit.FitsOnAPhoneAsync();
 
         await visit.FollowAsync("Routes");

@@ -6,14 +6,23 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// <summary>Somebody in front of a browser.</summary>
 /// <param name="context">The browser, which shares no cookies with others.</param>
 /// <param name="page">The page that they look at.</param>
-/// <param name="pictures">Where pictures are made; null for none.</param>
-internal sealed class Visit(IBrowserContext context, IPage page, string? pictures) : IAsyncDisposable
+internal sealed class Visit(IBrowserContext context, IPage page) : IAsyncDisposable
 {
     private static readonly WaitForFunctionOptions WaitOptions = new() { Timeout = 60_000 };
 
     public IPage Page => page;
 
     public string Path => new Uri(page.Url).AbsolutePath;
+
+    /// <summary>Opens the address in a laptop's window, without the cookies of other visits.</summary>
+    public static async Task<Visit> OpenAsync(IBrowser browser, string address)
+    {
+        var context = await browser.CreateBrowserContextAsync();
+        var page = await context.NewPageAsync();
+        await page.SetViewportAsync(new ViewPortOptions { Width = 1280, Height = 900 });
+        await page.GoToAsync(address);
+        return new Visit(context, page);
+    }
 
     /// <summary>Waits until the page shows that text.</summary>
     public async Task ShowsAsync(string text)
@@ -34,13 +43,12 @@ internal sealed class Visit(IBrowserContext context, IPage page, string? picture
     /// <summary>Waits until the chart has a visible line and its caption matches.</summary>
     public Task ChartsAsync(string caption) => page.WaitForFunctionAsync(
         """
-        (caption, width) => [...document.querySelectorAll('figure')].some(chart =>
+        caption => [...document.querySelectorAll('figure')].some(chart =>
             new RegExp(caption).test(chart.querySelector('figcaption').innerText.replace(/\s+/g, ' '))
-            && [...chart.querySelectorAll('path')].some(line => line.getBBox().width > width && getComputedStyle(line).stroke !== 'none'))
+            && [...chart.querySelectorAll('path')].some(line => line.getBBox().width > 0 && getComputedStyle(line).stroke !== 'none'))
         """,
         WaitOptions,
-        caption,
-        pictures is null ? 0 : 70);
+        caption);
 
     /// <summary>Follows the link with that text, once it is there.</summary>
     public async Task FollowAsync(string link)
@@ -56,13 +64,41 @@ internal sealed class Visit(IBrowserContext context, IPage page, string? picture
         page.WaitForNavigationAsync(),
         page.EvaluateFunctionAsync("text => [...document.querySelectorAll('button')].find(b => b.textContent === text).click()", button));
 
-    /// <summary>Makes a picture for the README, if it is wanted.</summary>
-    public async Task PictureAsync(string name)
+    /// <summary>Waits until the open log has several lines of so many tasks, and checks their order.</summary>
+    public async Task ShowsLogInTimeOrderAsync(int tasks)
     {
-        if (pictures is not null)
-        {
-            await page.ScreenshotAsync(System.IO.Path.Combine(pictures, name));
-        }
+        await page.WaitForFunctionAsync(
+            """
+            tasks => {
+                const names = [...document.querySelectorAll('.log b')].map(name => name.textContent.split(' ').pop());
+                return new Set(names).size >= tasks && names.length > 3 * tasks;
+            }
+            """,
+            WaitOptions,
+            tasks);
+        var times = await page.EvaluateExpressionAsync<string[]>(
+            "[...document.querySelectorAll('.log pre span')].map(line => line.dataset.at)");
+        Assert.Equal(times.Order(StringComparer.Ordinal), times);
+    }
+
+    /// <summary>Nothing is wider than the window, and no number in a table is broken in two.</summary>
+    public async Task FitsAsync()
+    {
+        var faults = await page.EvaluateFunctionAsync<string[]>(
+            """
+            () => {
+                const boxes = [document.documentElement, ...document.querySelectorAll('section')];
+                const wide = boxes.filter(box => box.scrollWidth > box.clientWidth);
+                const numbers = [...document.querySelectorAll('td')].filter(cell => /^[0-9/]+$/.test(cell.textContent));
+                const broken = numbers.filter(cell => {
+                    const range = document.createRange();
+                    range.selectNodeContents(cell);
+                    return range.getClientRects().length > 1;
+                });
+                return [...wide, ...broken].map(element => element.innerText.slice(0, 40));
+            }
+            """);
+        Assert.True(faults.Length == 0, $"{page.Url} does not fit {page.Viewport.Width} pixels: {string.Join("; ", faults)}");
     }
 
     /// <summary>Whether the page has room on a phone, in the dark.</summary>
@@ -71,12 +107,12 @@ internal sealed class Visit(IBrowserContext context, IPage page, string? picture
         var size = page.Viewport;
         await page.SetViewportAsync(new ViewPortOptions { Width = 390, Height = 760 });
         await page.EmulateMediaFeaturesAsync([new MediaFeatureValue { MediaFeature = MediaFeature.PrefersColorScheme, Value = "dark" }]);
-        Assert.True(await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), $"{page.Url} is wider than a phone");
         if (picture.Length > 0)
         {
-            await PictureAsync(picture);
+            await page.ScreenshotAsync(picture, new ScreenshotOptions { FullPage = true });
         }
 
+        await FitsAsync();
         await page.EmulateMediaFeaturesAsync([]);
         await page.SetViewportAsync(size);
     }

@@ -10,10 +10,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Explaining;
 using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Planning;
+using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Users;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Control;
@@ -35,6 +37,10 @@ public abstract class ConsoleWorld : IAsyncLifetime
     /// <summary>What is noted for histories of services.</summary>
     private protected DecisionJournal Journal { get; }
 
+    private protected FakeProblems Problems { get; } = new();
+
+    private protected FakeLogs Logs { get; } = new();
+
     private protected List<RouteEndpoint> Routes => [.. ((IEndpointRouteBuilder)_console!).DataSources.SelectMany(s => s.Endpoints).Cast<RouteEndpoint>()];
 
     private protected Uri Address { get; private set; } = null!;
@@ -54,7 +60,17 @@ public abstract class ConsoleWorld : IAsyncLifetime
         var control = new ControlService(
             World.Services, World.Rollouts, World.Tasks, World.Nodes, World.Clusters, World.Networks, World.Secrets, World.Configs, World.Volumes,
             World.Extensions, World.Resources);
-        var manager = new LoopbackInvoker(new AccessService(Tokens), new HistoryService(World.Store, new HistoryCache(), Journal, () => null, World.Time), control, new ExplainerService(World.Explanations, _planner));
+        var ids = new RandomIdSource(new Random(6));
+        var releases = new ReleaseService(
+            new StackReleases(World.Store, ids, World.Time), new StackDeployments(World.Store, ids, World.Time), _planner);
+        var manager = new LoopbackInvoker(
+            new AccessService(Tokens),
+            new HistoryService(World.Store, new HistoryCache(), Journal, () => null, World.Time),
+            control,
+            new ExplainerService(World.Explanations, _planner),
+            releases,
+            Problems,
+            Logs);
         _console = WebConsole.Build(new WebConsoleOptions(new IPEndPoint(IPAddress.Loopback, 0), null), World.Store, manager, () => null, TimeProvider.System, NullLoggerFactory.Instance);
         await _console.StartAsync(Stop);
         Address = new Uri(_console.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single());

@@ -8,7 +8,13 @@ namespace SwarmOrleans.Tests.Unit.Web;
 public sealed class EveryRouteTests : ConsoleWorld
 {
     private static readonly string[] Public = ["/login", "/cross", "/assets/{name}"];
-    private static readonly string[] Readable = ["/logout", "/live/{**path}", "/log/services/{id}", "/log/tasks/{id}", "/{**path}"];
+    private static readonly string[] Readable =
+    [
+        "/logout", "/live/{**path}", "/log/services/{id}", "/log/tasks/{id}", "/log/services/{id}/download",
+        "/log/tasks/{id}/download", "/{**path}",
+    ];
+
+    private static readonly string[] OfStacks = ["/services/{id}/change", "/stacks/{name}/rollback"];
     private static readonly string[] Actions = ["scale", "image", "restart", "rollback", "remove", "drain", "activate", "any-future-action"];
 
     [Theory]
@@ -34,7 +40,7 @@ public sealed class EveryRouteTests : ConsoleWorld
 
             var isDenied = response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Found || await response.Content.ReadAsStringAsync(Stop) == "Log in first.";
             var isAllowed = Public.Contains(pattern) || (role == AccessRole.Operator && !pattern.StartsWith("/terminal/", StringComparison.Ordinal))
-                || (role is not null && Readable.Contains(pattern)) || (role == AccessRole.Deployer && pattern == "/services/{id}/change");
+                || (role is not null && Readable.Contains(pattern)) || (role == AccessRole.Deployer && OfStacks.Contains(pattern));
             Assert.True(isAllowed != isDenied, $"{request.Method} {pattern} {action}: {response.StatusCode}");
         }
     }

@@ -1,3 +1,4 @@
+using SwarmOrleans.GrainInterfaces;
 using SwarmOrleans.Web.Charts;
 
 namespace SwarmOrleans.Tests.Unit.Web.Charts;
@@ -10,6 +11,17 @@ public sealed class ChartDataTests
         var line = new ChartLine("", [(120, 10), (114, 20), (108, double.NaN), (60, 35)]);
         var chart = new ChartData("CPU", ChartUnit.Percent, line);
         Assert.Equal((2, "M0 75h0L5 50M50 12.5h0", "–"), (chart.Minutes, chart.PathOf(line), chart.Unit.Format(line.Current)));
+    }
+
+    [Fact]
+    public void ErrorAxis_EndsAt100Percent_WhenEveryRequestFails()
+    {
+        for (var requests = 1; requests < 1000; requests++)
+        {
+            var rate = requests / 15f;
+            var percent = ChartSource.ErrorPercent(new RequestPoint(0, rate, rate, 0, 0));
+            Assert.Equal(100, ChartUnit.Percent.RoundUp(percent));
+        }
     }
 
     [Theory]

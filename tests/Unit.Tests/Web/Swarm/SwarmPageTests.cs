@@ -7,7 +7,7 @@ namespace SwarmOrleans.Tests.Unit.Web.Swarm;
 public sealed class SwarmPageTests : ConsoleWorld
 {
     [Fact]
-    public async Task Page_ShowsNodes_Services_AndWhyTasksWait()
+    public async Task Page_ShowsNodes_Services_AndTheirTasks()
     {
         var web = await World.CreateServiceAsync("web", s => s.Replicated.Replicas = 2);
         await World.CreateAsync(
@@ -18,7 +18,7 @@ public sealed class SwarmPageTests : ConsoleWorld
         var page = await PageAsync(browser, "/");
 
         Assert.Contains("1 node, 1 service, 1 running, 1 waiting", page, StringComparison.Ordinal);
-        Assert.Contains("web: 1 of 2 running", page, StringComparison.Ordinal);
+        Assert.Contains(">1/2<", page, StringComparison.Ordinal);
         Assert.Contains(">alpha</a>", page, StringComparison.Ordinal);
     }
 
@@ -29,7 +29,7 @@ public sealed class SwarmPageTests : ConsoleWorld
         await World.CreateServiceAsync("shop_web", s => s.Annotations.Labels["com.docker.stack.namespace"] = "shop");
         await World.CreateAsync(NodeOf("n1", "node-10"), NodeOf("n2", "node-2"));
 
-        Assert.Matches("(?s)>shop <.*>shop_web<.*>No stack <.*>alone<.*>node-2<.*>node-10<", await PageAsync((await LogInAsync()).Browser, "/"));
+        Assert.Matches("(?s)>shop<.*>shop_web<.*>No stack<.*>alone<.*>node-2<.*>node-10<", await PageAsync((await LogInAsync()).Browser, "/"));
     }
 
     [Fact]

@@ -1,0 +1,64 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Tests.Unit.Control;
+
+namespace SwarmOrleans.Tests.Unit.Web.Services;
+
+public sealed class ServicePageTests : ConsoleWorld
+{
+    [Fact]
+    public async Task Page_ShowsMounts_AndTheNamesOfVariables_ButNoValue()
+    {
+        var secret = await World.CreateSecretAsync("key");
+        var service = await World.CreateServiceAsync("db", spec =>
+        {
+            var container = spec.Task.Container;
+            container.Env.Add(["PASSWORD=hunter2=x", "DEBUG=<hunter2>"]);
+            container.Healthcheck = new HealthConfig { Test = { "CMD", "ping", "-phunter2" } };
+            container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = "/var/<db>" });
+            container.Mounts.Add(new Mount { Source = "/etc/ssl", Target = "/certs", Readonly = true });
+            var file = new FileTarget { Name = "key", Uid = "0", Gid = "0" };
+            container.Secrets.Add(new SecretReference { SecretId = secret.Id, SecretName = "key", File = file });
+        });
+
+        var page = await PageAsync((await LogInAsync()).Browser, $"/services/{service.Id}");
+
+        Assert.Matches("(?s)>/certs<.*bind, read-only.*>/etc/ssl<.*>/run/secrets/key<.*/var/&lt;db&gt;.*>data<", page);
+        Assert.Matches("(?s)>DEBUG<.*>PASSWORD<", page);
+        Assert.DoesNotContain("hunter2", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Pages_ShowRestarts_AndTheOutputOfAFailedHealthCheck()
+    {
+        var service = await World.CreateServiceAsync("web", spec => spec.Replicated.Replicas = 2);
+        var inPlace = ControlWorld.TaskOf(service, "t1", TaskState.Running, nodeId: "n1");
+        inPlace.Status.HealthOutput = "curl: <h1>503</h1>";
+        inPlace.Status.Container = new ContainerStatus
+        {
+            Lifecycle = new ContainerLifecycle { Phase = ContainerLifecycle.Types.Phase.Unhealthy, Restarts = 7 },
+        };
+        await World.CreateAsync(
+            inPlace,
+            ControlWorld.TaskOf(service, "t2", TaskState.Failed, TaskState.Shutdown, "n1", slot: 2),
+            ControlWorld.TaskOf(service, "t3", TaskState.Failed, TaskState.Shutdown, "n2", slot: 2),
+            ControlWorld.TaskOf(service, "t4", TaskState.Shutdown, TaskState.Shutdown, "n2", slot: 2),
+            ControlWorld.TaskOf(service, "t5", TaskState.Running, nodeId: "n1", slot: 2));
+        var (browser, _) = await LogInAsync();
+
+        var page = System.Net.WebUtility.HtmlDecode(await PageAsync(browser, $"/services/{service.Id}"));
+        Assert.Matches(@"(?s)Failed health checks.*503.*""t-t1"".*Restarts[^>]*>7<.*""t-t5"".*Restarts[^>]*>2\+<", page);
+        var task = await PageAsync(browser, "/tasks/t1");
+        Assert.Matches("(?s)Restarts</dt><dd>7<.*curl: &lt;h1&gt;503", task);
+    }
+
+    [Fact]
+    public async Task Digest_IsShortened_AndWholeInItsTooltip()
+    {
+        var image = $"nginx:1@sha256:{new string('a', 64)}";
+        await World.CreateServiceAsync("web", spec => spec.Task.Container.Image = image);
+
+        var page = await PageAsync((await LogInAsync()).Browser, "/");
+
+        Assert.Matches($"title=\"{image}\">nginx:1<[^>]*>@sha256:a{{12}}<", page);
+    }
+}

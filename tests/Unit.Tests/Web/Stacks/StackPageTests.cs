@@ -1,0 +1,160 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Store;
+using SwarmOrleans.Tests.Unit.Control;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
+
+namespace SwarmOrleans.Tests.Unit.Web.Stacks;
+
+/// <summary>A stack's page, and the rollback to one of its releases (WEB-3).</summary>
+public sealed partial class StackPageTests : ConsoleWorld
+{
+    private const string Label = "com.docker.stack.namespace";
+    private const string Rollback = "/stacks/shop/rollback";
+
+    private readonly RandomIdSource _ids = new(new Random(5));
+
+    private Service Web => World.Store.Current.FindByName<Service>("shop_web")!;
+
+    private IReadOnlyList<Release> History => World.Store.Current.ReleasesOf("shop");
+
+    [Fact]
+    public async Task Page_ShowsOnlyTheStacksServices_Routes_Volumes_AndReleases()
+    {
+        await World.CreateIngressAsync();
+        await World.CreateServiceAsync("bank_web", s => s.Routes.Add(new ServiceRoute { Host = "bank.test", TargetPort = 80 }));
+        await World.CreateAsync(ClaimOf("shop_web", "shop_data"), ClaimOf("bank_web", "bank_data"));
+        await DeployAsync("1", spec =>
+        {
+            spec.Routes.Add(new ServiceRoute { Host = "shop.test", TargetPort = 80 });
+            spec.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "later", Target = "/a" });
+        });
+
+        var page = await PageAsync((await LogInAsync()).Browser, "/stacks/shop");
+
+        Assert.Matches(
+            "(?s)>shop_web<.*>shop.test<.*>shop_data<.*local copy: later.*>succeeded<.*>web<.*Ship &lt;1&gt;.*rollback\\?to=1",
+            page);
+        Assert.DoesNotContain("bank", page, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("shop")]
+    [InlineData("a/b <c>?ü")]
+    public async Task Page_IsLinkedFromTheOverview_TheService_AndSearch(string stack)
+    {
+        var service = await World.CreateServiceAsync("web", spec => spec.Annotations.Labels[Label] = stack);
+        var (browser, _) = await LogInAsync();
+        var link = $"/stacks/{Uri.EscapeDataString(stack)}";
+
+        foreach (var path in new[] { "/", $"/services/{service.Id}", $"/search?q={stack[0]}" })
+        {
+            Assert.Contains($"href=\"{link}\"", await PageAsync(browser, path), StringComparison.Ordinal);
+        }
+
+        Assert.Contains(">web</a>", await PageAsync(browser, link), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Rollback_ShowsItsPlan_GoesToTheChosenRelease_AndShowsItsOutcome()
+    {
+        await DeployAsync("1");
+        await DeployAsync("2");
+        await DeployAsync("3");
+        var (browser, _) = await LogInAsync();
+
+        var plan = await PageAsync(browser, $"{Rollback}?to=1");
+        Assert.Matches("(?s)back to release 1.*Change shop_web.*web:3.*web:1.*task.container.env", plan);
+        Assert.DoesNotContain("hunter", plan, StringComparison.Ordinal);
+        Assert.Equal("web:3", Web.Spec.Task.Container.Image);
+
+        using var done = await PostAsync(browser, Rollback, ("to", "1"), ("version", VersionIn(plan)));
+        Assert.Equal("web:1", Web.Spec.Task.Container.Image);
+        var next = done.Headers.Location!.ToString();
+        Assert.Contains("Release 4, the rollback to 1, is running.", await PageAsync(browser, next), StringComparison.Ordinal);
+
+        await EndAsync(Outcome.Failed, "shop_web: <crash>");
+        Assert.Matches("Release 4, the rollback to 1, has failed.*shop_web: &lt;crash&gt;", await PageAsync(browser, next));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Plan_ThatIsOld_IsNotDone(bool isChangedByHand)
+    {
+        await DeployAsync("1");
+        await DeployAsync("2");
+        var (browser, _) = await LogInAsync();
+        var plan = await PageAsync(browser, $"{Rollback}?to=1");
+        await (isChangedByHand ? World.UpdateServiceAsync(Web, s => s.Task.Container.Image = "web:3") : DeployAsync("3"));
+
+        using var refused = await PostAsync(browser, Rollback, ("to", "1"), ("version", VersionIn(plan)));
+
+        Assert.Equal((HttpStatusCode.Conflict, "web:3"), (refused.StatusCode, Web.Spec.Task.Container.Image));
+    }
+
+    [Fact]
+    public async Task Rollback_ToWhatRuns_SaysThatNothingHasChanged()
+    {
+        await DeployAsync("1");
+        var (browser, _) = await LogInAsync();
+        var plan = await PageAsync(browser, $"{Rollback}?to=1");
+        Assert.Contains("No service would change", plan, StringComparison.Ordinal);
+
+        using var done = await PostAsync(browser, Rollback, ("to", "1"), ("version", VersionIn(plan)));
+
+        Assert.Contains("Nothing has changed", await done.Content.ReadAsStringAsync(Stop), StringComparison.Ordinal);
+        Assert.Single(History);
+    }
+
+    [Theory]
+    [InlineData("9", "has no release 9; it keeps 1")]
+    [InlineData("0", "is not a whole number of at least 1")]
+    [InlineData("", "is not a whole number of at least 1")]
+    public async Task BadRelease_IsRefused(string to, string reason)
+    {
+        await DeployAsync("1");
+        var (browser, _) = await LogInAsync();
+
+        using var refused = await browser.GetAsync(new Uri($"{Rollback}?to={to}", UriKind.Relative), Stop);
+
+        Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
+        Assert.Contains(reason, await refused.Content.ReadAsStringAsync(Stop), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Reader_SeesReleases_WithoutARollback()
+    {
+        await DeployAsync("1");
+
+        var page = await PageAsync((await LogInAsync(role: AccessRole.ReadOnly)).Browser, "/stacks/shop");
+
+        Assert.Contains("Ship &lt;1&gt;", page, StringComparison.Ordinal);
+        Assert.DoesNotContain(Rollback, page, StringComparison.Ordinal);
+    }
+
+    private static VolumeClaim ClaimOf(string service, string volume) =>
+        new() { Id = VolumeClaim.IdOf(service, 1, volume), Volume = volume, NodeId = "n1", Service = service, Slot = 1 };
+
+    private static string VersionIn(string plan) => VersionField().Match(plan).Groups[1].Value;
+
+    [GeneratedRegex("name=\"version\" value=\"([^\"]*)\"")]
+    private static partial Regex VersionField();
+
+    private async Task DeployAsync(string version, Action<ServiceSpec>? change = null)
+    {
+        var spec = ControlWorld.Spec("shop_web", change);
+        spec.Annotations.Labels[Label] = "shop";
+        spec.Task.Container.Image = $"web:{version}";
+        spec.Task.Container.Env.Add($"PASSWORD=hunter{version}");
+        var note = new ReleaseNote { Message = $"Ship <{version}>" };
+        var request = new DeployStackRequest { Name = "shop", Services = { spec }, Note = note };
+        await new StackDeployments(World.Store, _ids, World.Time).ReleaseAsync(request, Stop);
+        await EndAsync(Outcome.Succeeded);
+    }
+
+    private Task EndAsync(Outcome outcome, string reason = "") =>
+        World.CommitAsync(new StoreTransaction().Update(new Release(History[^1]) { Outcome = outcome, Reason = reason }));
+}
