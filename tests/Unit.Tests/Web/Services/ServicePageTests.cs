@@ -59,6 +59,6 @@ public sealed class ServicePageTests : ConsoleWorld
 
         var page = await PageAsync((await LogInAsync()).Browser, "/");
 
-        Assert.Matches($"title=\"{image}\">nginx:1<[^>]*>@sha256:a{{12}}<", page);
+        Assert.Matches($"title=\"{image}\">nginx:1(<[^>]*>)+@sha256:a{{12}}<", page);
     }
 }
