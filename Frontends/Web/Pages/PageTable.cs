@@ -17,6 +17,7 @@ using SwarmOrleans.Web.Services;
 using SwarmOrleans.Web.Stacks;
 using SwarmOrleans.Web.Swarm;
 using SwarmOrleans.Web.Tasks;
+using ObjectType = SwarmOrleans.Contracts.ProblemObject.Types.Type;
 
 namespace SwarmOrleans.Web.Pages;
 
@@ -56,7 +57,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
 
     // A page that starts with problems, and keeps them current.
     private static PageContent WithProblems(
-        string title, Type component, ProblemList problems, Dictionary<string, object?> parameters)
+        string title, Type component, PageProblems problems, Dictionary<string, object?> parameters)
     {
         parameters["Problems"] = problems;
         return new PageContent(title, component, parameters) { RefreshAfter = ProblemSource.Period };
@@ -84,7 +85,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             return NotFound;
         }
 
-        var problems = isOwn ? await _problems.OfStackAsync(name, cancellationToken) : new ProblemList([]);
+        var problems = isOwn ? await _problems.OfStackAsync(name, cancellationToken) : new PageProblems([]);
         var isWatching = ulong.TryParse(Parameter(request, "release"), CultureInfo.InvariantCulture, out var watched);
         return WithProblems(name, typeof(StackPage), problems, new()
         {
@@ -99,8 +100,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
     private async Task<PageContent> OfServiceAsync(ServiceView service, bool isOperator, CancellationToken cancellationToken)
     {
         var id = service.Service.Id;
-        var hosts = service.Service.ActiveSpec().Routes.Select(route => route.Host);
-        var problems = await _problems.OfObjectsAsync([id, .. hosts], cancellationToken);
+        var problems = await _problems.OfObjectAsync(id, cancellationToken);
         var page = WithProblems(service.Summary.Name, typeof(ServicePage), problems, new()
         {
             ["View"] = service,
@@ -138,7 +138,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         }
 
         var history = await charts.OfNodeAsync(node.Node.Id);
-        var problems = await _problems.OfObjectsAsync([node.Node.Id], cancellationToken);
+        var problems = await _problems.OfObjectAsync(node.Node.Id, cancellationToken);
         var page = WithProblems(node.Summary.Name, typeof(NodePage), problems, new()
         {
             ["View"] = node,
@@ -151,29 +151,28 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
 
     private async Task<PageContent> OfRoutesAsync(StoreView view, CancellationToken cancellationToken)
     {
-        var problems = (await _problems.AllAsync(cancellationToken)).OfType(ProblemObject.Types.Type.Route);
+        var problems = (await _problems.AllAsync(cancellationToken)).About(item => item.Type == ObjectType.Route);
         return WithProblems("Routes", typeof(RoutesPage), problems, new() { ["List"] = RouteQueries.List(view) });
     }
 
     private async Task<PageContent> OfVolumesAsync(StoreView view, CancellationToken cancellationToken)
     {
-        var problems = (await _problems.AllAsync(cancellationToken)).OfType(ProblemObject.Types.Type.Volume);
+        var problems = (await _problems.AllAsync(cancellationToken)).About(item => item.Type == ObjectType.Volume);
         return WithProblems("Volumes", typeof(Volumes.VolumesPage), problems, new() { ["View"] = view });
     }
 
     private async Task<PageContent> OfRouteAsync(
         StoreView view, string host, string path, CancellationToken cancellationToken)
     {
-        // A problem may name only the host, all of whose routes have paths.
-        var routes = RouteQueries.List(view).Routes.Where(r => r.Route.Host == host).ToList();
-        var route = routes.Find(r => r.Route.Path == path) ?? (path.Length == 0 ? routes.FirstOrDefault() : null);
-        if (route is null)
+        if (RouteQueries.List(view).Routes.FirstOrDefault(r => r.Route.Host == host && r.Route.Path == path) is not { } route)
         {
             return NotFound;
         }
 
-        var name = host + route.Route.Path;
-        var problems = await _problems.OfObjectsAsync([host, route.ServiceId], cancellationToken);
+        // A problem of its service is one of the route too.
+        var name = host + path;
+        var ofService = await _problems.OfObjectAsync(route.ServiceId, cancellationToken);
+        var problems = ofService.About(item => item.Type != ObjectType.Route || item.Name == route.Route.Name);
         return WithProblems(name, typeof(RoutePage), problems, new()
         {
             ["Status"] = route,

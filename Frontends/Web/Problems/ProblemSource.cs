@@ -11,37 +11,28 @@ internal sealed class ProblemSource(SwarmClients swarm, TimeProvider time)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    public Task<ProblemList> AllAsync(CancellationToken cancellationToken) =>
-        ReadAsync([new ListProblemsRequest()], cancellationToken);
+    public Task<PageProblems> AllAsync(CancellationToken cancellationToken) =>
+        ReadAsync(new ListProblemsRequest(), cancellationToken);
 
-    public Task<ProblemList> OfStackAsync(string stack, CancellationToken cancellationToken) =>
-        ReadAsync([new ListProblemsRequest { Stack = stack }], cancellationToken);
+    public Task<PageProblems> OfStackAsync(string stack, CancellationToken cancellationToken) =>
+        ReadAsync(new ListProblemsRequest { Stack = stack }, cancellationToken);
 
-    public Task<ProblemList> OfObjectsAsync(IEnumerable<string> ids, CancellationToken cancellationToken) =>
-        ReadAsync(ids.Distinct().Select(id => new ListProblemsRequest { ObjectId = id }), cancellationToken);
+    /// <summary>Those of a service include those of its routes.</summary>
+    public Task<PageProblems> OfObjectAsync(string id, CancellationToken cancellationToken) =>
+        ReadAsync(new ListProblemsRequest { ObjectId = id }, cancellationToken);
 
-    private async Task<ProblemList> ReadAsync(
-        IEnumerable<ListProblemsRequest> requests, CancellationToken cancellationToken)
+    private async Task<PageProblems> ReadAsync(ListProblemsRequest request, CancellationToken cancellationToken)
     {
         var deadline = (time.GetUtcNow() + Timeout).UtcDateTime;
-        var options = new CallOptions(deadline: deadline, cancellationToken: cancellationToken);
-        var problems = new List<Problem>();
-        long omitted = 0;
         try
         {
-            foreach (var request in requests)
-            {
-                var response = await swarm.Problems.ListProblemsAsync(request, options);
-                problems.AddRange(response.Problems);
-                omitted += response.Omitted;
-            }
+            var response = await swarm.Problems.ListProblemsAsync(request, null, deadline, cancellationToken);
+            return new PageProblems(response.Problems) { Omitted = response.Omitted };
         }
         catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
         {
-            return new ProblemList(problems) { Error = ReasonOf(e) };
+            return new PageProblems([]) { Error = ReasonOf(e) };
         }
-
-        return new ProblemList(problems.DistinctBy(problem => problem.Id)) { Omitted = omitted };
     }
 
     private static string ReasonOf(RpcException e)

@@ -19,7 +19,7 @@ internal static class ContainerSettings
         return [.. variables.Select(variable => variable.Split('=')[0]).Distinct().Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Mounts, secrets and configs, by path.</summary>
+    /// <summary>Mounts, secrets, shipped files and configs, by path.</summary>
     public static List<MountRow> Mounts(ContainerSpec container)
     {
         var rows = new List<MountRow>();
@@ -32,7 +32,17 @@ internal static class ContainerSettings
 
         foreach (var secret in container.Secrets.Where(secret => secret.File is not null))
         {
-            rows.Add(new MountRow(Below("/run/secrets/", secret.File), "secret", secret.SecretName, IsReadOnly: true));
+            var archive = ShippedArchive.Of(secret);
+            if (archive is null)
+            {
+                var target = Below("/run/secrets/", secret.File);
+                rows.Add(new MountRow(target, "secret", secret.SecretName, IsReadOnly: true));
+            }
+            else if (!archive.IsSeed && secret.File.Name == archive.TargetOf(0))
+            {
+                // Large files are shipped in several secrets. A seed is in a volume, which has its own row.
+                rows.Add(new MountRow(archive.Destination, "shipped files", secret.SecretName, IsReadOnly: true));
+            }
         }
 
         foreach (var config in container.Configs.Where(config => config.File is not null))

@@ -139,6 +139,7 @@ public sealed class ConsoleProjectTests : LabTest
 
         await visit.FollowAsync("Swarm");
         await visit.FollowAsync(Hosts[0].Name);
+        await visit.ShowsAsync("in use");
         await visit.ChartsAsync("CPU [0-9.]+%");
         await SurveyAsync(visit, "node", "console-node.png");
     }

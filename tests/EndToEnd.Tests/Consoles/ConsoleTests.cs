@@ -27,7 +27,7 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
     {
         await using var visit = await console.LogInAsync("m1");
         Assert.Equal($"{console.AddressOf("m1")}/", visit.Page.Url);
-        await visit.ShowsAsync("service trainer");
+        await visit.ShowsAsync("0/2");
         await visit.ShowsAsync("4/4");
         await visit.ShowsAsync("3/3");
         await visit.FitsOnAPhoneAsync();
@@ -85,6 +85,11 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.FollowAsync("Events");
         await visit.ShowsAsync("service late was created");
         await visit.FitsOnAPhoneAsync();
+
+        // Last, because the managers list a service only after it has been down for a while.
+        await visit.FollowAsync("Swarm");
+        await visit.FollowAsync("service trainer");
+        await visit.ShowsAsync("critical");
     }
 
     [Fact(Skip = ConsoleSwarm.BrowserIsMissing, SkipType = typeof(ConsoleSwarm), SkipUnless = nameof(ConsoleSwarm.HasBrowser))]

@@ -23,7 +23,9 @@ internal sealed class FakeProblems : SwarmOrleans.Contracts.Problems.ProblemsBas
 
         var chosen = Items
             .Where(problem => request.Stack.Length == 0 || problem.Object.Stack == request.Stack)
-            .Where(problem => request.ObjectId.Length == 0 || problem.Object.Id == request.ObjectId);
+            .Where(problem => request.ObjectId.Length == 0
+                || problem.Object.Id == request.ObjectId
+                || problem.Object.ServiceId == request.ObjectId);
         return new ListProblemsResponse { Problems = { chosen }, Omitted = Omitted };
     }
 }

@@ -4,11 +4,15 @@ using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Cli;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.EngineApi;
 using SwarmOrleans.EngineApi.Membership;
+using SwarmOrleans.Silo.Monitoring;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Silo;
 using SwarmOrleans.Web;
@@ -18,9 +22,11 @@ namespace SwarmOrleans.Tests.Unit.Control;
 /// <summary>A manager's real API and front ends, with the credentials of ci, a deployer of the stack shop. The objects named bank_* are not theirs.</summary>
 public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
 {
-    private readonly RemoteApi _api = new();
+    private readonly RemoteApi _api = new(services => services.RemoveAll<IProblemProbe>());
+    private readonly CancellationTokenSource _stop = new();
     private readonly List<WebApplication> _servers = [];
     private readonly List<IDisposable> _clients = [];
+    private Task _monitor = Task.CompletedTask;
 
     public CallInvoker Admin { get; private set; } = null!;
 
@@ -35,6 +41,8 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
     public SwarmOrleans.Contracts.Control.ControlClient Control => new(Grpc);
 
     public StoreView View => _api.Store.Current;
+
+    public ProblemList Problems => _api.Services.GetRequiredService<ProblemList>();
 
     public string StateDirectory => Path.GetDirectoryName(_api.ControlSocket)!;
 
@@ -102,6 +110,7 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
     {
         await _api.StartAsync(Stop);
         await _api.Test.CreateAsync(ForeignObjects());
+        _monitor = _api.Services.GetRequiredService<ProblemMonitor>().RunAsync(_stop.Token);
         Admin = Connect(UnixSocketHandler.To(_api.ControlSocket), "http://localhost");
         await RunAsync(Admin, $"login create ci --stack shop --directory {StateDirectory}");
         Grpc = Connect(new LoginConnector([_api.Address], StateDirectory).CreateHandler(), "https://localhost");
@@ -124,6 +133,9 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
             await server.DisposeAsync();
         }
 
+        await _stop.CancelAsync();
+        await _monitor.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
         _clients.ForEach(c => c.Dispose());
         await _api.DisposeAsync();
     }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.Unit.Control;
@@ -10,6 +11,7 @@ namespace SwarmOrleans.Tests.Unit.Web.Problems;
 public sealed class ProblemPageTests : ConsoleWorld
 {
     private const string Host = "shop.test";
+    private const string RoutePage = $"/routes/{Host}?path=%2Fapi";
     private const string Green = "all-clear";
 
     [Fact]
@@ -19,12 +21,13 @@ public sealed class ProblemPageTests : ConsoleWorld
         var (browser, _) = await LogInAsync();
         Assert.Contains(Green, await PageAsync(browser, "/"), StringComparison.Ordinal);
 
-        Problems.Items = [ProblemOf(Kind.Route, Host, "answers <b>502</b>")];
+        Problems.Items = [RouteProblemOf(web, "answers <b>502</b>")];
         var page = await PageAsync(browser, "/");
 
         Assert.DoesNotContain(Green, page, StringComparison.Ordinal);
         Assert.Matches(
-            $"(?s)>critical<.*href=\"/routes/{Host}\">route {Host}<.*1970-01-02.*answers &lt;b&gt;502.*fix &lt;it&gt;"
+            $"(?s)>critical<.*href=\"{Regex.Escape(RoutePage)}\">route {Host}/api<.*1970-01-02"
+            + ".*answers &lt;b&gt;502.*fix &lt;it&gt;"
             + $".*<h2>Services.*/services/{web.Id}\">web</a>\\s*<span class=\"badge critical\"",
             page);
     }
@@ -37,7 +40,7 @@ public sealed class ProblemPageTests : ConsoleWorld
         [
             ProblemOf(Kind.Node, "n1", "of-node", stack: ""),
             ProblemOf(Kind.Service, web.Id, "of-service"),
-            ProblemOf(Kind.Route, Host, "of-route"),
+            RouteProblemOf(web, "of-route"),
             ProblemOf(Kind.Volume, "data", "of-volume"),
             ProblemOf(Kind.Service, "other", "of-other", stack: "bank"),
         ];
@@ -46,7 +49,7 @@ public sealed class ProblemPageTests : ConsoleWorld
         Assert.Equal("of-node of-service of-route of-volume of-other", await CausesAsync("/"));
         Assert.Equal("of-node", await CausesAsync("/nodes/n1"));
         Assert.Equal("of-service of-route", await CausesAsync($"/services/{web.Id}"));
-        Assert.Equal("of-service of-route", await CausesAsync($"/routes/{Host}"));
+        Assert.Equal("of-service of-route", await CausesAsync(RoutePage));
         Assert.Equal("of-service of-route of-volume", await CausesAsync("/stacks/shop"));
         Assert.Equal("of-route", await CausesAsync("/routes"));
         Assert.Equal("of-volume", await CausesAsync("/volumes"));
@@ -65,7 +68,7 @@ public sealed class ProblemPageTests : ConsoleWorld
         var web = await DeployAsync();
         Problems.Error = "the manager is <stopping>";
         var (browser, _) = await LogInAsync();
-        string[] paths = ["/", "/nodes/n1", $"/services/{web.Id}", $"/routes/{Host}", "/stacks/shop", "/routes"];
+        string[] paths = ["/", "/nodes/n1", $"/services/{web.Id}", RoutePage, "/stacks/shop", "/routes"];
         foreach (var path in paths)
         {
             var page = await PageAsync(browser, path);
@@ -155,6 +158,14 @@ public sealed class ProblemPageTests : ConsoleWorld
         Cause = cause,
         Remedy = "fix <it>",
     };
+
+    private static Problem RouteProblemOf(Service service, string cause)
+    {
+        var problem = ProblemOf(Kind.Route, Host, cause);
+        problem.Object.Name = service.Spec.Routes[0].Name;
+        problem.Object.ServiceId = service.Id;
+        return problem;
+    }
 
     private async Task<Service> DeployAsync()
     {

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.Unit.Control;
+using SwarmOrleans.Web.Services;
 
 namespace SwarmOrleans.Tests.Unit.Web.Services;
 
@@ -25,6 +26,18 @@ public sealed class ServicePageTests : ConsoleWorld
         Assert.Matches("(?s)>/certs<.*bind, read-only.*>/etc/ssl<.*>/run/secrets/key<.*/var/&lt;db&gt;.*>data<", page);
         Assert.Matches("(?s)>DEBUG<.*>PASSWORD<", page);
         Assert.DoesNotContain("hunter2", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void ShippedFiles_AreOneMount_AtTheirPath()
+    {
+        var mounted = new ShippedArchive(IsSeed: false, "/etc/shop");
+        string[] targets = [mounted.TargetOf(0), mounted.TargetOf(1), new ShippedArchive(IsSeed: true, "data").TargetOf(0)];
+        var secrets = targets.Select(target => new SecretReference { File = new FileTarget { Name = target } });
+
+        var mount = Assert.Single(ContainerSettings.Mounts(new ContainerSpec { Secrets = { secrets } }));
+
+        Assert.Equal(("/etc/shop", "shipped files"), (mount.Target, mount.Type));
     }
 
     [Fact]

@@ -4,15 +4,17 @@ using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 namespace SwarmOrleans.Web.Problems;
 
 /// <summary>A part of the managers' list of problems. Pages take every verdict on health from it.</summary>
-public sealed class ProblemList
+public sealed class PageProblems
 {
     private readonly ILookup<string, Problem> _byObject;
+    private readonly ILookup<string, Problem> _byService;
     private readonly ILookup<string, Problem> _byStack;
 
-    public ProblemList(IEnumerable<Problem> problems)
+    public PageProblems(IEnumerable<Problem> problems)
     {
         Items = [.. problems.OrderByDescending(problem => problem.Severity).ThenBy(problem => problem.Since)];
         _byObject = Items.ToLookup(problem => problem.Object?.Id ?? "");
+        _byService = Items.ToLookup(problem => problem.Object?.ServiceId ?? "");
         _byStack = Items.ToLookup(problem => problem.Object?.Stack ?? "");
     }
 
@@ -39,27 +41,16 @@ public sealed class ProblemList
     /// <summary>The same for everything in a stack.</summary>
     public string? SeverityOfStack(string stack) => stack.Length == 0 ? null : WorstOf(_byStack[stack]);
 
-    /// <summary>The same for a route. A problem of its host counts unless it names another path.</summary>
+    /// <summary>The same for a route. The routes of one host have the same ID.</summary>
     public string? SeverityOf(ServiceRoute route) =>
-        WorstOf(_byObject[route.Host].Where(problem => IsAbout(problem, route)));
+        WorstOf(_byObject[route.Host].Where(problem => problem.Object.Name == route.Name));
 
     /// <summary>The same for a service and its routes.</summary>
-    public string? SeverityOf(Service service)
-    {
-        var routes = service.ActiveSpec().Routes;
-        var ofRoutes = routes.SelectMany(route => _byObject[route.Host].Where(problem => IsAbout(problem, route)));
-        return WorstOf(_byObject[service.Id].Concat(ofRoutes));
-    }
+    public string? SeverityOf(Service service) => WorstOf(_byObject[service.Id].Concat(_byService[service.Id]));
 
-    /// <summary>Only the problems of one type of object.</summary>
-    public ProblemList OfType(ProblemObject.Types.Type type) =>
-        new(Items.Where(problem => problem.Object?.Type == type)) { Error = Error, Omitted = Omitted };
-
-    private static bool IsAbout(Problem problem, ServiceRoute route)
-    {
-        var name = problem.Object.Name;
-        return name == route.Name || !name.StartsWith($"{route.Host}/", StringComparison.Ordinal);
-    }
+    /// <summary>Only the problems of some objects.</summary>
+    public PageProblems About(Func<ProblemObject, bool> isChosen) =>
+        new(Items.Where(problem => isChosen(problem.Object ?? new()))) { Error = Error, Omitted = Omitted };
 
     private static string? WorstOf(IEnumerable<Problem> problems)
     {
