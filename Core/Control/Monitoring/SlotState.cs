@@ -132,7 +132,7 @@ internal sealed class SlotState(StoreView view, Service service, SlotKey key, Li
     private static SwarmTask? Newest(IEnumerable<SwarmTask> candidates) =>
         candidates.MaxBy(task => (task.Meta.CreatedAt, task.StateTime()));
 
-    private string? WaitOf(SwarmTask task, Node? node)
+    private static string? WaitOf(SwarmTask task, Node? node)
     {
         var isWaiting = task.Observed() < TaskState.Assigned || task.Status.WaitsForVolume;
         if (isWaiting && task.Status?.Err.Length > 0)
