@@ -2,11 +2,28 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>Real managers and a real receiver. A problem must last a minute, so these take minutes.</summary>
-[Trait(Tier.Trait, Tier.Extended)]
+/// <summary>Real managers and a real receiver.</summary>
 public sealed class NotificationTests
 {
     [Fact]
+    public async Task Channel_GetsATestMessage_AndItsUrlIsNotListed()
+    {
+        using var receiver = new WebhookReceiver();
+        await using var swarm = new TestSwarm();
+        await swarm.StartAsync(managers: 1, workers: 0);
+        await swarm.DoAsync("notify", "add", "ops", $"{receiver.Url}ops");
+
+        await swarm.DoAsync("notify", "test", "ops");
+
+        Assert.Contains("\"event\":\"test\"", receiver.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain(receiver.Url, await swarm.DoAsync("notify", "ls"), StringComparison.Ordinal);
+        await swarm.DoAsync("notify", "rm", "ops");
+        Assert.Equal(1, (await swarm.TryAsync("notify", "test", "ops")).ExitCode);
+    }
+
+    // A problem must last a minute, so this takes minutes.
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Outage_IsOpenedAndClosed_AlthoughTheLeaderIsKilled_AndLostQuorumIsReported()
     {
         using var receiver = new WebhookReceiver();

@@ -5,7 +5,6 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>Engines that hang or go away, and a full state disk. h0 is the manager.</summary>
-[Trait(Tier.Trait, Tier.Extended)]
 public sealed class NodeConditionTests : LabTest
 {
     private const string Idle = "--stop-grace-period 1s --image tiny --command sleep --args 9999";
@@ -39,6 +38,7 @@ public sealed class NodeConditionTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task EngineWithLiveRestore_CanBeAway_EvenWhenSwarmdStarts()
     {
         await StartAsync(new LabOptions { Hosts = 2, EngineFlags = ["--live-restore"] });
@@ -60,6 +60,7 @@ public sealed class NodeConditionTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task EngineThatStopsItsContainers_LosesThemToAnotherNode_AndRecoversTheRest()
     {
         await StartAsync(new LabOptions { Hosts = 2 });
@@ -77,6 +78,7 @@ public sealed class NodeConditionTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task FullStateDisk_StopsNeitherSwarmdNorItsTasks()
     {
         const string State = "/var/lib/swarmd/worker";
@@ -103,6 +105,7 @@ public sealed class NodeConditionTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Logs_AreLimited_UnlessTheClusterOrTheEngineSaysOtherwise()
     {
         await StartAsync(new LabOptions { Hosts = 1 });

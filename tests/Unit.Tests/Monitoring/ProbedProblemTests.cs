@@ -81,7 +81,8 @@ public sealed class ProbedProblemTests
         Assert.Empty(FindingsOf(ImageProblems.Of(Swarm.View, [empty])));
 
         await _world.ChangeNodeAsync(node => node.Description.Capabilities.Add(NodeCapabilities.ImagePrefetch.Name));
-        await Swarm.Services.CreateAsync(ProblemWorld.Plain($"{SwarmImage.Prefix}app:1"), default);
+        await Swarm.Services.CreateAsync(
+            ProblemWorld.Plain($"{SwarmImage.Prefix}app:1"), TestContext.Current.CancellationToken);
 
         var finding = Assert.Single(FindingsOf(ImageProblems.Of(Swarm.View, [empty])));
         Assert.Equal("image app", finding.Hostname);

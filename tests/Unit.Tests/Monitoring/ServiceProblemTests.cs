@@ -31,7 +31,7 @@ public sealed class ServiceProblemTests
     [Fact]
     public async Task LongRollingUpdate_ThatProgresses_IsNoProblem()
     {
-        await _world.CreateAsync(ProblemWorld.Plain("good:1", replicas: 90), 10);
+        await _world.CreateAsync(ProblemWorld.Plain("good:1", replicas: 120), 10);
         await Swarm.UpdateAsync("web", spec => spec.Task.Container.Image = "good:2");
         await _world.PassAsync(330);
 
@@ -62,7 +62,7 @@ public sealed class ServiceProblemTests
         Assert.Equal(Severity.Critical, _world.Only.Severity);
         Assert.StartsWith("0 of 1 replicas are ready: no suitable node", _world.Only.Cause, StringComparison.Ordinal);
 
-        await Swarm.Services.RemoveAsync(Swarm.Service("web").Id, default);
+        await Swarm.Services.RemoveAsync(Swarm.Service("web").Id, TestContext.Current.CancellationToken);
         await _world.PassAsync(3);
         Assert.Equal("", _world.Kinds);
         Assert.Equal(0, _world.Stored.Desired);
@@ -262,7 +262,7 @@ public sealed class ServiceProblemTests
         await _world.AssessAsync();
         Assert.Equal("volume data on a is missing", _world.Only.Cause);
 
-        await Swarm.Services.RemoveAsync(Swarm.Service("web").Id, default);
+        await Swarm.Services.RemoveAsync(Swarm.Service("web").Id, TestContext.Current.CancellationToken);
         await _world.PassAsync(5);
         Assert.Equal("", _world.Kinds);
     }
