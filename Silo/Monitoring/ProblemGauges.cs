@@ -16,7 +16,10 @@ internal static class ProblemGauges
         var meter = new Meter(ManagerInstruments.Name);
         meter.CreateObservableGauge("swarm.problems", () => Counts(list), "{problem}", "Problems, by severity");
         meter.CreateObservableGauge(
-            "swarm.problem.since", () => Starts(list), "s", "Unix time at which each of the first 100 problems started");
+            "swarm.problem.since",
+            () => Starts(list),
+            "s",
+            "Unix time at which each of the first 100 problems started");
         return meter;
     }
 

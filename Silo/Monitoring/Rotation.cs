@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Silo.Monitoring;
 
-/// <summary>Spreads a probe of many objects over its rounds, so that a round's cost does not grow with the swarm.</summary>
+/// <summary>Spreads a probe of many objects over its rounds, so that a round has a bounded cost.</summary>
 internal sealed class Rotation(int size)
 {
     private int _next;

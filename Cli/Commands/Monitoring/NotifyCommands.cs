@@ -26,7 +26,10 @@ internal static class NotifyCommands
     private static Command Add(GlobalOptions globals)
     {
         var name = new Argument<string>("NAME") { Description = "channel name" };
-        var url = new Argument<string>("URL") { Description = "the receiver's URL, or - to read it from standard input" };
+        var url = new Argument<string>("URL")
+        {
+            Description = "the receiver's URL, or - to read it from standard input",
+        };
         var format = new Option<string>("--format") { Description = Formats, DefaultValueFactory = _ => "webhook" };
         var label = new Option<string>("--label") { Description = "names this swarm in messages" };
         var command = new Command("add", "Add a notification channel") { name, url, format, label };
@@ -99,7 +102,8 @@ internal static class NotifyCommands
             var removed = await Client(globals, result).RemoveChannelAsync(request, cancellationToken: stop);
             if (removed.Queued > 0)
             {
-                await globals.Error.WriteLineAsync($"Warning: {removed.Queued} messages to {name} were never delivered");
+                await globals.Error.WriteLineAsync(
+                    $"Warning: {removed.Queued} messages to {name} were never delivered");
             }
 
             globals.WriteResult(result, removed, name);

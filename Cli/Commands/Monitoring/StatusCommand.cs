@@ -79,7 +79,8 @@ internal static class StatusCommand
         var channels = summary.NotificationChannels > 0 ? $"{summary.NotificationChannels}" : "none";
         output.WriteLine($"Managers:  {summary.Managers}, {leader}");
         output.WriteLine($"Nodes:     {summary.ReadyNodes} of {summary.Nodes} ready");
-        output.WriteLine($"Services:  {summary.Services}, {summary.RunningTasks} of {summary.DesiredTasks} replicas ready");
+        output.WriteLine(
+            $"Services:  {summary.Services}, {summary.RunningTasks} of {summary.DesiredTasks} replicas ready");
         output.WriteLine($"Routes:    {summary.Routes}");
         output.WriteLine($"Channels:  {channels}");
         output.WriteLine();

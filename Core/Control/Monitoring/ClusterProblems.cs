@@ -61,7 +61,8 @@ public static class ClusterProblems
     }
 
     /// <summary>The ID of the problem of a channel whose deliveries fail.</summary>
-    public static string IdOfFailing(NotificationChannel channel) => $"{ProblemKinds.NotificationFailing}/{channel?.Id}";
+    public static string IdOfFailing(NotificationChannel channel) =>
+        $"{ProblemKinds.NotificationFailing}/{channel?.Id}";
 
     private static Symptom Warning(string kind, string cause, string remedy) =>
         new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedy);

@@ -46,7 +46,10 @@ public static class ImageProblems
         {
             var where = $"{version} has no complete copy on {string.Join(", ", lacking.Order(StringComparer.Ordinal))}";
             const string Remedy = "check the swarmd log and the free disk space there";
-            return new Symptom(ProblemKinds.ImageCopies, Severity.Warning, subject, where, Remedy) { Delay = CopyDelay };
+            return new Symptom(ProblemKinds.ImageCopies, Severity.Warning, subject, where, Remedy)
+            {
+                Delay = CopyDelay,
+            };
         }
 
         var managers = holders.Count < view.Count<Manager>() ? "reachable manager" : "manager";

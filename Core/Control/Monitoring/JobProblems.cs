@@ -28,7 +28,8 @@ internal static class JobProblems
 
         var remedy = $"{ServiceProblems.Remedy(service)}; "
             + $"\"swarmctl service update {service.Spec.Annotations.Name} --force\" runs it again";
-        assessment.Add(new Symptom(ProblemKinds.JobFailed, Severity.Warning, ProblemObjects.Of(service), cause, remedy));
+        var subject = ProblemObjects.Of(service);
+        assessment.Add(new Symptom(ProblemKinds.JobFailed, Severity.Warning, subject, cause, remedy));
     }
 
     private static string? CauseOfRun(List<SlotState> slots)

@@ -132,7 +132,8 @@ public static class NodeProblems
             return;
         }
 
-        assessment.Add(new Symptom(ProblemKinds.NodeCertificate, Severity.Warning, ProblemObjects.Of(node), cause, remedy)
+        var subject = ProblemObjects.Of(node);
+        assessment.Add(new Symptom(ProblemKinds.NodeCertificate, Severity.Warning, subject, cause, remedy)
         {
             Since = overdueAt,
         });

@@ -62,7 +62,8 @@ public abstract class ConsoleWorld : IAsyncLifetime
             World.Extensions, World.Resources);
         var ids = new RandomIdSource(new Random(6));
         var releases = new ReleaseService(
-            new StackReleases(World.Store, ids, World.Time), new StackDeployments(World.Store, ids, World.Time), _planner);
+            new StackReleases(World.Store, ids, World.Time),
+            new StackDeployments(World.Store, ids, World.Time), _planner);
         var manager = new LoopbackInvoker(
             new AccessService(Tokens),
             new HistoryService(World.Store, new HistoryCache(), Journal, () => null, World.Time),

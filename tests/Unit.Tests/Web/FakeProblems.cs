@@ -13,7 +13,8 @@ internal sealed class FakeProblems : SwarmOrleans.Contracts.Problems.ProblemsBas
     /// <summary>Makes every call fail.</summary>
     public string? Error { get; set; }
 
-    public override async Task<ListProblemsResponse> ListProblems(ListProblemsRequest request, ServerCallContext context)
+    public override async Task<ListProblemsResponse> ListProblems(
+        ListProblemsRequest request, ServerCallContext context)
     {
         await Task.Yield();
         if (Error is not null)

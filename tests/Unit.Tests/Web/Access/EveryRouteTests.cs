@@ -40,7 +40,8 @@ public sealed class EveryRouteTests : ConsoleWorld
 
             var isDenied = response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Found || await response.Content.ReadAsStringAsync(Stop) == "Log in first.";
             var isAllowed = Public.Contains(pattern) || (role == AccessRole.Operator && !pattern.StartsWith("/terminal/", StringComparison.Ordinal))
-                || (role is not null && Readable.Contains(pattern)) || (role == AccessRole.Deployer && OfStacks.Contains(pattern));
+                || (role is not null && Readable.Contains(pattern))
+                || (role == AccessRole.Deployer && OfStacks.Contains(pattern));
             Assert.True(isAllowed != isDenied, $"{request.Method} {pattern} {action}: {response.StatusCode}");
         }
     }

@@ -32,7 +32,8 @@ public sealed class ServicePageTests : ConsoleWorld
     public void ShippedFiles_AreOneMount_AtTheirPath()
     {
         var mounted = new ShippedArchive(IsSeed: false, "/etc/shop");
-        string[] targets = [mounted.TargetOf(0), mounted.TargetOf(1), new ShippedArchive(IsSeed: true, "data").TargetOf(0)];
+        string[] targets =
+            [mounted.TargetOf(0), mounted.TargetOf(1), new ShippedArchive(IsSeed: true, "data").TargetOf(0)];
         var secrets = targets.Select(target => new SecretReference { File = new FileTarget { Name = target } });
 
         var mount = Assert.Single(ContainerSettings.Mounts(new ContainerSpec { Secrets = { secrets } }));
@@ -59,7 +60,8 @@ public sealed class ServicePageTests : ConsoleWorld
         var (browser, _) = await LogInAsync();
 
         var page = System.Net.WebUtility.HtmlDecode(await PageAsync(browser, $"/services/{service.Id}"));
-        Assert.Matches(@"(?s)Failed health checks.*503.*""t-t1"".*Restarts[^>]*>7<.*""t-t5"".*Restarts[^>]*>2\+<", page);
+        Assert.Matches(
+            @"(?s)Failed health checks.*503.*""t-t1"".*Restarts[^>]*>7<.*""t-t5"".*Restarts[^>]*>2\+<", page);
         var task = await PageAsync(browser, "/tasks/t1");
         Assert.Matches("(?s)Restarts</dt><dd>7<.*curl: &lt;h1&gt;503", task);
     }

@@ -24,18 +24,21 @@ public sealed partial class StackPageTests : ConsoleWorld
     public async Task Page_ShowsOnlyTheStacksServices_Routes_Volumes_AndReleases()
     {
         await World.CreateIngressAsync();
-        await World.CreateServiceAsync("bank_web", s => s.Routes.Add(new ServiceRoute { Host = "bank.test", TargetPort = 80 }));
+        await World.CreateServiceAsync(
+            "bank_web", s => s.Routes.Add(new ServiceRoute { Host = "bank.test", TargetPort = 80 }));
         await World.CreateAsync(ClaimOf("shop_web", "shop_data"), ClaimOf("bank_web", "bank_data"));
         await DeployAsync("1", spec =>
         {
             spec.Routes.Add(new ServiceRoute { Host = "shop.test", TargetPort = 80 });
-            spec.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "later", Target = "/a" });
+            spec.Task.Container.Mounts.Add(
+                new Mount { Type = Mount.Types.Type.Volume, Source = "later", Target = "/a" });
         });
 
         var page = await PageAsync((await LogInAsync()).Browser, "/stacks/shop");
 
         Assert.Matches(
-            "(?s)>shop_web<.*>shop.test<.*>shop_data<.*local copy: later.*>succeeded<.*>web<.*Ship &lt;1&gt;.*rollback\\?to=1",
+            "(?s)>shop_web<.*>shop.test<.*>shop_data<.*local copy: later"
+                + ".*>succeeded<.*>web<.*Ship &lt;1&gt;.*rollback\\?to=1",
             page);
         Assert.DoesNotContain("bank", page, StringComparison.Ordinal);
     }
@@ -73,10 +76,12 @@ public sealed partial class StackPageTests : ConsoleWorld
         using var done = await PostAsync(browser, Rollback, ("to", "1"), ("version", VersionIn(plan)));
         Assert.Equal("web:1", Web.Spec.Task.Container.Image);
         var next = done.Headers.Location!.ToString();
-        Assert.Contains("Release 4, the rollback to 1, is running.", await PageAsync(browser, next), StringComparison.Ordinal);
+        Assert.Contains(
+            "Release 4, the rollback to 1, is running.", await PageAsync(browser, next), StringComparison.Ordinal);
 
         await EndAsync(Outcome.Failed, "shop_web: <crash>");
-        Assert.Matches("Release 4, the rollback to 1, has failed.*shop_web: &lt;crash&gt;", await PageAsync(browser, next));
+        Assert.Matches(
+            "Release 4, the rollback to 1, has failed.*shop_web: &lt;crash&gt;", await PageAsync(browser, next));
     }
 
     [Theory]
@@ -88,7 +93,9 @@ public sealed partial class StackPageTests : ConsoleWorld
         await DeployAsync("2");
         var (browser, _) = await LogInAsync();
         var plan = await PageAsync(browser, $"{Rollback}?to=1");
-        await (isChangedByHand ? World.UpdateServiceAsync(Web, s => s.Task.Container.Image = "web:3") : DeployAsync("3"));
+        await (isChangedByHand
+            ? World.UpdateServiceAsync(Web, s => s.Task.Container.Image = "web:3")
+            : DeployAsync("3"));
 
         using var refused = await PostAsync(browser, Rollback, ("to", "1"), ("version", VersionIn(plan)));
 
@@ -136,7 +143,14 @@ public sealed partial class StackPageTests : ConsoleWorld
     }
 
     private static VolumeClaim ClaimOf(string service, string volume) =>
-        new() { Id = VolumeClaim.IdOf(service, 1, volume), Volume = volume, NodeId = "n1", Service = service, Slot = 1 };
+        new()
+        {
+            Id = VolumeClaim.IdOf(service, 1, volume),
+            Volume = volume,
+            NodeId = "n1",
+            Service = service,
+            Slot = 1,
+        };
 
     private static string VersionIn(string plan) => VersionField().Match(plan).Groups[1].Value;
 
@@ -156,5 +170,6 @@ public sealed partial class StackPageTests : ConsoleWorld
     }
 
     private Task EndAsync(Outcome outcome, string reason = "") =>
-        World.CommitAsync(new StoreTransaction().Update(new Release(History[^1]) { Outcome = outcome, Reason = reason }));
+        World.CommitAsync(
+            new StoreTransaction().Update(new Release(History[^1]) { Outcome = outcome, Reason = reason }));
 }

@@ -29,7 +29,8 @@ public sealed class SwarmPageTests : ConsoleWorld
         await World.CreateServiceAsync("shop_web", s => s.Annotations.Labels["com.docker.stack.namespace"] = "shop");
         await World.CreateAsync(NodeOf("n1", "node-10"), NodeOf("n2", "node-2"));
 
-        Assert.Matches("(?s)>shop<.*>shop_web<.*>No stack<.*>alone<.*>node-2<.*>node-10<", await PageAsync((await LogInAsync()).Browser, "/"));
+        var overview = await PageAsync((await LogInAsync()).Browser, "/");
+        Assert.Matches("(?s)>shop<.*>shop_web<.*>No stack<.*>alone<.*>node-2<.*>node-10<", overview);
     }
 
     [Fact]
