@@ -148,7 +148,8 @@
     const query = term ? `?q=${encodeURIComponent(term)}` : "";
     log.querySelector("a").href = `/log${log.dataset.log}/download${query}`;
     lines.replaceChildren();
-    status.textContent = term ? "No line has matched so far." : "No lines so far.";
+    const scope = term ? "The search reads the last 10,000 lines of each task." : "";
+    status.textContent = term ? `No line has matched so far. ${scope}` : "No lines so far.";
 
     const socket = new WebSocket(`${location.origin.replace("http", "ws")}/log${log.dataset.log}${query}`);
     let notice = "";
@@ -163,7 +164,7 @@
         }
       }
 
-      status.textContent = notice || (lines.childElementCount < maxLines ? "" : `The newest ${maxLines} lines.`);
+      status.textContent = notice || (lines.childElementCount < maxLines ? scope : `The newest ${maxLines} lines.`);
       if (atEnd) {
         lines.scrollTop = lines.scrollHeight;
       }

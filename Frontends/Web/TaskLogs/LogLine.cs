@@ -9,7 +9,7 @@ namespace SwarmOrleans.Web.TaskLogs;
 /// <summary>A line of a task's log.</summary>
 /// <param name="Task">The task's name.</param>
 /// <param name="At">UTC, in a format that sorts as text. Empty for a notice that is not from a task.</param>
-/// <param name="Text">Without colour codes and the final line break.</param>
+/// <param name="Text">Without escape sequences and the final line break.</param>
 /// <param name="IsError">It was written to standard error.</param>
 internal sealed partial record LogLine(string Task, string At, string Text, bool IsError)
 {
@@ -26,7 +26,7 @@ internal sealed partial record LogLine(string Task, string At, string Text, bool
         return new LogLine(
             view.Find<SwarmTask>(taskId) is { } task ? TaskRow.NameOf(task, view) : taskId,
             at.ToString("O", CultureInfo.InvariantCulture),
-            Colours().Replace(message.Data.ToStringUtf8(), "").TrimEnd('\n', '\r'),
+            EscapeSequences().Replace(message.Data.ToStringUtf8(), "").TrimEnd('\n', '\r'),
             message.Stream == LogStream.Stderr);
     }
 
@@ -36,6 +36,6 @@ internal sealed partial record LogLine(string Task, string At, string Text, bool
     /// <summary>Whether the text has the search term, in any case. Every line has the empty one.</summary>
     public bool Has(string term) => Text.Contains(term, StringComparison.OrdinalIgnoreCase);
 
-    [GeneratedRegex(@"\e\[[0-9;]*[A-Za-z]")]
-    private static partial Regex Colours();
+    [GeneratedRegex(@"\e(\[[0-?]*[ -/]*[@-~]|\][^\a\e]*(\a|\e\\)|[()][0-9A-Z])")]
+    private static partial Regex EscapeSequences();
 }

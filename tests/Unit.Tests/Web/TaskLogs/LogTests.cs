@@ -19,7 +19,8 @@ public sealed class LogTests : ConsoleWorld
         using var file = await browser.GetAsync(new Uri($"{path}/download", UriKind.Relative), Stop);
 
         Assert.Equal("text/plain", file.Content.Headers.ContentType!.MediaType);
-        Assert.StartsWith("attachment; filename=web.log", $"{file.Content.Headers.ContentDisposition}", StringComparison.Ordinal);
+        var disposition = $"{file.Content.Headers.ContentDisposition}";
+        Assert.StartsWith("attachment; filename=web.log", disposition, StringComparison.Ordinal);
         Assert.Equal(
             """
             1970-01-01T00:00:01.0000000Z web.1 first
@@ -100,7 +101,7 @@ public sealed class LogTests : ConsoleWorld
         await World.CreateAsync(
             ControlWorld.TaskOf(web, "t1", TaskState.Running),
             ControlWorld.TaskOf(web, "t2", TaskState.Running, slot: 2));
-        Logs.Add("t1", 1, "\e[32mfirst\e[0m");
+        Logs.Add("t1", 1, "\e[?25l\e]0;title\a\e[38:5:2mfirst\e(B\e[0m");
         Logs.Add("t1", 3, "an error");
         Logs.Add("t1", 3, "at the same time");
         Logs.Add("t2", 2, "<b>Error</b>");
