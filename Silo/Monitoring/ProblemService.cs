@@ -8,7 +8,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Monitoring;
 
 /// <summary>The list of problems over gRPC.</summary>
-internal sealed class ProblemService(ISwarmStore store, ProblemList list, ProblemMonitor monitor) : Problems.ProblemsBase
+internal sealed class ProblemService(ISwarmStore store, ProblemList list, ProblemMonitor monitor)
+    : Problems.ProblemsBase
 {
     public const int MaxProblems = 1000;
 
@@ -16,20 +17,21 @@ internal sealed class ProblemService(ISwarmStore store, ProblemList list, Proble
         ListProblemsRequest request, ServerCallContext context)
     {
         await monitor.Begun.WaitAsync(context.CancellationToken);
-        var problems = list.List().Where(problem => Matches(request, problem.Object)).ToList();
+        var view = store.Current;
+        var chosen = new ListProblemsResponse { Problems = { ProblemQueries.Select(view, request, list.List()) } };
+        if (UserCall.Deployer is { } deployer)
+        {
+            // Before the limit, which the problems of others could fill.
+            chosen = (ListProblemsResponse)DeployerResponses.Filter(new DeployerScope(view, deployer.Stacks), chosen);
+        }
+
+        var problems = chosen.Problems;
         return new ListProblemsResponse
         {
             Problems = { problems.Take(MaxProblems) },
             Omitted = (uint)Math.Max(0, problems.Count - MaxProblems),
-            Summary = Summarize(store.Current),
+            Summary = Summarize(view),
         };
-    }
-
-    private static bool Matches(ListProblemsRequest request, ProblemObject item)
-    {
-        var isInStack = request.Stack.Length == 0 || request.Stack == item.Stack;
-        var isObject = request.ObjectId.Length == 0 || request.ObjectId == item.Id || request.ObjectId == item.ServiceId;
-        return isInStack && isObject;
     }
 
     private SwarmSummary Summarize(StoreView view)

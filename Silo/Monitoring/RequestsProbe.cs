@@ -25,7 +25,8 @@ internal sealed class RequestsProbe(ISwarmStore store, Func<IGrainFactory?> grai
             routes.AddRange(ProxyItems.RoutesOf(service).Where(r => r.IsForwarded).Select(route => (service, route)));
         }
 
-        var asked = _rotation.Next([.. Enumerable.Range(0, routes.Count)], i => _failing.ContainsKey(routes[i].Route.Name));
+        var failed = _failing.Keys.ToHashSet();
+        var asked = _rotation.Next([.. Enumerable.Range(0, routes.Count)], i => failed.Contains(routes[i].Route.Name));
         var answers = await Task.WhenAll(asked.Select(i => ReadAsync(routes[i].Service, routes[i].Route)));
         var known = new Dictionary<string, RequestInterval[]>(_failing);
         foreach (var (i, points) in asked.Zip(answers))
@@ -39,10 +40,12 @@ internal sealed class RequestsProbe(ISwarmStore store, Func<IGrainFactory?> grai
 
         _failing.Clear();
         var symptoms = new List<Symptom>();
+        var now = time.GetUtcNow();
         foreach (var (service, route) in routes)
         {
+            var wasFailing = failed.Contains(route.Name);
             if (known.TryGetValue(route.Name, out var intervals)
-                && RouteProblems.OfRequests(view, service, route, intervals, time.GetUtcNow()) is { } symptom)
+                && RouteProblems.OfRequests(view, service, route, intervals, now, wasFailing) is { } symptom)
             {
                 _failing[route.Name] = intervals;
                 symptoms.Add(symptom);

@@ -1,14 +1,26 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using SwarmOrleans.Control.Notifying;
 
 namespace SwarmOrleans.Silo.Notifying;
 
+/// <summary>Why a request has failed.</summary>
+/// <param name="Reason">Without any part of the URL.</param>
+internal sealed record DeliveryError(string Reason)
+{
+    /// <summary>The receiver may object to this message's content, and accept others.</summary>
+    public bool IsRefusal { get; init; }
+
+    /// <summary>For how long the receiver wants no request.</summary>
+    public TimeSpan RetryAfter { get; init; }
+}
+
 /// <summary>Makes the requests to channels.</summary>
 internal interface IChannelClient
 {
-    /// <summary>Null if the receiver has accepted it, else the reason, without any part of the URL.</summary>
-    Task<string?> SendAsync(ChannelCall call, CancellationToken cancellationToken);
+    /// <summary>Null if the receiver has accepted it.</summary>
+    Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken);
 }
 
 /// <summary>Sends over HTTP. It follows no redirect, and reads no response body.</summary>
@@ -25,10 +37,10 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
 
         // Traces would have the URL.
         ActivityHeadersPropagator = null,
-        PooledConnectionLifetime = TimeSpan.FromMinutes(1),
+        PooledConnectionLifetime = TimeSpan.Zero,
     });
 
-    public async Task<string?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
+    public async Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
     {
         using var request = RequestOf(call);
         using var timeout = new CancellationTokenSource(RequestTimeout, time);
@@ -36,19 +48,30 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
         try
         {
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            return response.IsSuccessStatusCode ? null : $"the receiver answered with status {(int)response.StatusCode}";
+            return response.IsSuccessStatusCode ? null : ErrorOf(response);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"the receiver did not answer within {RequestTimeout.TotalSeconds} s";
+            return new DeliveryError($"the receiver did not answer within {RequestTimeout.TotalSeconds} s");
         }
         catch (HttpRequestException e)
         {
-            return Describe(e);
+            return new DeliveryError(Describe(e));
         }
     }
 
     public void Dispose() => _http.Dispose();
+
+    private DeliveryError ErrorOf(HttpResponseMessage response)
+    {
+        var retry = response.Headers.RetryAfter;
+        return new DeliveryError($"the receiver answered with status {(int)response.StatusCode}")
+        {
+            IsRefusal = response.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden
+                or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableContent,
+            RetryAfter = retry?.Delta ?? (retry?.Date - time.GetUtcNow()) ?? TimeSpan.Zero,
+        };
+    }
 
     // The exception's own message has the host name, which can be the secret part.
     private static string Describe(HttpRequestException error) => error.HttpRequestError switch
@@ -64,6 +87,9 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
     {
         var request = new HttpRequestMessage(call.Json is null ? HttpMethod.Get : HttpMethod.Post, call.Url);
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("SwarmOrleans", null));
+
+        // Messages are rare, and a connection that is used again can be one that the receiver is closing.
+        request.Headers.ConnectionClose = true;
         if (call.Json is not null)
         {
             request.Content = new StringContent(call.Json, Encoding.UTF8, "application/json");
@@ -72,7 +98,8 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
 
         if (call.Url.UserInfo.Length > 0)
         {
-            var pair = call.Url.UserInfo.Contains(':', StringComparison.Ordinal) ? call.Url.UserInfo : $"{call.Url.UserInfo}:";
+            var user = call.Url.UserInfo;
+            var pair = user.Contains(':', StringComparison.Ordinal) ? user : $"{user}:";
             var credentials = Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(pair)));
             request.Headers.Authorization = new AuthenticationHeaderValue("Basic", credentials);
         }

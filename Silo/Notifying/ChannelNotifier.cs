@@ -23,6 +23,7 @@ internal sealed partial class ChannelNotifier(
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan MaxRetry = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromMinutes(10);
 
     // A manager that has just started has yet to find the problems that probes and repeated failures show.
     private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(1);
@@ -40,6 +41,8 @@ internal sealed partial class ChannelNotifier(
         store.Current.Find<NotificationChannel>(first.Id) is { } found && found.Salt == first.Salt ? found : null;
 
     private bool MaySend => time.GetElapsedTime(_sentAt) >= _pause;
+
+    private bool HasJustStarted => time.GetElapsedTime(_startedAt) < WarmUp;
 
     public async Task StepAsync(CancellationToken cancellationToken)
     {
@@ -106,8 +109,7 @@ internal sealed partial class ChannelNotifier(
                 await SendUnstoredAsync(stored, problems, cancellationToken);
             }
         }
-        else if (time.GetElapsedTime(_startedAt) >= WarmUp
-            && Announcements.Resolve(channel, absences, time.GetUtcNow()) is { } resolved)
+        else if (!HasJustStarted && Announcements.Resolve(channel, absences, time.GetUtcNow()) is { } resolved)
         {
             await CommitAsync(resolved, cancellationToken);
         }
@@ -124,7 +126,7 @@ internal sealed partial class ChannelNotifier(
 
         if (await SendAsync(channel, next.Queue[^1], cancellationToken))
         {
-            _unrecorded.AddRange(next.Announced.Skip(channel.Announced.Count));
+            _unrecorded.AddRange(next.Announced.Except(channel.Announced));
         }
     }
 
@@ -169,7 +171,7 @@ internal sealed partial class ChannelNotifier(
 
     private async Task BeatAsync(LeadershipState leadership, CancellationToken cancellationToken)
     {
-        if (!leadership.IsLeader || !MaySend || !Announcements.IsHealthy(list.Observe()))
+        if (!leadership.IsLeader || !MaySend || !Announcements.IsHealthy(list.Observe(), HasJustStarted))
         {
             return;
         }
@@ -196,16 +198,30 @@ internal sealed partial class ChannelNotifier(
         NotificationChannel channel, Notification message, CancellationToken cancellationToken)
     {
         var error = await client.SendAsync(MessageFormats.CallOf(channel, message), cancellationToken);
-        if (error is not null && error != _error)
+        if (error is not null && error.Reason != _error)
         {
-            LogUndelivered(channel.Id, error);
+            LogUndelivered(channel.Id, error.Reason);
         }
 
-        var backoff = _error is null ? FirstRetry : _pause * 2;
-        _pause = error is null ? TimeSpan.Zero : TimeSpan.FromTicks(Math.Min(backoff.Ticks, MaxRetry.Ticks));
+        // A firewall that objects to one error text would hold up every later message.
+        if (error is { IsRefusal: true } && message.Problems.Count > 0)
+        {
+            var brief = MessageFormats.CallOf(channel, MessageFormats.WithoutDetails(message));
+            error = await client.SendAsync(brief, cancellationToken);
+        }
+
+        _pause = error is null ? TimeSpan.Zero : PauseAfter(error);
         _sentAt = time.GetTimestamp();
-        _error = error;
+        _error = error?.Reason;
         return error is null;
+    }
+
+    private TimeSpan PauseAfter(DeliveryError error)
+    {
+        var doubled = _error is null ? FirstRetry : _pause * 2;
+        var backoff = doubled < MaxRetry ? doubled : MaxRetry;
+        var requested = error.RetryAfter < MaxRetryAfter ? error.RetryAfter : MaxRetryAfter;
+        return requested > backoff ? requested : backoff;
     }
 
     // Writes only if a message has left the queue, or the error has changed.

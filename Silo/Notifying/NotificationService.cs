@@ -34,7 +34,7 @@ internal sealed class NotificationService(
         };
         if (await client.SendAsync(MessageFormats.CallOf(channel, message), cancellationToken) is { } error)
         {
-            throw UseCaseException.Precondition($"channel {name}: {error}");
+            throw UseCaseException.Precondition($"channel {name}: {error.Reason}");
         }
 
         return ChannelWrites.InfoOf(channel);

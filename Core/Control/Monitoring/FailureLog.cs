@@ -13,6 +13,7 @@ public sealed class FailureLog
     public const int LoopLength = 3;
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MinQuiet = TimeSpan.FromSeconds(75);
 
     private readonly Dictionary<SlotKey, List<DateTimeOffset>> _slots = [];
@@ -46,8 +47,10 @@ public sealed class FailureLog
         }
     }
 
-    /// <summary>When the slot's crash loop is over unless it fails again; null if it has none.</summary>
-    internal DateTimeOffset? LoopEndOf(SlotKey key)
+    /// <summary>
+    /// By when the slot's next failure is due, and when its crash loop is over without one; null if it has none.
+    /// </summary>
+    internal (DateTimeOffset Due, DateTimeOffset End)? LoopOf(SlotKey key)
     {
         if (_slots.GetValueOrDefault(key) is not [var first, var second, var third] || third - first > Window)
         {
@@ -56,6 +59,7 @@ public sealed class FailureLog
 
         // A program that crashes every three minutes has not recovered after two.
         var gap = second - first < third - second ? second - first : third - second;
-        return third + (gap * 1.5 > MinQuiet ? gap * 1.5 : MinQuiet);
+        var patience = gap * 1.5 > MinGap ? gap * 1.5 : MinGap;
+        return (third + patience, third + (patience > MinQuiet ? patience : MinQuiet));
     }
 }

@@ -6,8 +6,9 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>A symptom as a manager has followed it.</summary>
 /// <param name="Problem">Frozen.</param>
 /// <param name="IsListed">It has outlasted its delay.</param>
-/// <param name="Age">For how long this manager has seen it, whatever the wall clock did.</param>
-public sealed record ObservedProblem(Problem Problem, bool IsListed, TimeSpan Age);
+/// <param name="Age">For how long this manager has seen it, by no wall clock, and only until it became quiet.</param>
+/// <param name="CriticalAge">The part of its age for which it has been critical.</param>
+public sealed record ObservedProblem(Problem Problem, bool IsListed, TimeSpan Age, TimeSpan CriticalAge);
 
 /// <summary>A manager's list of problems. Each source replaces its own symptoms. Safe for concurrent use.</summary>
 public sealed class ProblemList(TimeProvider time)
@@ -15,7 +16,12 @@ public sealed class ProblemList(TimeProvider time)
     /// <summary>A longer cause is cut.</summary>
     public const int MaxCauseLength = 600;
 
+    /// <summary>A problem that returns within this time has not ended.</summary>
+    public static readonly TimeSpan MinAbsence = TimeSpan.FromSeconds(15);
+
     private readonly Dictionary<string, Dictionary<string, Entry>> _sources = [];
+    private readonly Dictionary<string, Ending> _endings = [];
+    private readonly Queue<Ending> _endingsInOrder = [];
     private readonly Lock _lock = new();
 
     /// <summary>The most severe first, then the oldest.</summary>
@@ -31,19 +37,27 @@ public sealed class ProblemList(TimeProvider time)
         var current = symptoms.ToList();
         lock (_lock)
         {
+            ForgetOldEndings();
             _sources.Remove(source, out var before);
-            if (current.Count == 0)
-            {
-                return;
-            }
-
             var entries = new Dictionary<string, Entry>();
             foreach (var symptom in current)
             {
-                entries.TryAdd(symptom.Id, EntryOf(symptom, before?.GetValueOrDefault(symptom.Id)));
+                var predecessor = PredecessorOf(symptom, before?.GetValueOrDefault(symptom.Id));
+                entries.TryAdd(symptom.Id, EntryOf(symptom, predecessor));
             }
 
-            _sources.Add(source, entries);
+            foreach (var (id, entry) in before ?? [])
+            {
+                if (!entries.ContainsKey(id) && IsListed(entry))
+                {
+                    NoteEnd(entry);
+                }
+            }
+
+            if (entries.Count > 0)
+            {
+                _sources.Add(source, entries);
+            }
         }
     }
 
@@ -55,7 +69,10 @@ public sealed class ProblemList(TimeProvider time)
         {
             foreach (var entry in _sources.Values.SelectMany(entries => entries.Values))
             {
-                observed.Add(new ObservedProblem(entry.Problem, IsListed(entry), time.GetElapsedTime(entry.SeenAt)));
+                var end = entry.QuietAt ?? time.GetTimestamp();
+                var age = time.GetElapsedTime(entry.SeenAt, end);
+                var criticalAge = entry.CriticalAt < end ? time.GetElapsedTime(entry.CriticalAt.Value, end) : default;
+                observed.Add(new ObservedProblem(entry.Problem, IsListed(entry), age, criticalAge));
             }
         }
 
@@ -67,6 +84,38 @@ public sealed class ProblemList(TimeProvider time)
         [.. InOrder(Observe().Where(observed => observed.IsListed).Select(observed => observed.Problem))];
 
     private bool IsListed(Entry entry) => time.GetElapsedTime(entry.SeenAt) >= entry.Delay;
+
+    private void NoteEnd(Entry entry)
+    {
+        var ending = new Ending(entry, time.GetTimestamp());
+        _endings[entry.Problem.Id] = ending;
+        _endingsInOrder.Enqueue(ending);
+    }
+
+    private void ForgetOldEndings()
+    {
+        while (_endingsInOrder.TryPeek(out var oldest) && time.GetElapsedTime(oldest.At) >= MinAbsence)
+        {
+            _endingsInOrder.Dequeue();
+            var id = oldest.Entry.Problem.Id;
+            if (ReferenceEquals(_endings.GetValueOrDefault(id), oldest))
+            {
+                _endings.Remove(id);
+            }
+        }
+    }
+
+    // The entry whose start the symptom keeps; null if it starts now.
+    private Entry? PredecessorOf(Symptom symptom, Entry? present)
+    {
+        if (present is not null)
+        {
+            // The time in which all was normal does not count for a fault that follows.
+            return present.Delay == Symptom.Unlimited ? null : present;
+        }
+
+        return symptom.Delay == Symptom.Unlimited ? null : _endings.GetValueOrDefault(symptom.Id)?.Entry;
+    }
 
     private Entry EntryOf(Symptom symptom, Entry? before)
     {
@@ -85,8 +134,22 @@ public sealed class ProblemList(TimeProvider time)
 
         // A listed problem stays listed: a service that has failed is not well again because its next task starts.
         var delay = before is not null && IsListed(before) ? TimeSpan.Zero : symptom.Delay;
-        return new Entry(problem, before?.SeenAt ?? time.GetTimestamp(), delay);
+        var timestamp = time.GetTimestamp();
+        var isCritical = symptom.Severity == Problem.Types.Severity.Critical;
+        var isQuiet = symptom.IsQuiet || symptom.Delay == Symptom.Unlimited;
+        return new Entry(problem, before?.SeenAt ?? timestamp, delay)
+        {
+            CriticalAt = isCritical ? before?.CriticalAt ?? timestamp : null,
+            QuietAt = isQuiet ? before?.QuietAt ?? timestamp : null,
+        };
     }
 
-    private sealed record Entry(Problem Problem, long SeenAt, TimeSpan Delay);
+    private sealed record Entry(Problem Problem, long SeenAt, TimeSpan Delay)
+    {
+        public long? CriticalAt { get; init; }
+
+        public long? QuietAt { get; init; }
+    }
+
+    private sealed record Ending(Entry Entry, long At);
 }

@@ -23,11 +23,11 @@ public static class ReleaseProblems
 
         var endedAt = release.EndedAt?.ToDateTimeOffset() ?? now;
         var severity = Severity.Warning;
-        var cause = $"release {release.Number} has failed: {release.Reason}";
+        var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
         var remedy = $"deploy a fix, or run \"swarmctl stack rollback {stack}\"";
         if (release.Outcome == Outcome.RolledBack)
         {
-            cause = $"release {release.Number} has failed and was rolled back: {release.Reason}";
+            cause = $"release {release.Number} has failed and was rolled back{ProblemTexts.TaskError}{release.Reason}";
             remedy = "deploy a fix";
             if (now < endedAt + RolledBackWarning)
             {

@@ -15,6 +15,8 @@ public static class RouteProblems
     private const int MinErrors = 3;
 
     private static readonly TimeSpan RequestWindow = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan QuietAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecoveredAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(14);
     private static readonly TimeSpan IssueDelay = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(20);
@@ -32,7 +34,8 @@ public static class RouteProblems
         if (UnservedCause(view) is { } cause)
         {
             const string Remedy = "run \"swarmctl ingress enable\", and check its constraints";
-            yield return new Symptom(ProblemKinds.IngressDisabled, Severity.Critical, ProblemObjects.Cluster, cause, Remedy);
+            var subject = ProblemObjects.Cluster;
+            yield return new Symptom(ProblemKinds.IngressDisabled, Severity.Critical, subject, cause, Remedy);
             yield break;
         }
 
@@ -65,8 +68,14 @@ public static class RouteProblems
     /// <param name="route">The route.</param>
     /// <param name="intervals">Oldest first.</param>
     /// <param name="now">The time.</param>
+    /// <param name="wasFailing">Then a quarter is enough: with one of two replicas broken, the share varies.</param>
     public static Symptom? OfRequests(
-        StoreView view, Service service, ServiceRoute route, IEnumerable<RequestInterval> intervals, DateTimeOffset now)
+        StoreView view,
+        Service service,
+        ServiceRoute route,
+        IEnumerable<RequestInterval> intervals,
+        DateTimeOffset now,
+        bool wasFailing = false)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(service);
@@ -94,16 +103,20 @@ public static class RouteProblems
             errors += interval.Errors;
         }
 
-        if (errors < MinErrors || 2 * errors < requests)
+        if (errors < MinErrors || (wasFailing ? 4 : 2) * errors < requests || HasRecovered(recent))
         {
             return null;
         }
 
         var cause = $"{errors} of its last {requests} requests have failed with a 5xx status";
         var remedy = $"run \"swarmctl route logs {route.Host} --errors\"";
-        return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, ProblemObjects.Of(service, route), cause, remedy)
+        var subject = ProblemObjects.Of(service, route);
+        return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, subject, cause, remedy)
         {
             Id = $"{ProblemKinds.RouteFailing}/{route.Name}",
+
+            // One burst of errors on a site without other visitors has not lasted a minute.
+            IsQuiet = !recent.Exists(interval => interval.Errors > 0 && interval.End > now - QuietAfter),
         };
     }
 
@@ -129,11 +142,20 @@ public static class RouteProblems
             var severity = closed.Count == ready.Count ? Severity.Critical : Severity.Warning;
             var cause = closed[0].Status.ClosedPorts.Describe();
             const string Remedy = "correct the route's port, or make the program listen on it at 0.0.0.0";
-            assessment.Add(new Symptom(ProblemKinds.RoutePort, severity, ProblemObjects.Of(service, route), cause, Remedy)
+            var subject = ProblemObjects.Of(service, route);
+            assessment.Add(new Symptom(ProblemKinds.RoutePort, severity, subject, cause, Remedy)
             {
                 Id = $"{ProblemKinds.RoutePort}/{route.Name}",
             });
         }
+    }
+
+    // With few requests, the successes would take minutes to outnumber the errors of the outage.
+    private static bool HasRecovered(List<RequestInterval> recent)
+    {
+        var last = recent.FindLastIndex(interval => interval.Errors > 0);
+        var hasSuccess = recent.Skip(last).Any(interval => interval.Requests > interval.Errors);
+        return hasSuccess && recent[^1].End - recent[last].End >= RecoveredAfter;
     }
 
     private static string? UnservedCause(StoreView view)

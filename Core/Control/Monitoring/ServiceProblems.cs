@@ -15,6 +15,9 @@ public static class ServiceProblems
     /// <summary>For how long each task may take to start while others serve, as in a rolling update.</summary>
     private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(5);
 
+    /// <summary>For how long the scheduler may take to use what a stopped task has freed.</summary>
+    private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(5);
+
     /// <summary>Assesses a service; null stands for one that was removed.</summary>
     public static Assessment Of(StoreView view, Service? service, FailureLog? failures, DateTimeOffset now)
     {
@@ -46,7 +49,7 @@ public static class ServiceProblems
             assessment.Add(symptom with { Id = $"service/{service.Id}" });
         }
 
-        AddNoEligibleNode(assessment, service, slots);
+        AddNoEligibleNode(assessment, view, service, slots);
         AddPausedUpdate(assessment, view, service);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
@@ -80,11 +83,13 @@ public static class ServiceProblems
         Assessment assessment, Service service, List<SlotState> slots, FailureLog? failures, DateTimeOffset now)
     {
         var looping = new List<SlotState>();
+        var isQuiet = assessment.Ready >= assessment.Desired;
         foreach (var slot in slots)
         {
-            if (failures?.LoopEndOf(slot.Key) is { } end && end > now && slot.HasWantedTask)
+            if (failures?.LoopOf(slot.Key) is { } loop && loop.End > now && slot.HasWantedTask)
             {
-                assessment.Recheck(end);
+                assessment.Recheck(loop.Due > now ? loop.Due : loop.End);
+                isQuiet &= loop.Due <= now;
                 looping.Add(slot);
             }
         }
@@ -97,7 +102,11 @@ public static class ServiceProblems
         var isDown = assessment.Ready == 0 || looping.Count >= assessment.Desired;
         var cause = $"{looping.Count} of {assessment.Desired} replicas are in a crash loop{looping[0].LastCrash()}";
         var severity = isDown ? Severity.Critical : Severity.Warning;
-        return new Symptom(ProblemKinds.CrashLoop, severity, ProblemObjects.Of(service), cause, Remedy(service));
+        return new Symptom(ProblemKinds.CrashLoop, severity, ProblemObjects.Of(service), cause, Remedy(service))
+        {
+            // A program that has failed until its database was up must not wake anybody a minute later.
+            IsQuiet = isQuiet,
+        };
     }
 
     private static Symptom? BelowReplicas(
@@ -109,7 +118,7 @@ public static class ServiceProblems
         }
 
         var oldestFirst = unready.OrderBy(slot => slot.Current.StateTime()).ThenBy(slot => slot.Key).ToList();
-        var obstacle = oldestFirst.Select(slot => slot.Obstacle()).FirstOrDefault(text => text is not null);
+        var obstacle = FirstObstacle(assessment, oldestFirst, now);
         var since = service.Meta.UpdatedAt?.ToDateTimeOffset() ?? now;
         if (oldestFirst.Count > 0 && oldestFirst[0].Current.StateTime() > since)
         {
@@ -122,7 +131,7 @@ public static class ServiceProblems
         if (obstacle is null && now < overdueAt)
         {
             // One task after another may start for hours, but a service without a ready replica has an outage.
-            delay = isDown ? OutageDelay : TimeSpan.MaxValue;
+            delay = isDown ? OutageDelay : Symptom.Unlimited;
             assessment.Recheck(overdueAt);
         }
 
@@ -136,16 +145,38 @@ public static class ServiceProblems
         };
     }
 
+    private static string? FirstObstacle(Assessment assessment, List<SlotState> slots, DateTimeOffset now)
+    {
+        foreach (var slot in slots)
+        {
+            if (slot.WaitsForPredecessor(now - HandoverDelay))
+            {
+                assessment.Recheck(now + HandoverDelay);
+            }
+            else if (slot.Obstacle() is { } obstacle)
+            {
+                return obstacle;
+            }
+        }
+
+        return null;
+    }
+
     private static string? WaitOf(Service service) =>
         service.WaitsFor.Length > 0 ? service.WaitsFor : service.DependencyWait?.Message;
 
-    private static void AddNoEligibleNode(Assessment assessment, Service service, List<SlotState> slots)
+    private static void AddNoEligibleNode(Assessment assessment, StoreView view, Service service, List<SlotState> slots)
     {
         if (service.IsGlobal() && slots.Count == 0)
         {
             var cause = $"it runs nowhere: {WaitOf(service) ?? "no node is eligible"}";
             var subject = ProblemObjects.Of(service);
-            assessment.Add(new Symptom(ProblemKinds.NoEligibleNode, Severity.Warning, subject, cause, Remedy(service))
+
+            // An agent for a kind of node that the swarm does not have is no outage.
+            var hasLostTasks = view.Tasks.OfService(service.Id)
+                .Any(task => view.Find<Node>(task.NodeId) is { } node && TaskFacts.HasLostItsTasks(node));
+            var severity = hasLostTasks || SlotState.IsServer(service) ? Severity.Critical : Severity.Warning;
+            assessment.Add(new Symptom(ProblemKinds.NoEligibleNode, severity, subject, cause, Remedy(service))
             {
                 Delay = OutageDelay,
             });
@@ -168,6 +199,13 @@ public static class ServiceProblems
         var name = service.Spec.Annotations.Name;
         var remedy = $"run \"swarmctl service rollback {name}\" or \"swarmctl service resume {name}\"";
         var subject = ProblemObjects.Of(service);
-        assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Warning, subject, status.Message, remedy));
+        if (status.Message.EndsWith("paused by an operator", StringComparison.Ordinal))
+        {
+            assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Advice, subject, status.Message, remedy));
+            return;
+        }
+
+        var cause = $"its rollout has stopped{ProblemTexts.TaskError}{status.Message}";
+        assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Warning, subject, cause, remedy));
     }
 }

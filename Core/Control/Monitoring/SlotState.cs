@@ -29,8 +29,7 @@ internal sealed class SlotState(StoreView view, Service service, SlotKey key, Li
 
             var task = Current;
             var wasInterrupted = task.Lifecycle()?.LastExit is { Cause: not ContainerExit.Types.Cause.Exited };
-            var isServer = ProxyItems.RoutesOf(service).Count > 0 || service.Spec.Endpoint?.Ports.Count > 0;
-            return task.Observed() == TaskState.Complete && !task.HasFailed() && !wasInterrupted && !isServer;
+            return task.Observed() == TaskState.Complete && !task.HasFailed() && !wasInterrupted && !IsServer(service);
         }
     }
 
@@ -61,8 +60,27 @@ internal sealed class SlotState(StoreView view, Service service, SlotKey key, Li
         return [.. slots.Select(slot => new SlotState(view, service, slot.Key, slot.Value))];
     }
 
+    public static bool IsServer(Service service) =>
+        ProxyItems.RoutesOf(service).Count > 0 || service.Spec.Endpoint?.Ports.Count > 0;
+
     public static bool HasUnresponsiveEngine(Node? node) =>
         node?.Status?.Conditions.Any(c => c.Type == NodeCondition.Types.Type.EngineUnresponsive) == true;
+
+    /// <summary>
+    /// Its task is pending while the one before it stops, or has stopped after that time: in an update, it needs that
+    /// one's ports or memory.
+    /// </summary>
+    public bool WaitsForPredecessor(DateTimeOffset stoppedAfter)
+    {
+        var current = Current;
+        if (!current.IsWanted() || current.Observed() >= TaskState.Assigned)
+        {
+            return false;
+        }
+
+        var replaced = tasks.Where(task => !task.IsWanted() && !task.HasEndedItself() && IsKnown(task));
+        return replaced.Any(task => !task.HasEnded() || task.StateTime() > stoppedAfter);
+    }
 
     /// <summary>Why it is not ready, if that is more than a task that starts; else null.</summary>
     public string? Obstacle()

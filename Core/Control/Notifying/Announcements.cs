@@ -24,9 +24,6 @@ public static class Announcements
     /// <summary>A problem is announced once it has lasted this long.</summary>
     public static readonly TimeSpan MinAge = TimeSpan.FromMinutes(1);
 
-    // A problem that returns within this time has not ended.
-    private static readonly TimeSpan MinAbsence = TimeSpan.FromSeconds(15);
-
     // The first problem of a storm waits this long for those that follow it.
     private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(30);
@@ -39,39 +36,57 @@ public static class Announcements
     }
 
     /// <summary>Whether the swarm is healthy enough for a heartbeat: no critical problem has lasted.</summary>
-    public static bool IsHealthy(IEnumerable<ObservedProblem> problems) =>
-        !problems.Any(p => p is { IsListed: true, Problem.Severity: Severity.Critical } && p.Age >= MinAge);
+    /// <param name="problems">All symptoms.</param>
+    /// <param name="hasJustStarted">Then the manager cannot tell for how long one has lasted, and any counts.</param>
+    public static bool IsHealthy(IEnumerable<ObservedProblem> problems, bool hasJustStarted)
+    {
+        var critical = problems.Where(observed => observed.Problem.Severity == Severity.Critical);
+        return !critical.Any(observed => hasJustStarted || (observed.IsListed && observed.CriticalAge >= MinAge));
+    }
 
     /// <summary>Whether the problem is about quorum, which a manager announces without a leader.</summary>
     public static bool IsQuorumLoss(Problem problem) => problem?.Kind == ProblemKinds.QuorumLost;
 
-    /// <summary>Announces the problems that have lasted; null if no message is due.</summary>
+    /// <summary>Announces the problems that have lasted, or have become critical; null if no message is due.</summary>
     public static NotificationChannel? Open(
         NotificationChannel channel, IReadOnlyDictionary<ulong, ObservedProblem> problems, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(channel);
         ArgumentNullException.ThrowIfNull(problems);
-        var announced = channel.Announced.Select(entry => entry.Key).ToHashSet();
-        var due = problems
-            .Where(p => p.Value.IsListed && p.Value.Age >= MinAge && !announced.Contains(p.Key))
-            .Select(p => p.Value)
-            .ToList();
-        var isGathered = due.Exists(observed => observed.Age >= MinAge + Gathering);
+        var announced = channel.Announced.ToDictionary(entry => entry.Key, entry => entry.Severity);
+        var due = new List<Problem>();
+        var isGathered = false;
+        foreach (var (key, observed) in problems)
+        {
+            var age = UnannouncedAge(observed, announced.TryGetValue(key, out var severity) ? severity : null);
+            if (age >= MinAge)
+            {
+                due.Add(observed.Problem);
+                isGathered |= age >= MinAge + Gathering;
+            }
+        }
+
         if (!isGathered || !HasRoom(channel, channel.OpenedAt, now) || announced.Count >= MaxAnnounced)
         {
             return null;
         }
 
-        var ordered = ProblemList.InOrder(due.Select(p => p.Problem)).Take(MaxAnnounced - announced.Count).ToList();
-        var next = channel.Clone();
+        var ordered = ProblemList.InOrder(due).Take(MaxAnnounced - announced.Count).ToList();
+        var keys = ordered.Select(KeyOf).ToHashSet();
+        var next = Without(channel, keys);
         next.OpenedAt = now.ToTimestamp();
-        var room = Math.Min(MaxNamed, MaxRemembered - channel.Announced.Count(entry => entry.Problem is not null));
+        var room = Math.Min(MaxNamed, MaxRemembered - next.Announced.Count(entry => entry.Problem is not null));
         for (var i = 0; i < ordered.Count; i++)
         {
-            next.Announced.Add(new AnnouncedProblem { Key = KeyOf(ordered[i]), Problem = i < room ? ordered[i] : null });
+            next.Announced.Add(new AnnouncedProblem
+            {
+                Key = KeyOf(ordered[i]),
+                Problem = i < room ? ordered[i] : null,
+                Severity = ordered[i].Severity,
+            });
         }
 
-        Enqueue(next, Event.Opened, ordered.ConvertAll(KeyOf), ordered, now);
+        Enqueue(next, Event.Opened, keys, ordered, now);
         return next;
     }
 
@@ -84,19 +99,19 @@ public static class Announcements
     {
         ArgumentNullException.ThrowIfNull(channel);
         ArgumentNullException.ThrowIfNull(absences);
-        var ended = channel.Announced.Where(entry => absences.GetValueOrDefault(entry.Key) >= MinAbsence).ToList();
-        var isGathered = ended.Exists(entry => absences[entry.Key] >= MinAbsence + Gathering);
+        var ended = channel.Announced
+            .Where(entry => absences.GetValueOrDefault(entry.Key) >= ProblemList.MinAbsence)
+            .ToList();
+        var isGathered = ended.Exists(entry => absences[entry.Key] >= ProblemList.MinAbsence + Gathering);
         if (!isGathered || !HasRoom(channel, channel.ResolvedAt, now))
         {
             return null;
         }
 
         var keys = ended.Select(entry => entry.Key).ToHashSet();
-        var next = channel.Clone();
+        var next = Without(channel, keys);
         next.ResolvedAt = now.ToTimestamp();
-        next.Announced.Clear();
-        next.Announced.AddRange(channel.Announced.Where(entry => !keys.Contains(entry.Key)));
-        var named = ProblemList.InOrder(ended.Select(entry => entry.Problem).OfType<Problem>());
+        var named = ProblemList.InOrder(ended.Select(entry => entry.Problem).OfType<Problem>()).ToList();
         Enqueue(next, Event.Resolved, keys, named, now);
         return next;
     }
@@ -106,16 +121,44 @@ public static class Announcements
     {
         ArgumentNullException.ThrowIfNull(channel);
         ArgumentNullException.ThrowIfNull(unrecorded);
-        var announced = channel.Announced.Select(entry => entry.Key).ToHashSet();
-        var missing = unrecorded.Where(entry => !announced.Contains(entry.Key)).ToList();
+        if (unrecorded.Count == 0)
+        {
+            return channel;
+        }
+
+        var announced = channel.Announced.ToDictionary(entry => entry.Key, entry => entry.Severity);
+        var missing = unrecorded
+            .Where(entry => !announced.TryGetValue(entry.Key, out var severity) || severity < entry.Severity)
+            .OrderByDescending(entry => entry.Severity)
+            .DistinctBy(entry => entry.Key)
+            .ToList();
         if (missing.Count == 0)
         {
             return channel;
         }
 
-        var next = channel.Clone();
+        var next = Without(channel, [.. missing.Select(entry => entry.Key)]);
         next.Announced.AddRange(missing);
         next.Sequence++;
+        return next;
+    }
+
+    // For how long it has been worse than the channel was told.
+    private static TimeSpan UnannouncedAge(ObservedProblem observed, Severity? announced)
+    {
+        if (!observed.IsListed || announced == Severity.Critical)
+        {
+            return TimeSpan.Zero;
+        }
+
+        return announced is null ? observed.Age : observed.CriticalAge;
+    }
+
+    private static NotificationChannel Without(NotificationChannel channel, HashSet<ulong> keys)
+    {
+        var next = channel.Clone();
+        next.Announced.Clear();
+        next.Announced.AddRange(channel.Announced.Where(entry => !keys.Contains(entry.Key)));
         return next;
     }
 
@@ -128,9 +171,10 @@ public static class Announcements
 
     // Managers that make the same message from the same row give it the same event ID.
     private static void Enqueue(
-        NotificationChannel next, Event kind, ICollection<ulong> keys, IEnumerable<Problem> named, DateTimeOffset now)
+        NotificationChannel next, Event kind, HashSet<ulong> keys, List<Problem> named, DateTimeOffset now)
     {
-        var identity = $"{next.Salt}/{next.Sequence}/{kind}/{string.Join(',', keys.Order())}";
+        var severity = named.FirstOrDefault()?.Severity;
+        var identity = $"{next.Salt}/{next.Sequence}/{kind}/{severity}/{string.Join(',', keys.Order())}";
         var message = new Notification
         {
             EventId = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)).AsSpan(0, 8)),

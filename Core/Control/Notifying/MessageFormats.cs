@@ -35,7 +35,39 @@ public static class MessageFormats
             ChannelFormat.Heartbeat => null,
             _ => Webhook(title, channel, message),
         };
+        if (channel.Format == ChannelFormat.Discord)
+        {
+            url = WithConfirmation(url);
+        }
+
         return new ChannelCall(url, body?.ToJsonString(), message.EventId);
+    }
+
+    /// <summary>The message without the texts that programs have written, for a receiver that refuses them.</summary>
+    public static Notification WithoutDetails(Notification message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        var brief = message.Clone();
+        foreach (var problem in brief.Problems)
+        {
+            problem.Cause = $"{problem.Kind} (the receiver has refused the details)";
+            problem.Remedy = "see swarmctl status";
+        }
+
+        return brief;
+    }
+
+    // Unless it is told to wait, Discord reports success for a message that it has not saved.
+    private static Uri WithConfirmation(Uri url)
+    {
+        var isDiscord = url.Host.Split('.') is [.., "discord" or "discordapp", "com"];
+        var parameters = url.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries);
+        if (!isDiscord || parameters.Any(parameter => parameter.StartsWith("wait=", StringComparison.Ordinal)))
+        {
+            return url;
+        }
+
+        return new UriBuilder(url) { Query = string.Join('&', parameters.Append("wait=true")) }.Uri;
     }
 
     private static JsonObject Webhook(string title, NotificationChannel channel, Notification message) => new()

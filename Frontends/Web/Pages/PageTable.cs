@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.WebUtilities;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Charts;
@@ -85,7 +86,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             return NotFound;
         }
 
-        var problems = isOwn ? await _problems.OfStackAsync(name, cancellationToken) : new PageProblems([]);
+        var problems = await _problems.OfStackAsync(name, cancellationToken);
         var isWatching = ulong.TryParse(Parameter(request, "release"), CultureInfo.InvariantCulture, out var watched);
         return WithProblems(name, typeof(StackPage), problems, new()
         {
@@ -151,13 +152,14 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
 
     private async Task<PageContent> OfRoutesAsync(StoreView view, CancellationToken cancellationToken)
     {
-        var problems = (await _problems.AllAsync(cancellationToken)).About(item => item.Type == ObjectType.Route);
+        var all = await _problems.AllAsync(cancellationToken);
+        var problems = all.Only(p => p.Object?.Type == ObjectType.Route || ProblemQueries.AffectsRoutes(p));
         return WithProblems("Routes", typeof(RoutesPage), problems, new() { ["List"] = RouteQueries.List(view) });
     }
 
     private async Task<PageContent> OfVolumesAsync(StoreView view, CancellationToken cancellationToken)
     {
-        var problems = (await _problems.AllAsync(cancellationToken)).About(item => item.Type == ObjectType.Volume);
+        var problems = (await _problems.AllAsync(cancellationToken)).Only(p => p.Object?.Type == ObjectType.Volume);
         return WithProblems("Volumes", typeof(Volumes.VolumesPage), problems, new() { ["View"] = view });
     }
 
@@ -172,7 +174,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         // A problem of its service is one of the route too.
         var name = host + path;
         var ofService = await _problems.OfObjectAsync(route.ServiceId, cancellationToken);
-        var problems = ofService.About(item => item.Type != ObjectType.Route || item.Name == route.Route.Name);
+        var problems = ofService.Only(p => p.Object?.Type != ObjectType.Route || p.Object.Name == route.Route.Name);
         return WithProblems(name, typeof(RoutePage), problems, new()
         {
             ["Status"] = route,

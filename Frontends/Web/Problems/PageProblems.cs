@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
 namespace SwarmOrleans.Web.Problems;
@@ -48,9 +49,9 @@ public sealed class PageProblems
     /// <summary>The same for a service and its routes.</summary>
     public string? SeverityOf(Service service) => WorstOf(_byObject[service.Id].Concat(_byService[service.Id]));
 
-    /// <summary>Only the problems of some objects.</summary>
-    public PageProblems About(Func<ProblemObject, bool> isChosen) =>
-        new(Items.Where(problem => isChosen(problem.Object ?? new()))) { Error = Error, Omitted = Omitted };
+    /// <summary>Only some problems, and those that affect everything.</summary>
+    public PageProblems Only(Func<Problem, bool> isChosen) =>
+        new(Items.Where(p => isChosen(p) || ProblemQueries.AffectsAll(p))) { Error = Error, Omitted = Omitted };
 
     private static string? WorstOf(IEnumerable<Problem> problems)
     {

@@ -25,11 +25,50 @@ public sealed class ProbedProblemTests
     [InlineData("1/1 1/1", false)]
     [InlineData("10/100", false)]
     [InlineData("100/100 0/20", false)]
+    [InlineData("100/100 0/1 0/0 0/0 0/0", false)]
+    [InlineData("100/101 0/0 0/0 0/0 0/0", false)]
+    [InlineData("100/100 0/0 0/0 0/0 0/0", true)]
     public async Task Route_FailsIfHalfOfItsLatestRequestsDo(string counts, bool fails)
     {
         await _world.CreateAsync(ReleaseWorld.Routed("good"), 200);
 
         Assert.Equal(fails, SymptomOfRequests(counts) is not null);
+    }
+
+    [Fact]
+    public async Task Route_WithOneOfTwoReplicasBroken_DoesNotFlap()
+    {
+        await _world.CreateAsync(ReleaseWorld.Routed("good"), 200);
+
+        Assert.Null(SymptomOfRequests("52/100 47/100"));
+        Assert.NotNull(SymptomOfRequests("52/100 47/100", wasFailing: true));
+        Assert.Null(SymptomOfRequests("52/100 20/100", wasFailing: true));
+    }
+
+    [Fact]
+    public async Task Route_WithoutRequestsSinceABurstOfErrors_IsQuiet()
+    {
+        await _world.CreateAsync(ReleaseWorld.Routed("good"), 200);
+
+        Assert.False(SymptomOfRequests("3/3 0/0")!.IsQuiet);
+        Assert.True(SymptomOfRequests("3/3 0/0 0/0")!.IsQuiet);
+    }
+
+    [Fact]
+    public async Task ListOfOneStackOrObject_HasLostQuorum_AndTheProxiesIfItHasRoutes()
+    {
+        await Swarm.DeployAsync(ReleaseWorld.Routed("good"), ReleaseWorld.Spec("db", "good"));
+        _world.List.Set("routes", RouteProblems.OfSettings(Swarm.View, Now));
+        _world.List.Set("cluster", ClusterProblems.Of(Swarm.View, Now));
+        _world.List.Set("managers", [ManagerProblems.QuorumLost(Swarm.View, "a", [new("b") { Error = "down" }])]);
+
+        Assert.Equal("ingress-disabled quorum-lost", KindsOf(new() { Stack = "shop" }));
+        Assert.Equal("ingress-disabled quorum-lost", KindsOf(new() { ObjectId = Swarm.Service("web").Id }));
+        Assert.Equal("quorum-lost", KindsOf(new() { ObjectId = Swarm.Service("db").Id }));
+        Assert.Equal("quorum-lost", KindsOf(new() { Stack = "other" }));
+
+        string KindsOf(ListProblemsRequest request) =>
+            string.Join(' ', ProblemQueries.Select(Swarm.View, request, _world.List.List()).Select(p => p.Kind));
     }
 
     [Fact]
@@ -181,7 +220,7 @@ public sealed class ProbedProblemTests
         return [.. diagnosis.Findings];
     }
 
-    private Symptom? SymptomOfRequests(string counts)
+    private Symptom? SymptomOfRequests(string counts, bool wasFailing = false)
     {
         var intervals = new List<RequestInterval>();
         foreach (var word in counts.Split(' ').Reverse())
@@ -191,6 +230,6 @@ public sealed class ProbedProblemTests
         }
 
         var service = Swarm.Service("web");
-        return RouteProblems.OfRequests(Swarm.View, service, service.Spec.Routes[0], intervals, Now);
+        return RouteProblems.OfRequests(Swarm.View, service, service.Spec.Routes[0], intervals, Now, wasFailing);
     }
 }

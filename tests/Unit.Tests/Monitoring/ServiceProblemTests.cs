@@ -1,6 +1,8 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Control.Notifying;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Releases;
 using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
@@ -37,6 +39,66 @@ public sealed class ServiceProblemTests
 
         Assert.Contains("good:1", Swarm.Images("web"), StringComparison.Ordinal);
         Assert.Empty(_world.KindsSeen);
+    }
+
+    [Fact]
+    public async Task RollingUpdate_WhoseTasksWaitForTheMemoryOfTheOldOnes_IsNoProblem()
+    {
+        var spec = ProblemWorld.Plain("good:1", replicas: 4);
+        spec.Task.Resources = new ResourceRequirements { Reservations = new Resources { MemoryBytes = 1 << 28 } };
+        await _world.CreateAsync(spec, 10);
+        await Swarm.UpdateAsync("web", next => next.Task.Container.Image = "good:2");
+        await _world.PassAsync(60);
+
+        Assert.Equal("good:2 good:2 good:2 good:2", Swarm.Images("web"));
+        Assert.Empty(_world.KindsSeen);
+
+        await Swarm.UpdateAsync("web", next => next.Task.Resources.Reservations.MemoryBytes = 1 << 29);
+        await _world.PassAsync(20);
+        Assert.Contains("no suitable node", _world.Only.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task UpdateThatAnOperatorHasPaused_IsOnlyAdvice()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good:1", replicas: 5), 10);
+        await Swarm.UpdateAsync("web", spec => spec.Task.Container.Image = "good:2");
+        await _world.PassAsync(3);
+        Swarm.Commit(new StoreTransaction().Update(Rollouts.Pause(Swarm.Service("web"))!));
+        await _world.PassAsync(20);
+
+        Assert.Equal(("update-paused", Severity.Advice), (_world.Only.Kind, _world.Only.Severity));
+    }
+
+    [Fact]
+    public async Task GlobalService_WhoseOnlyNodeIsDown_IsCritical()
+    {
+        var spec = ProblemWorld.Plain("good");
+        spec.Global = new GlobalService();
+        await _world.CreateAsync(spec, 10);
+        await _world.ChangeNodeAsync(node => node.Status.State = NodeStatus.Types.State.Down);
+        await _world.PassAsync(40);
+
+        Assert.Equal("no-eligible-node node-down", _world.Kinds);
+        Assert.Equal(Severity.Critical, _world.List.List()[0].Severity);
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(20, true)]
+    public async Task QuickFailures_AreOldEnoughForAMessage_OnlyIfTheyGoOn(ulong count, bool isAnnounced)
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        for (var failures = 1ul; failures <= count; failures++)
+        {
+            var lifecycle = new ContainerLifecycle { Failures = failures };
+            await _world.ChangeTasksAsync(task => task.Status.Container.Lifecycle = lifecycle);
+            await _world.PassAsync(5);
+        }
+
+        await _world.PassAsync(65);
+
+        Assert.Equal(isAnnounced, Assert.Single(_world.List.Observe()).Age >= Announcements.MinAge);
     }
 
     [Fact]
@@ -199,6 +261,8 @@ public sealed class ServiceProblemTests
         await _world.PassAsync(150);
         Assert.Equal(("release-failed/shop", "shop"), (_world.Only.Id, _world.Only.Object.Stack));
         Assert.StartsWith("release 2 has failed", _world.Only.Cause, StringComparison.Ordinal);
+        var redacted = ProblemTexts.WithoutTaskError(_world.Only.Cause);
+        Assert.Equal("release 2 has failed and was rolled back (error redacted)", redacted);
         Assert.Equal(Severity.Warning, _world.Only.Severity);
         Swarm.Time.Advance(TimeSpan.FromHours(1));
         await _world.AssessAsync();

@@ -39,10 +39,27 @@ public sealed class ChannelClientTests : IDisposable
         var head = await ReadHeadAsync(connection);
         await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer), Stop);
 
-        Assert.Equal(error, await sending);
+        Assert.Equal(error, (await sending)?.Reason);
         Assert.Equal("POST /secret HTTP/1.1", head[0]);
         Assert.Contains("Idempotency-Key: event", head);
+        Assert.Contains("Connection: close", head);
         Assert.Contains($"Authorization: Basic {Convert.ToBase64String("me:p@ss"u8)}", head);
+    }
+
+    [Theory]
+    [InlineData("429 Slow\r\nRetry-After: 90", false, 90)]
+    [InlineData("503 Away\r\nRetry-After: Sat, 01 Jan 2000 00:02:00 GMT", false, 120)]
+    [InlineData("400 Bad\r\nRetry-After: soon", true, 0)]
+    public async Task Error_TellsARefusalFromARateLimit(string answer, bool isRefusal, int seconds)
+    {
+        var sending = SendAsync();
+        using var connection = await _listener.AcceptTcpClientAsync(Stop);
+        await ReadHeadAsync(connection);
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {answer}\r\n\r\n"), Stop);
+
+        var error = await sending;
+
+        Assert.Equal((isRefusal, TimeSpan.FromSeconds(seconds)), (error!.IsRefusal, error.RetryAfter));
     }
 
     [Fact]
@@ -53,7 +70,7 @@ public sealed class ChannelClientTests : IDisposable
         await ReadHeadAsync(connection);
         _time.Advance(TimeSpan.FromSeconds(10));
 
-        Assert.Equal("the receiver did not answer within 10 s", await sending);
+        Assert.Equal("the receiver did not answer within 10 s", (await sending)?.Reason);
         await connection.GetStream().CopyToAsync(Stream.Null, Stop);
     }
 
@@ -69,7 +86,7 @@ public sealed class ChannelClientTests : IDisposable
         return lines;
     }
 
-    private Task<string?> SendAsync()
+    private Task<DeliveryError?> SendAsync()
     {
         var url = new Uri($"http://me:p%40ss@{_listener.LocalEndpoint}/secret");
         return _client.SendAsync(new ChannelCall(url, "{}", "event"), Stop);

@@ -39,6 +39,14 @@ public sealed class MessageFormatTests
     }
 
     [Theory]
+    [InlineData("https://discord.com/api/webhooks/1/a", "?wait=true")]
+    [InlineData("https://ptb.discordapp.com/api/webhooks/1/a?thread_id=2", "?thread_id=2&wait=true")]
+    [InlineData("https://discord.com/api/webhooks/1/a?wait=false", "?wait=false")]
+    [InlineData("https://compatible.test/hook", "")]
+    public void Discord_IsAskedToConfirmThatItHasSavedTheMessage(string url, string query) =>
+        Assert.Equal(query, CallOf(ChannelFormat.Discord, "down", 1, url).Url.Query);
+
+    [Theory]
     [InlineData("https://ntfy.test/alerts", "https://ntfy.test/")]
     [InlineData("https://me:pw@host.test/ntfy/alerts/?auth=abc", "https://me:pw@host.test/ntfy/?auth=abc")]
     public void Ntfy_GetsJsonAtItsRoot(string url, string root)

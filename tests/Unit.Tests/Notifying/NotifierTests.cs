@@ -85,7 +85,8 @@ public sealed class NotifierTests
         await PassAsync(100);
 
         Assert.Equal("opened resolved", Events);
-        Assert.All(_receiver.Accepted, m => Assert.Equal((20, 4980), (m["problems"]!.AsArray().Count, (int)m["omitted"]!)));
+        Assert.All(_receiver.Accepted, message => Assert.Equal(20, message["problems"]!.AsArray().Count));
+        Assert.All(_receiver.Accepted, message => Assert.Equal(4980, (int)message["omitted"]!));
     }
 
     [Fact]
@@ -128,7 +129,7 @@ public sealed class NotifierTests
     public async Task ReceiverThatIsDown_GetsABoundedQueueInOrder_WhenItReturns()
     {
         await StartAsync();
-        _receiver.Error = "timed out";
+        _receiver.Error = new DeliveryError("timed out");
         for (var outage = 0; outage < 30; outage++)
         {
             Set($"service-{outage}");
@@ -165,7 +166,8 @@ public sealed class NotifierTests
 
         Assert.Equal("opened opened resolved opened opened resolved", Events);
         Assert.Equal(4, _receiver.Accepted.Select(message => (string?)message["event_id"]).Distinct().Count());
-        Assert.All(_receiver.Accepted, m => Assert.Equal("quorum-lost", (string?)m["problems"]!.AsArray().Single()!["id"]));
+        var problems = _receiver.Accepted.Select(message => message["problems"]!.AsArray().Single()!);
+        Assert.All(problems, problem => Assert.Equal("quorum-lost", (string?)problem["id"]));
     }
 
     [Fact]
@@ -205,6 +207,111 @@ public sealed class NotifierTests
         Assert.Equal((7, version), (_receiver.Attempts, _store.Current.Version));
     }
 
+    [Fact]
+    public async Task Heartbeat_OfARestartedManager_DoesNotCallAnOutageHealthy()
+    {
+        Set("web");
+        await StartAsync(ChannelFormat.Heartbeat);
+        await PassAsync(300);
+
+        Assert.Equal(0, _receiver.Attempts);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task WarningThatBecomesCritical_IsAnnouncedOnceMore_AndClosedOnce(bool isWritable)
+    {
+        await StartAsync();
+        _managers[0].IsWritable = isWritable;
+        await LastAsync(Severity.Warning, 100);
+        await LastAsync(Severity.Critical, 40);
+        await LastAsync(Severity.Warning, 100);
+        Assert.Equal("opened", Events);
+
+        await LastAsync(Severity.Critical, 100);
+        await LastAsync(Severity.Warning, 100);
+        await LastAsync(Severity.Critical, 100);
+        _managers[0].IsWritable = true;
+        Set();
+        await PassAsync(100);
+
+        Assert.Equal(
+            ["WARNING: cluster web", "CRITICAL: cluster web", "RESOLVED: cluster web"],
+            _receiver.Accepted.Select(message => (string?)message["title"]));
+        Assert.Equal(3, _receiver.Accepted.Select(message => (string?)message["event_id"]).Distinct().Count());
+
+        Task LastAsync(Severity severity, int seconds)
+        {
+            _list.Set("test", [SymptomOf("web") with { Severity = severity }]);
+            return PassAsync(seconds);
+        }
+    }
+
+    [Fact]
+    public async Task OutageWithMomentsOfHealth_IsAnnouncedOnce()
+    {
+        await StartAsync();
+        for (var round = 0; round < 10; round++)
+        {
+            Set("web");
+            await PassAsync(40);
+            Set();
+            await PassAsync(6);
+        }
+
+        Assert.Equal("opened", Events);
+    }
+
+    [Fact]
+    public async Task BriefFault_LateInARollingUpdate_IsNotAnnounced()
+    {
+        await StartAsync();
+        var starting = SymptomOf("web") with { Delay = Symptom.Unlimited };
+        _list.Set("test", [starting]);
+        await PassAsync(300);
+        Set("web");
+        await PassAsync(10);
+        _list.Set("test", [starting]);
+        await PassAsync(300);
+
+        Assert.Equal("", Events);
+    }
+
+    [Fact]
+    public async Task MessageWhoseTextIsRefused_ArrivesWithoutIt_AndHoldsUpNoOther()
+    {
+        await StartAsync();
+        _receiver.Forbidden = "/etc/passwd";
+        _list.Set("test", [SymptomOf("web") with { Cause = "cannot read /etc/passwd" }]);
+        await PassAsync(100);
+        Set("db");
+        await PassAsync(100);
+
+        Assert.Equal("opened resolved opened", Events);
+        const string Brief = "down (the receiver has refused the details)";
+        Assert.Equal(
+            [Brief, Brief, "it is down"],
+            _receiver.Accepted.Select(message => (string?)message["problems"]![0]!["cause"]));
+    }
+
+    [Theory]
+    [InlineData(200, 200)]
+    [InlineData(86_400, 600)]
+    public async Task RateLimit_IsObeyed_ForTenMinutesAtMost(int requested, int obeyed)
+    {
+        await StartAsync();
+        _receiver.Error = new DeliveryError("status 429") { RetryAfter = TimeSpan.FromSeconds(requested) };
+        Set("web");
+        await PassAsync(64);
+        _receiver.Error = null;
+        await PassAsync(obeyed - 2);
+        Assert.Equal((1, ""), (_receiver.Attempts, Events));
+
+        await PassAsync(2);
+        Assert.Equal("opened", Events);
+    }
+
     private static Symptom SymptomOf(string name) =>
         new("down", Severity.Critical, new ProblemObject { Id = name, Name = name }, "it is down", "start it");
 
@@ -236,13 +343,21 @@ public sealed class NotifierTests
 
         public int Attempts { get; private set; }
 
-        public string? Error { get; set; }
+        public DeliveryError? Error { get; set; }
+
+        /// <summary>A message with this text is refused.</summary>
+        public string? Forbidden { get; set; }
 
         public Action? OnAccept { get; set; }
 
-        public Task<string?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
+        public Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
         {
             Attempts++;
+            if (Forbidden is not null && call.Json!.Contains(Forbidden, StringComparison.Ordinal))
+            {
+                return Task.FromResult<DeliveryError?>(new DeliveryError("status 403") { IsRefusal = true });
+            }
+
             if (Error is null && call.Json is not null)
             {
                 Accepted.Add(JsonNode.Parse(call.Json)!);

@@ -63,10 +63,10 @@ public sealed class NotifyCommandTests : CommandLineTest
 
         public string? Error { get; set; }
 
-        public Task<string?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
+        public Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
         {
             Last = call;
-            return Task.FromResult(Error);
+            return Task.FromResult(Error is null ? null : new DeliveryError(Error));
         }
     }
 }

@@ -37,12 +37,25 @@ public sealed partial class DeployerConsoleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task StormInOtherStacks_DoesNotHideTheirOwnProblem()
+    {
+        var storm = Enumerable.Range(0, 1500).Select(number => SymptomOf($"bank{number}"));
+        _world.Problems.Set("test", [.. storm, SymptomOf("shop") with { Severity = Problem.Types.Severity.Warning }]);
+
+        var (_, page) = await SendAsync(_world.Browser, "GET", "/");
+
+        Assert.Contains("shop is ill", page, StringComparison.Ordinal);
+        Assert.DoesNotMatch("bank|not shown", page);
+    }
+
+    [Fact]
     public async Task Rollback_IsAudited_AndOnlyOfTheirOwnStack()
     {
         await DeployAsync(_world.Grpc, "shop", "web:1");
         await DeployAsync(_world.Grpc, "shop", "web:2");
         await DeployAsync(_world.Admin, "news", "news:1");
-        Assert.Contains("Roll back to 1", (await SendAsync(_world.Browser, "GET", "/stacks/shop")).Text, StringComparison.Ordinal);
+        var (_, stackPage) = await SendAsync(_world.Browser, "GET", "/stacks/shop");
+        Assert.Contains("Roll back to 1", stackPage, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.NotFound, (await SendAsync(_world.Browser, "GET", "/stacks/news")).Status);
         AssertDenied("outside", await SendAsync(_world.Browser, "GET", "/stacks/news/rollback?to=1"));
         AssertDenied("outside", await SendAsync(_world.Browser, "POST", "/stacks/news/rollback", "to=1&version=0"));
@@ -53,7 +66,8 @@ public sealed partial class DeployerConsoleTests : IAsyncLifetime
 
         Assert.Equal(HttpStatusCode.SeeOther, done.Status);
         Assert.Equal("web:1", _world.View.FindByName<Service>("shop_web")!.Spec.Task.Container.Image);
-        var audit = await new Audit.AuditClient(_world.Admin).ListAuditRecordsAsync(new(), cancellationToken: Stop);
+        var request = new ListAuditRecordsRequest { Limit = 100 };
+        var audit = await new Audit.AuditClient(_world.Admin).ListAuditRecordsAsync(request, cancellationToken: Stop);
         var records = audit.Records.Select(r => $"{r.User} {r.FrontEnd} {r.Action} {r.Target} {r.Outcome}").ToList();
         Assert.Contains("ci console RollBackStack stack shop Succeeded", records);
         Assert.Contains("ci console RollBackStack stack news Denied", records);
@@ -69,7 +83,12 @@ public sealed partial class DeployerConsoleTests : IAsyncLifetime
         await RunAsync(_world.Admin, "grant add shop --logs news_web");
 
         Assert.Equal(HttpStatusCode.OK, (await SendAsync(_world.Browser, "GET", download)).Status);
+        var id = _world.View.FindByName<Service>("news_web")!.Id;
+        var granted = new ProblemObject { Type = Kind.Service, Id = id, Stack = "news" };
+        _world.Problems.Set("test", [SymptomOf("news"), SymptomOf("web") with { Id = id, Subject = granted }]);
         var (_, page) = await SendAsync(_world.Browser, "GET", "/stacks/news");
+        Assert.Contains("web is ill", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("news is ill", page, StringComparison.Ordinal);
         Assert.Contains("news_web", page, StringComparison.Ordinal);
         Assert.DoesNotMatch("(?i)release", page);
     }

@@ -62,6 +62,17 @@ public sealed class ProblemPageTests : ConsoleWorld
         }
     }
 
+    [Theory]
+    [InlineData("quorum-lost", "/volumes")]
+    [InlineData("quorum-lost", "/routes")]
+    [InlineData("proxy-down", "/routes")]
+    public async Task ProblemOfTheSwarm_IsOnThePagesThatItAffects(string kind, string path)
+    {
+        Problems.Items = [new Problem(ProblemOf(Kind.Cluster, "", "of-swarm")) { Kind = kind }];
+
+        Assert.Contains("of-swarm", await PageAsync((await LogInAsync()).Browser, path), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task ListThatCannotBeRead_IsSaidOnEveryPage_AndIsNotGreen()
     {

@@ -1,0 +1,32 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>Chooses the problems that concern a stack or an object. Pure.</summary>
+public static class ProblemQueries
+{
+    /// <summary>Without quorum, the rest of the list is out of date, and so no part of it may look healthy.</summary>
+    public static bool AffectsAll(Problem problem) => problem?.Kind == ProblemKinds.QuorumLost;
+
+    /// <summary>Whether the problem is one of the proxies, which serve all routes.</summary>
+    public static bool AffectsRoutes(Problem problem) =>
+        problem?.Kind is ProblemKinds.IngressDisabled or ProblemKinds.ProxyDown;
+
+    /// <summary>The problems of what the request names, and those of the swarm that affect it.</summary>
+    public static IEnumerable<Problem> Select(StoreView view, ListProblemsRequest request, IEnumerable<Problem> all)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(request);
+        var routed = view.Services.HoldingKey(StoreKeys.UseOfRoutes);
+        var hasRoutes = routed.Any(service => Matches(request, ProblemObjects.Of(service)));
+        return all.Where(p => Matches(request, p.Object) || AffectsAll(p) || (hasRoutes && AffectsRoutes(p)));
+    }
+
+    private static bool Matches(ListProblemsRequest request, ProblemObject item)
+    {
+        var id = request.ObjectId;
+        var isInStack = request.Stack.Length == 0 || request.Stack == item.Stack;
+        return isInStack && (id.Length == 0 || id == item.Id || id == item.ServiceId);
+    }
+}
