@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Silo.ClusterBackups;
+using SwarmOrleans.Silo.Monitoring;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Testing;
 
@@ -40,6 +42,7 @@ public sealed partial class TelemetryPageTests
         using var routes = new RouteMetrics(new ProxyConfig(), () => true);
         using var backups = new BackupLoop(test.Store, new BackupDirectory("", ""), TimeProvider.System, NullLogger<BackupLoop>.Instance).CreateGauges();
         using var usage = UsageMetrics.Create(new UsageSampler(null!, TimeProvider.System));
+        using var problems = ProblemGauges.Create(new ProblemList(TimeProvider.System));
         ManagerInstruments.SessionJoins.Add(0);
 
         Assert.Equal(Rows().Matches(Page).Select(m => (m.Groups[1].Value, (string?)m.Groups[2].Value)).Order(), metrics.Order());

@@ -58,6 +58,18 @@ public sealed class ClusterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task LogLimitThatIsOff_KeepsOlderNodesFromBecomingManagers()
+    {
+        await CreateAsync();
+        Assert.Null(ManagerCapabilities.AdmissionError(_world.Store.Current, []));
+
+        await UpdateAsync(spec => spec.DisableLogLimit = true);
+
+        var error = ManagerCapabilities.AdmissionError(_world.Store.Current, []);
+        Assert.Contains("the log limit", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Covers("AT-API-34", "TestUpdateCluster")]
     public async Task Update_ReplacesTheSpec_AtItsPresentVersion()
     {
