@@ -68,13 +68,13 @@ internal static class DoctorCommand
         foreach (var advice in diagnosis.Problems.Where(p => p.Severity == Problem.Types.Severity.Advice).Take(MaxRows))
         {
             output.WriteLine(ControlCharacters.EscapeCell($"Advice for {advice.Object.Title()}: {advice.Cause}"));
-            output.WriteLine($"  Remedy: {advice.Remedy}");
+            output.WriteLine($"  Remedy: {ControlCharacters.EscapeCell(advice.Remedy)}");
         }
 
         foreach (var finding in diagnosis.Findings.Take(MaxRows))
         {
             output.WriteLine(ControlCharacters.EscapeCell($"{finding.Hostname}: {finding.Text}"));
-            output.WriteLine($"  Remedy: {finding.Remedy}");
+            output.WriteLine($"  Remedy: {ControlCharacters.EscapeCell(finding.Remedy)}");
         }
 
         if (diagnosis.Findings.Count > MaxRows)

@@ -1,5 +1,7 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
@@ -31,12 +33,18 @@ public static class DeployerResponses
                 Warnings = { r.Warnings },
             },
             ListUsageResponse r => new ListUsageResponse { Rows = { r.Rows.Where(row => scope.MayReadUsage(row.Id)) } },
-            ListProblemsResponse r => new ListProblemsResponse
-            {
-                Problems = { r.Problems.Where(problem => scope.MayRead(problem.Object)) },
-            },
+            ListProblemsResponse r => new ListProblemsResponse { Problems = { scope.Shown(r.Problems) } },
             _ => response,
         };
+    }
+
+    // Without the problems of the swarm that affect it, a stack that is down would look healthy.
+    private static IEnumerable<Problem> Shown(this DeployerScope scope, IEnumerable<Problem> problems)
+    {
+        var hasRoutes = scope.View.Services.HoldingKey(StoreKeys.UseOfRoutes).Any(scope.MayRead);
+        return problems.Where(problem => scope.MayRead(problem.Object)
+            || ProblemQueries.AffectsAll(problem)
+            || (hasRoutes && ProblemQueries.AffectsRoutes(problem)));
     }
 
     private static bool MayRead(this DeployerScope scope, ProblemObject item) => item.Type switch

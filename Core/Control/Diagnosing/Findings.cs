@@ -118,7 +118,9 @@ public sealed class Findings
     private void AddNode(Node node, DateTimeOffset? expiry, DateTimeOffset now)
     {
         var hostname = node.Description?.Hostname ?? "";
-        if (node.Status?.State == NodeStatus.Types.State.Down)
+
+        // A drained node is in maintenance, which the list of problems has as advice.
+        if (node.Status?.State == NodeStatus.Types.State.Down && !node.IsDrained())
         {
             Add(node.Id, hostname, $"node is DOWN{(node.Status.Message.Length > 0 ? $": {node.Status.Message}" : "")}", "start swarmd on the node, or remove the node with swarmctl node remove");
         }

@@ -22,7 +22,10 @@ public sealed class OrleansStoppedTests
         var store = manager.Store;
         await store.CommitAsync(new StoreTransaction().Create(Samples.NewNode("n1", NodeStatus.Types.State.Unknown)), Stop);
         using var stop = StoreWaits.Limit();
-        var dispatcher = new DispatcherCore(store, RandomIdSource.Secure, new DispatcherOptions { Random = new Random(1) });
+
+        // The node sends no regular heartbeats, and must not expire on a slow machine.
+        var options = new DispatcherOptions { Random = new Random(1), GraceMultiplier = 100 };
+        var dispatcher = new DispatcherCore(store, RandomIdSource.Secure, options);
         var services = new Services(store, RandomIdSource.Secure, TimeProvider.System);
         var running = Task.WhenAll(dispatcher.RunAsync(stop.Token), Loops(store).RunAsync(stop.Token));
 

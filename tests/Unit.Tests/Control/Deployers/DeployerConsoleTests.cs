@@ -49,6 +49,20 @@ public sealed partial class DeployerConsoleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ProblemsOfTheSwarm_AreShown_IfTheyAffectTheirStacks()
+    {
+        var cluster = new ProblemObject { Type = Kind.Cluster };
+        var quorum = SymptomOf("quorum") with { Kind = "quorum-lost", Subject = cluster };
+        var proxy = SymptomOf("proxy") with { Kind = "ingress-disabled", Subject = cluster };
+        _world.Problems.Set("test", [quorum, proxy]);
+
+        var (_, page) = await SendAsync(_world.Browser, "GET", "/");
+
+        Assert.Contains("quorum is ill", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("proxy is ill", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Rollback_IsAudited_AndOnlyOfTheirOwnStack()
     {
         await DeployAsync(_world.Grpc, "shop", "web:1");

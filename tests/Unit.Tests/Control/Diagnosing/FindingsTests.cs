@@ -75,6 +75,15 @@ public sealed class FindingsTests
             Findings.Of([Manager("m1"), old, Manager("m3")], [], [down], Now).Select(f => $"{f.Hostname}: {f.Text}"));
     }
 
+    [Fact]
+    public void DrainedNodeThatIsDown_IsNoFinding()
+    {
+        var node = Node("w1");
+        node.Status = new NodeStatus { State = NodeStatus.Types.State.Down };
+        node.Spec = new NodeSpec { Availability = NodeSpec.Types.Availability.Drain };
+        Assert.Empty(Findings.Of([Manager("m1")], [], [node], Now));
+    }
+
     private static Examination Manager(string name, params string[] others) => new()
     {
         NodeId = name,
