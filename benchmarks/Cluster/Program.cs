@@ -53,7 +53,7 @@ return await new RootCommand("Load programs: each starts what it measures, print
         SessionsLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(seconds), given.GetValue(disk)!, report)),
     Load("doctor", "all nodes examine themselves", [managers, agents, rounds, disk], (given, report) =>
         DoctorLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(rounds), given.GetValue(disk)!, report)),
-    Load("problems", "what the list of problems costs while nothing changes", [nodes, tasks, seconds], (given, report) =>
+    Load("problems", "the idle cost of the list of problems", [nodes, tasks, seconds], (given, report) =>
         ProblemsLoad.RunAsync(given.GetValue(nodes), given.GetValue(tasks), given.GetValue(seconds), report)),
     Load("restart", "from the start of a manager with a large state to its first answer", [tasks, nodes, rounds, disk], (given, report) =>
         RestartLoad.RunAsync(given.GetValue(tasks), given.GetValue(nodes), given.GetValue(rounds), given.GetValue(disk)!, report)),

@@ -64,10 +64,14 @@ public sealed class ConsoleProjectTests : LabTest
         CMD trap exit TERM; httpd -p 80 -h /www; while sleep 1; do echo "GET /cart?item=<b>$((n=n+1))</b> 200"; done
         """;
 
-    [Fact(Skip = ConsoleSwarm.BrowserIsMissing, SkipType = typeof(ConsoleSwarm), SkipUnless = nameof(ConsoleSwarm.HasBrowser))]
+    [Fact(
+        Skip = ConsoleSwarm.BrowserIsMissing,
+        SkipType = typeof(ConsoleSwarm),
+        SkipUnless = nameof(ConsoleSwarm.HasBrowser))]
     public async Task EveryPage_FitsItsWindow_AndARollbackSucceeds()
     {
-        var options = new LabOptions { Hosts = 2, ClientEngine = true, SwarmdFlags = ["--listen-web", $"127.0.0.1:{Port}"] };
+        string[] flags = ["--listen-web", $"127.0.0.1:{Port}"];
+        var options = new LabOptions { Hosts = 2, ClientEngine = true, SwarmdFlags = flags };
         await StartAsync(options, "curl");
         await DeployAsync();
         using var tunnel = new HostTunnel(Hosts[0], Port);
@@ -108,14 +112,16 @@ public sealed class ConsoleProjectTests : LabTest
             """);
         await Client.ShellAsync("cd shop; VERSION=1 swarmctl compose exec -T worker touch /queue/full");
         await Swarm.CtlAsync(
-            "service", "create", "--name", "trainer", "--image", "tiny", "--constraint", "node.labels.gpu == yes", "--detach");
+            "service", "create", "--name", "trainer", "--image", "tiny",
+            "--constraint", "node.labels.gpu == yes", "--detach");
         await ReleaseAsync("2", "Offer discounts", "--no-deps web");
     }
 
     private async Task ReleaseAsync(string version, string message, string services = "")
     {
         await Client.WriteAsync("shop/web/version", version);
-        await Client.ShellAsync($"cd shop; VERSION={version} swarmctl compose up --build --no-push-local -m '{message}' {services}");
+        await Client.ShellAsync(
+            $"cd shop; VERSION={version} swarmctl compose up --build --no-push-local -m '{message}' {services}");
     }
 
     private async Task ReadProblemsAsync(Visit visit)
@@ -183,7 +189,8 @@ public sealed class ConsoleProjectTests : LabTest
 
     private async Task SurveyAsync(Visit visit, string name, string? readmePicture = null)
     {
-        if (readmePicture is not null && Environment.GetEnvironmentVariable("CONSOLE_PICTURES") is { Length: > 0 } folder)
+        var folder = Environment.GetEnvironmentVariable("CONSOLE_PICTURES");
+        if (readmePicture is not null && !string.IsNullOrEmpty(folder))
         {
             await visit.Page.ScreenshotAsync(Path.Combine(folder, readmePicture));
         }

@@ -98,7 +98,8 @@ internal sealed class Visit(IBrowserContext context, IPage page) : IAsyncDisposa
                 return [...wide, ...broken].map(element => element.innerText.slice(0, 40));
             }
             """);
-        Assert.True(faults.Length == 0, $"{page.Url} does not fit {page.Viewport.Width} pixels: {string.Join("; ", faults)}");
+        Assert.True(
+            faults.Length == 0, $"{page.Url} does not fit {page.Viewport.Width} pixels: {string.Join("; ", faults)}");
     }
 
     /// <summary>Whether the page has room on a phone, in the dark.</summary>

@@ -80,7 +80,8 @@ public sealed class CloneTests : LabTest
         Wait.UntilAsync($"{host} has had {count} sessions", () => Sessions(host) >= count);
 
     private static Task UntilLoggedAsync(Host host, string text) =>
-        Wait.UntilAsync($"{host} logs '{text}'", () => host.Swarmd.Process.Log.Contains(text, StringComparison.Ordinal));
+        Wait.UntilAsync(
+            $"{host} logs '{text}'", () => host.Swarmd.Process.Log.Contains(text, StringComparison.Ordinal));
 
     private async Task<SwarmTask> RunTaskOnAsync(Host host)
     {

@@ -88,7 +88,8 @@ public sealed class Swarmd
         ArgumentNullException.ThrowIfNull(original);
         var archive = Path.Combine(_host.Directory, "state.tar");
         await original.Swarmd.Process.FreezeAsync();
-        var packed = await original.TryAsync("tar", "--create", "--sparse", "--file", archive, "-C", StateDirectory, ".");
+        var packed = await original.TryAsync(
+            "tar", "--create", "--sparse", "--file", archive, "-C", StateDirectory, ".");
         await original.Swarmd.Process.ThawAsync();
 
         // Status 1 says that a file has changed meanwhile, such as the proxy's log.
