@@ -21,6 +21,7 @@ internal enum ResponseBody
 /// <param name="Body">What the deadline covers.</param>
 /// <param name="EndsWithOutage">
 /// It ends when the engine is found unresponsive. A change does not, because a thawed engine still carries it out.
+/// Nor does a pull: it can be the load that delays the probes, and would begin again without end.
 /// </param>
 internal sealed record EngineCall(TimeSpan Deadline, ResponseBody Body, bool EndsWithOutage)
 {
@@ -44,7 +45,7 @@ internal sealed record EngineCall(TimeSpan Deadline, ResponseBody Body, bool End
         {
             ["containers", _, "wait"] => new(never, ResponseBody.Whole, EndsWithOutage: true),
             ["events"] when query["until"] is null => new(never, ResponseBody.Streamed, EndsWithOutage: true),
-            ["images", "create"] => new(PullSilence, ResponseBody.Streamed, EndsWithOutage: true),
+            ["images", "create"] => new(PullSilence, ResponseBody.Streamed, EndsWithOutage: false),
             ["containers", _, "archive"] when method == HttpMethod.Put =>
                 new(never, ResponseBody.Whole, EndsWithOutage: true),
             ["containers", _, "logs" or "attach" or "archive"] or ["exec", _, "start"] =>

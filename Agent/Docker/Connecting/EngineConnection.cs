@@ -23,7 +23,7 @@ internal sealed class EngineConnection : IEngineState, IDisposable
         _endpoint = endpoint;
         _time = time;
         _probes = Builder().Build();
-        Monitor = new EngineMonitor((negotiates, stop) => ProbeAsync(negotiates, ProbeTimeout, stop), time, logger);
+        Monitor = new EngineMonitor(ProbeAsync, time, logger);
         Client = Builder().WithAuthProvider(new HandlerHook(new EngineHandler(this, time))).Build();
     }
 

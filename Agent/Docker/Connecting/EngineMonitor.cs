@@ -4,12 +4,13 @@ namespace SwarmOrleans.Agent.Docker.Connecting;
 
 /// <summary>Probes the engine, and decides whether it is unresponsive.</summary>
 /// <param name="probe">
-/// Calls the engine, and throws a <see cref="TaskException"/> without an answer. Its argument asks for a negotiation.
+/// Calls the engine, and throws a <see cref="TaskException"/> without an answer in the given time. Its first argument
+/// asks for a negotiation.
 /// </param>
 /// <param name="time">Clock.</param>
 /// <param name="logger">Log.</param>
 internal sealed partial class EngineMonitor(
-    Func<bool, CancellationToken, Task> probe, TimeProvider time, ILogger logger)
+    Func<bool, TimeSpan, CancellationToken, Task> probe, TimeProvider time, ILogger logger)
 {
     // A negotiation also involves containerd, but makes the engine run programs.
     private const int ProbesPerNegotiation = 4;
@@ -17,10 +18,12 @@ internal sealed partial class EngineMonitor(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LongestTimeout = TimeSpan.FromMinutes(1);
 
     private readonly ILogger _logger = logger;
     private volatile CancellationTokenSource _outage = new();
     private volatile string? _fault;
+    private TimeSpan _lastNegotiation;
 
     /// <summary>Why the engine counts as unresponsive; null while it does not.</summary>
     public string? Fault => _fault;
@@ -46,7 +49,13 @@ internal sealed partial class EngineMonitor(
             var begin = time.GetTimestamp();
             try
             {
-                await probe(isInDoubt || count % ProbesPerNegotiation == 0, cancellationToken);
+                var negotiates = isInDoubt || count % ProbesPerNegotiation == 0;
+                await probe(negotiates, TimeoutOf(negotiates), cancellationToken);
+                if (negotiates)
+                {
+                    _lastNegotiation = time.GetElapsedTime(begin);
+                }
+
                 failures = 0;
                 NoteResponsive();
             }
@@ -63,6 +72,23 @@ internal sealed partial class EngineMonitor(
                 }
             }
         }
+    }
+
+    // An overloaded engine answers late. It must neither stay unresponsive, nor become so again with each negotiation.
+    private TimeSpan TimeoutOf(bool negotiates)
+    {
+        if (_fault is not null)
+        {
+            return LongestTimeout;
+        }
+
+        var usual = EngineConnection.ProbeTimeout;
+        if (!negotiates)
+        {
+            return usual;
+        }
+
+        return TimeSpan.FromTicks(Math.Clamp(2 * _lastNegotiation.Ticks, usual.Ticks, LongestTimeout.Ticks));
     }
 
     private void NoteResponsive()

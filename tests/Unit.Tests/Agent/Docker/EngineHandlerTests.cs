@@ -56,12 +56,13 @@ public sealed class EngineHandlerTests : IDisposable
     }
 
     [Fact]
-    public async Task Pull_LastsWhileItMakesProgress()
+    public async Task Pull_LastsWhileItMakesProgress_EvenIfProbesFail()
     {
         var progress = new Pipe();
         _engine.Answer = () => new HttpResponseMessage { Content = new StreamContent(progress.Reader.AsStream()) };
         using var response = await SendAsync("POST", "images/create");
         var body = await response.Content.ReadAsStreamAsync(Stop);
+        await _engine.OutageSource.CancelAsync();
         for (var step = 0; step < 3; step++)
         {
             var read = body.ReadAsync(new byte[1], Stop).AsTask();
