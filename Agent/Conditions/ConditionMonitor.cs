@@ -10,6 +10,9 @@ public sealed partial class ConditionMonitor
     // Longer than an ordinary restart of an engine, after which its tasks recover where they are.
     private const int SamplesUntilLost = 6;
 
+    // Longer than it takes to find an engine unresponsive.
+    private const int SamplesUntilHidden = 12;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly IEngineHealth? _engine;
@@ -20,6 +23,8 @@ public sealed partial class ConditionMonitor
     private readonly Lock _lock = new();
     private bool _hasAdopted;
     private int _samplesWithoutContainers;
+    private bool _hasSeenContainers;
+    private int _samplesWithHiddenContainers;
 
     /// <param name="engine">Null on a node without one.</param>
     /// <param name="directories">The node's own directories.</param>
@@ -113,21 +118,42 @@ public sealed partial class ConditionMonitor
         if (_engine?.Fault is null)
         {
             Volatile.Write(ref _samplesWithoutContainers, 0);
+            SampleVisibility(tasks);
             return;
         }
 
-        if (Volatile.Read(ref _samplesWithoutContainers) >= SamplesUntilLost)
+        var areHidden = !_hasSeenContainers && _samplesWithHiddenContainers >= SamplesUntilHidden;
+        if (areHidden || Volatile.Read(ref _samplesWithoutContainers) >= SamplesUntilLost)
         {
             return;
         }
 
-        // A task that was being started may have no container ID yet, and cannot be looked for.
+        // A task that an earlier release has prepared may have no container ID yet, and cannot be looked for.
         var ids = tasks()
             .Where(task => task.Status.State is TaskState.Starting or TaskState.Running)
             .Select(task => task.Status.Container?.ContainerId ?? "")
             .ToList();
         var haveStopped = ids.Count > 0 && !ids.Contains("") && _engine.HaveStopped(ids);
         Volatile.Write(ref _samplesWithoutContainers, haveStopped ? _samplesWithoutContainers + 1 : 0);
+    }
+
+    // A local socket can lead to an engine in a virtual machine, as with Docker Desktop.
+    private void SampleVisibility(Func<IReadOnlyList<(SwarmTask Task, SwarmTaskStatus Status)>> tasks)
+    {
+        if (_engine is null || _hasSeenContainers)
+        {
+            return;
+        }
+
+        var ids = tasks()
+            .Where(task => task.Status is { State: TaskState.Running, Container.Pid: > 0 })
+            .Select(task => task.Status.Container.ContainerId)
+            .ToList();
+        if (ids.Count > 0)
+        {
+            _hasSeenContainers = !_engine.HaveStopped(ids);
+            _samplesWithHiddenContainers++;
+        }
     }
 
     private void Track(List<Reading> readings)

@@ -190,6 +190,8 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         }
     }
 
+    public void Abandon() => overlay?.Leave();
+
     private async Task StopAsync(CancellationToken cancellationToken)
     {
         overlay?.Withdraw();

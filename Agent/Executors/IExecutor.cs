@@ -71,6 +71,11 @@ public interface ITaskController : IAsyncDisposable
     /// <summary>Stops it with its signal, and kills it after its grace.</summary>
     Task ShutdownAsync(CancellationToken cancellationToken);
 
+    /// <summary>Ends a task that was never started, without a call to its runtime: gives up its addresses.</summary>
+    void Abandon()
+    {
+    }
+
     /// <summary>Removes what it left behind, running or not.</summary>
     Task RemoveAsync(CancellationToken cancellationToken);
 

@@ -238,6 +238,7 @@ internal sealed partial class TaskRunner
         if (stopsUnstartedTask && _executor.EngineHealth?.Fault is not null)
         {
             // It was never started, so its replacement need not wait for the engine.
+            _controller!.Abandon();
             Report(state, message, "", null);
             return;
         }
@@ -248,7 +249,9 @@ internal sealed partial class TaskRunner
             _failures = 0;
 
             // The container id is a task's default host name, which peers must resolve before the task is healthy (NET-14).
-            var hasStatus = step == TaskStep.Prepare ? task.Networks.Count > 0 : state >= TaskState.Starting && step != TaskStep.Advance;
+            // Without its engine, a container can only be found by its id.
+            var needsId = task.Networks.Count > 0 || _executor.EngineHealth is not null;
+            var hasStatus = step == TaskStep.Prepare ? needsId : state >= TaskState.Starting && step != TaskStep.Advance;
             var container = hasStatus ? await _controller!.GetStatusAsync(_stop.Token) : null;
             var ports = step == TaskStep.Start ? await _controller!.GetPortsAsync(_stop.Token) : null;
             Report(state, message, "", container, ports);

@@ -131,6 +131,8 @@ internal sealed class FakeExecutor : IExecutor
 
         public Task ShutdownAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "shutdown", cancellationToken);
 
+        public void Abandon() => executor.Calls.Add($"{taskId} abandon");
+
         public Task RemoveAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "remove", cancellationToken);
 
         public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult(executor.Container?.Clone());

@@ -13,6 +13,7 @@ public sealed class EngineConditionTests : IDisposable
     private readonly VirtualThread _thread = new();
     private readonly List<bool> _negotiations = [];
     private bool _isAway;
+    private TimeSpan _negotiationTime;
 
     public void Dispose() => _thread.Dispose();
 
@@ -44,6 +45,44 @@ public sealed class EngineConditionTests : IDisposable
     }
 
     [Theory]
+    [InlineData(12)]
+    [InlineData(50)]
+    public void SlowEngine_IsResponsiveWithItsFirstAnswer_AndStaysSo(int seconds)
+    {
+        var monitor = StartMonitor();
+        _negotiationTime = Second * seconds;
+        _thread.Advance(Second * (43 + seconds));
+        var outage = monitor.Outage;
+        _thread.Advance(Second * 600);
+        Assert.False(outage.IsCancellationRequested);
+    }
+
+    [Fact]
+    public void ContainersThatWereNeverVisible_AreNotTakenForStopped()
+    {
+        var engine = new FakeEngineHealth();
+        var container = new ContainerStatus { ContainerId = "c1", Pid = 7 };
+        var status = new SwarmTaskStatus { State = TaskState.Running, Container = container };
+        var monitor = new ConditionMonitor(engine, [], _thread.Time, NullLogger.Instance)
+        {
+            Sampler = new HostSampler(_ => null, _ => null),
+        };
+        _ = monitor.RunAsync(() => [(new SwarmTask(), status)], CancellationToken.None);
+        _thread.Advance(Second * 61);
+        engine.Fault = "frozen";
+        _thread.Advance(Second * 61);
+        Assert.False(Assert.Single(monitor.Report().Conditions).IsExhausted);
+
+        engine.Fault = null;
+        engine.RunningContainers.Add("c1");
+        _thread.Advance(Second * 5);
+        engine.Fault = "refused";
+        engine.RunningContainers.Clear();
+        _thread.Advance(Second * 31);
+        Assert.True(Assert.Single(monitor.Report().Conditions).IsExhausted);
+    }
+
+    [Theory]
     [InlineData("c1", true, false)]
     [InlineData("", false, false)]
     [InlineData("c1", false, true)]
@@ -72,9 +111,19 @@ public sealed class EngineConditionTests : IDisposable
         return monitor;
     }
 
-    private Task ProbeAsync(bool negotiates, CancellationToken cancellationToken)
+    private async Task ProbeAsync(bool negotiates, TimeSpan timeout, CancellationToken cancellationToken)
     {
         _negotiations.Add(negotiates);
-        return _isAway ? Task.FromException(new TaskException("refused")) : Task.CompletedTask;
+        if (_isAway)
+        {
+            throw new TaskException("refused");
+        }
+
+        var latency = negotiates ? _negotiationTime : TimeSpan.Zero;
+        await Task.Delay(latency < timeout ? latency : timeout, _thread.Time, cancellationToken);
+        if (latency >= timeout)
+        {
+            throw new TaskException("timed out");
+        }
     }
 }

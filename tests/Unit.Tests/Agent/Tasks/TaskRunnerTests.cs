@@ -262,6 +262,18 @@ public sealed class TaskRunnerTests : IDisposable
         var runner = Start(Assignments.Task());
         Update(runner, TaskState.Shutdown);
         Assert.Equal(expected, runner.Status.State);
+        Assert.Equal(expected == TaskState.Shutdown, _executor.Calls.Contains("t1 abandon"));
+    }
+
+    [Fact]
+    public void StartingTask_HasItsContainerId_SoThatItCanBeFoundWithoutTheEngine()
+    {
+        _executor.EngineHealth = new Conditions.FakeEngineHealth();
+        _executor.Container = new ContainerStatus { ContainerId = "c1" };
+        _executor.Lasting.Add("start");
+        var runner = Start(Assignments.Task());
+        Assert.Equal(TaskState.Starting, runner.Status.State);
+        Assert.Equal("c1", runner.Status.Container?.ContainerId);
     }
 
     private TaskRunner Start(SwarmTask task)
