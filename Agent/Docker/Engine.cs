@@ -19,7 +19,7 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IDis
 
     public EngineNetworks Networks { get; } = new(connection.Client, () => connection.Api);
 
-    public LogLimit LogLimit { get; } = new(connection.Client);
+    public LogLimit LogLimit { get; } = new(connection.Client, logger);
 
     /// <summary>Its data root; null until it has described itself.</summary>
     public string? RootDirectory { get; private set; }
@@ -51,7 +51,8 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IDis
     /// <summary>The engine's system information.</summary>
     public async Task<SystemInfoResponse> GetInfoAsync(CancellationToken cancellationToken)
     {
-        var info = await Errors.TranslateAsync(() => Client.System.GetSystemInfoAsync(cancellationToken), isRepeated: true);
+        var info = await Errors.TranslateAsync(
+            () => Client.System.GetSystemInfoAsync(cancellationToken), isRepeated: true);
         Volatile.Write(ref _traits, EngineTraits.Of(connection.Api, info));
         RootDirectory = info.DockerRootDir;
         return info;
@@ -62,7 +63,8 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IDis
     {
         try
         {
-            return await Errors.TranslateAsync(() => Client.Plugin.ListPluginsAsync(cancellationToken: cancellationToken), isRepeated: true);
+            return await Errors.TranslateAsync(
+                () => Client.Plugin.ListPluginsAsync(cancellationToken: cancellationToken), isRepeated: true);
         }
         catch (TaskException e) when (e.InnerException is DockerApiException { StatusCode: HttpStatusCode.NotFound or HttpStatusCode.NotImplemented })
         {

@@ -1,10 +1,11 @@
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using Microsoft.Extensions.Logging;
 
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>Gives a new container whose json-file log would grow without end 5 files of 20 MB.</summary>
-internal sealed class LogLimit(DockerClient client) : IDisposable
+internal sealed partial class LogLimit(DockerClient client, ILogger logger) : IDisposable
 {
     private const string JsonFile = "json-file";
     private const string MaxSize = "max-size";
@@ -53,9 +54,19 @@ internal sealed class LogLimit(DockerClient client) : IDisposable
     public async Task ApplyAsync(CreateContainerParameters container, string nodeId)
     {
         var host = container.HostConfig!;
-        if (IsEnabled && MayApply(host.LogConfig))
+        if (!IsEnabled || !MayApply(host.LogConfig))
+        {
+            return;
+        }
+
+        try
         {
             host.LogConfig = Limit(host.LogConfig, await FindDefaultsAsync(container.Image, nodeId))!;
+        }
+        catch (DockerApiException e)
+        {
+            // The task's own container may still be accepted. A guess could override the engine's limit.
+            LogUnknownDefaults(logger, container.Name, e.Message);
         }
     }
 
@@ -133,4 +144,10 @@ internal sealed class LogLimit(DockerClient client) : IDisposable
             // There is none.
         }
     }
+
+    [LoggerMessage(
+        6806,
+        LogLevel.Warning,
+        "cannot read the engine's log options, so container {Name} gets no log limit: {Reason}")]
+    private static partial void LogUnknownDefaults(ILogger logger, string? name, string reason);
 }

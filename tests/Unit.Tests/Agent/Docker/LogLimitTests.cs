@@ -1,5 +1,9 @@
+using System.Net;
+using Docker.DotNet;
+using Docker.DotNet.Handler.Abstractions;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Unit.Agent.Docker;
 
@@ -31,6 +35,24 @@ public sealed class LogLimitTests
         Assert.Same(config, LogLimit.Limit(config, Parse(engine)!));
     }
 
+    [Fact]
+    public async Task EngineThatRefusesTheProbe_CostsTheLimit_ButNotTheTask()
+    {
+        var log = new LogLines();
+        using var engine = new RefusingEngine();
+        using var client = new DockerClientBuilder()
+            .WithEndpoint(new Uri("unix:///unused.sock"))
+            .WithAuthProvider(engine)
+            .Build();
+        using var limit = new LogLimit(client, log);
+        var container = new CreateContainerParameters { Name = "web.1", Image = "web", HostConfig = new() };
+
+        await limit.ApplyAsync(container, "node1");
+
+        Assert.Null(container.HostConfig.LogConfig?.Config);
+        Assert.Contains(log.All, line => line.Contains("web.1 gets no log limit", StringComparison.Ordinal));
+    }
+
     private static LogConfig? Parse(string? text)
     {
         if (text?.Split(' ') is not [var driver, .. var options])
@@ -40,5 +62,23 @@ public sealed class LogLimitTests
 
         var config = options.ToDictionary(o => o.Split('=')[0], o => o.Split('=')[1]);
         return new LogConfig { Type = driver, Config = config };
+    }
+
+    // It takes the place of the client's transport.
+    private sealed class RefusingEngine : HttpMessageHandler, IAuthProvider
+    {
+        public bool TlsEnabled => false;
+
+        public HttpMessageHandler ConfigureHandler(HttpMessageHandler handler) => this;
+
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var isInfo = request.RequestUri!.AbsolutePath.EndsWith("/info", StringComparison.Ordinal);
+            return Task.FromResult(new HttpResponseMessage(isInfo ? HttpStatusCode.OK : HttpStatusCode.Forbidden)
+            {
+                Content = new StringContent(isInfo ? """{"LoggingDriver":"json-file"}""" : "denied by a plugin"),
+            });
+        }
     }
 }
