@@ -72,6 +72,7 @@ public sealed partial class CertificateKeeper(
         while (true)
         {
             await WaitUntilValidAsync(cancellationToken);
+            identity.SaveRootIfUnsaved();
             if (_isUnreported)
             {
                 // The cluster's record of the node has the expired certificate until the managers issue one.

@@ -5,6 +5,7 @@ public sealed class IdentityUpdater(StateDirectory state, SecurityConfig securit
 {
     // Certificates come from the renewer, roots from the session.
     private readonly Lock _lock = new();
+    private bool _isRootUnsaved;
 
     /// <summary>The identity in use.</summary>
     public NodeIdentity Current => security.Current;
@@ -66,17 +67,38 @@ public sealed class IdentityUpdater(StateDirectory state, SecurityConfig securit
 
             RootBundle.Parse(rootPem, time.GetUtcNow());
             var next = NodeIdentity.Create(current.CertificatePem, current.KeyPem, rootPem, time.GetUtcNow());
-            try
-            {
-                Take(next);
-            }
-            catch (IOException e) when (Contracts.DiskErrors.IsFull(e))
-            {
-                // The node must keep its session. Its next renewal stores the root, and a restart gets it again.
-                security.Replace(next);
-            }
 
+            // The node must keep its session, also while its disk is full.
+            _isRootUnsaved = !TrySave(next);
+            security.Replace(next);
             return true;
+        }
+    }
+
+    /// <summary>
+    /// Stores a root that the disk has refused. With the old one, a restarted node would soon trust no manager.
+    /// </summary>
+    internal void SaveRootIfUnsaved()
+    {
+        lock (_lock)
+        {
+            if (_isRootUnsaved)
+            {
+                _isRootUnsaved = !TrySave(Current);
+            }
+        }
+    }
+
+    private bool TrySave(NodeIdentity identity)
+    {
+        try
+        {
+            state.SaveIdentity(identity.CertificatePem, identity.KeyPem, identity.RootPem);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
         }
     }
 

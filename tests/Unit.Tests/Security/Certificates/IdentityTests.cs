@@ -161,6 +161,26 @@ public sealed class IdentityTests : IDisposable
     }
 
     [Fact]
+    public void RootThatTheDiskRefuses_IsTrustedAtOnce_AndStoredLater()
+    {
+        var security = Save(NodeRole.Worker);
+        var updater = new IdentityUpdater(_state, security, _time);
+        using var other = RootCa.Create(Now);
+        byte[] both = [.. _root.CertificatePem, .. other.CertificatePem];
+        var file = Path.Combine(_state.Path, "certificates", "swarm-root-ca.crt");
+        using (File.Open(file, FileMode.Open, FileAccess.Read, FileShare.None))
+        {
+            Assert.True(updater.AdoptRoot(both));
+            updater.SaveRootIfUnsaved();
+        }
+
+        Assert.Equal(both, security.Current.RootPem);
+        Assert.Equal(_root.CertificatePem, _state.LoadIdentity(Now).RootPem);
+        updater.SaveRootIfUnsaved();
+        Assert.Equal(both, _state.LoadIdentity(Now).RootPem);
+    }
+
+    [Fact]
     [Covers("TestSecurityConfigUpdateRootCAUpdateConsistentWithTLSCertificates")]
     public void RootThatDoesNotVouchForTheNode_IsRefused()
     {
