@@ -25,9 +25,17 @@ internal sealed class ProjectDirectoryService(ISwarmStore store, INodeStreams st
         var nodes = store.Current.All<Node>().Where(n => n.Id == store.ManagerId || (n.Status?.State != NodeStatus.Types.State.Down && NodeCapabilities.Projects.IsSupportedBy(n)))
             .Select(n => n.Id).OrderByDescending(id => id == first).ToList();
         var response = new LocateDirectoryResponse();
-        foreach (var batch in nodes.Skip(1).Chunk(MaxConcurrency).Prepend([.. nodes.Take(1)]).TakeWhile(_ => !response.Nodes.Any(n => n.HasDirectory)))
+
+        // The machine of a removed node may have joined again, with its data but without the client's directory.
+        var asksAll = request.NodeId.Length > 0 && store.Current.Find<Node>(request.NodeId) is null;
+        foreach (var batch in nodes.Skip(1).Chunk(MaxConcurrency).Prepend([.. nodes.Take(1)]))
         {
-            response.Nodes.AddRange(await Task.WhenAll(batch.Select(id => AskAsync(id, request, context.CancellationToken))));
+            var answers = batch.Select(id => AskAsync(id, request, context.CancellationToken));
+            response.Nodes.AddRange(await Task.WhenAll(answers));
+            if (!asksAll && response.Nodes.Any(n => n.HasDirectory))
+            {
+                break;
+            }
         }
 
         return response;

@@ -66,7 +66,10 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
     /// <returns>What to tell the user; nothing if no node can take the removed one's place.</returns>
     private List<string> Repin(
-        MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, IReadOnlyList<DirectoryReport> reports)
+        MountRecord record,
+        List<BindMount> mounts,
+        Dictionary<string, Node> nodes,
+        IReadOnlyList<DirectoryReport> reports)
     {
         if (RemovedNodeSuccessor.Find(record, mounts, reports) is not { } successor)
         {
@@ -74,12 +77,24 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         }
 
         var name = NameOf(nodes, successor.NodeId);
+        var empty = RemovedNodeSuccessor.EmptySources(record, mounts, successor);
+        if (RemovedNodeSuccessor.FindRival(empty, reports) is { } rival)
+        {
+            var other = NameOf(nodes, rival.NodeId);
+            var finding = rival.Error.Length > 0
+                ? $"node {other} may have it, but cannot be asked: {rival.Error}; try again"
+                : $"node {other} has; run up there, or copy the data";
+            throw new CommandException(
+                $"node {record.NodeId} was removed, and node {name} has no data in {string.Join(", ", empty)}, while "
+                + $"{finding}, or pass --relocate-mounts to start without it");
+        }
+
         List<string> lines =
         [
             $"node {record.NodeId} was removed; pinning the services of project {project.Name} that ran there to node "
             + $"{name}, which has their directory",
         ];
-        foreach (var source in RemovedNodeSuccessor.EmptySources(record, mounts, successor))
+        foreach (var source in empty)
         {
             lines.Add($"node {name} has no data in {source}; the removed node's data is not copied");
         }
@@ -115,7 +130,8 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     // A guess could put an empty volume in the place of a node's data, so every node that is asked must answer.
     private async Task<IReadOnlyList<DirectoryReport>> LocateAsync(MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, CancellationToken cancellationToken)
     {
-        var isDecided = record is { HasCopies: true, Directory: null } && mounts.TrueForAll(m => record[m.Name] is not null);
+        var isDecided = record is { HasCopies: true, Directory: null }
+            && mounts.TrueForAll(m => record[m.Name] is not null);
         if (Ships || (isDecided && !IsNodeRemoved(record, nodes)))
         {
             return [];

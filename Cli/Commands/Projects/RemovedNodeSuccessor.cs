@@ -24,6 +24,18 @@ internal static class RemovedNodeSuccessor
         return candidates is [var only] ? only : null;
     }
 
+    /// <summary>Another node that has, or may have, data that the successor lacks; null if there is none.</summary>
+    public static DirectoryReport? FindRival(IReadOnlyList<string> emptySources, IReadOnlyList<DirectoryReport> reports)
+    {
+        if (emptySources.Count == 0)
+        {
+            return null;
+        }
+
+        return reports.FirstOrDefault(report => report.DataPaths.Any(emptySources.Contains))
+            ?? reports.FirstOrDefault(report => report.Error.Length > 0);
+    }
+
     /// <summary>The directories that the services write to, and in which the node has no data.</summary>
     public static List<string> EmptySources(
         MountRecord record, IReadOnlyList<BindMount> mounts, DirectoryReport successor) =>

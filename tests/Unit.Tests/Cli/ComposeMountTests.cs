@@ -48,6 +48,23 @@ public sealed class ComposeMountTests : ComposeTest
         Assert.DoesNotContain("was removed", LastError, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", "node rejoined has; run up there")]
+    [InlineData("timed out", "node rejoined may have it, but cannot be asked: timed out")]
+    public async Task ServicesOfARemovedNode_DoNotStartEmpty_IfAnotherNodeMayHaveTheirData(string error, string message)
+    {
+        Directories.Root = "";
+        Services(Database, "volumes: {v: }");
+        await DoAsync(Up);
+        await ReplaceNodeAsync();
+        string[] paths = error.Length == 0 ? [$"{Files.Root}/data"] : [];
+        Directories.Others.Add(new DirectoryReport { NodeId = "rejoined", Error = error, DataPaths = { paths } });
+
+        await FailsAsync(message, Up);
+
+        Assert.Equal(["node.id==node1"], Constraints("db"));
+    }
+
     [Fact]
     public async Task ServicesOfARemovedNode_StayPinned_IfNoNodeHasTheirDirectory()
     {
