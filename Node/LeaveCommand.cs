@@ -53,7 +53,8 @@ internal static class LeaveCommand
             throw new IOException($"{state.Path}: this node is not part of a cluster");
         }
 
-        if (!force && state.LoadNearestIdentity(TimeProvider.System.GetUtcNow()) is { Self.Role: NodeRole.Manager } identity
+        if (!force
+            && state.LoadNearestIdentity(TimeProvider.System.GetUtcNow()) is { Self.Role: NodeRole.Manager } identity
             && await RoleQuery.IsManagerAsync(state, identity, TimeProvider.System, cancellationToken))
         {
             throw new JoinException(

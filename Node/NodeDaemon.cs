@@ -74,7 +74,11 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var manager = duty.RunAsync(newCluster, stopping.Token);
 
         var renewer = new CertificateRenewer(
-            identity, managers, TimeProvider.System, new Random(random.Next()), loggers.CreateLogger<CertificateRenewer>());
+            identity,
+            managers,
+            TimeProvider.System,
+            new Random(random.Next()),
+            loggers.CreateLogger<CertificateRenewer>());
         var renewing = LoopGroup.RunAsync(stopping.Token, renewer.RunAsync, stop => keeper.RunAsync(renewer, stop));
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.

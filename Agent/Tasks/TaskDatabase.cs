@@ -155,7 +155,8 @@ public sealed class TaskDatabase : ITaskDatabase
         Execute($"PRAGMA locking_mode={lockingMode}");
         Execute("PRAGMA journal_mode=WAL");
         Execute("PRAGMA synchronous=NORMAL");
-        Execute("CREATE TABLE IF NOT EXISTS tasks (id TEXT PRIMARY KEY, task BLOB NOT NULL, status BLOB) WITHOUT ROWID");
+        Execute(
+            "CREATE TABLE IF NOT EXISTS tasks (id TEXT PRIMARY KEY, task BLOB NOT NULL, status BLOB) WITHOUT ROWID");
     }
 
     private void Execute(string sql)

@@ -21,7 +21,9 @@ internal sealed class NodeGauges : IDisposable
         _meter.CreateObservableGauge(
             "engine_daemon_engine_info", () => EngineInfo(node()), description: "Host and executor information");
         _meter.CreateObservableGauge(
-            "engine_daemon_engine_cpus_cpus", () => (node()?.Resources?.NanoCpus ?? 0) / 1e9, description: "Number of host CPUs");
+            "engine_daemon_engine_cpus_cpus",
+            () => (node()?.Resources?.NanoCpus ?? 0) / 1e9,
+            description: "Number of host CPUs");
         _meter.CreateObservableGauge(
             "engine_daemon_engine_memory_bytes", () => node()?.Resources?.MemoryBytes ?? 0, description: "Host memory");
         _meter.CreateObservableGauge("engine_daemon_container_states_containers", () => Containers(tasks), description: "Tasks of this node, by state");

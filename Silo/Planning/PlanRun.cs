@@ -127,7 +127,8 @@ internal sealed class PlanRun : IAsyncDisposable
     private StoreTransaction? Act(SwarmTask task)
     {
         var state = task.Observed();
-        if (task.NodeId.Length == 0 || state < TaskState.Assigned || task.HasEnded() || TaskFacts.HasLostItsTasks(_store.Current.Find<Node>(task.NodeId)))
+        if (task.NodeId.Length == 0 || state < TaskState.Assigned || task.HasEnded()
+            || TaskFacts.HasLostItsTasks(_store.Current.Find<Node>(task.NodeId)))
         {
             return null;
         }

@@ -34,7 +34,8 @@ internal static class Labels
     /// <exception cref="UseCaseException">The name is taken.</exception>
     public static async Task<ulong> CreateNamedAsync(this ISwarmStore store, IStoreObject item, CancellationToken cancellationToken)
     {
-        var result = await store.CommitAsync(new StoreTransaction().Create(item).WithinLimits(store, store.Current), cancellationToken);
+        var transaction = new StoreTransaction().Create(item).WithinLimits(store, store.Current);
+        var result = await store.CommitAsync(transaction, cancellationToken);
         if (result.ConflictOrThrow() is { } conflict)
         {
             throw conflict.Reason == ConflictReason.NameInUse ? NameInUse(item) : Commits.Refusal(conflict);

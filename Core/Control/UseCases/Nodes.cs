@@ -134,7 +134,8 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
         }
 
         // An unreachable manager that was demoted before has its row until its removal from the group has settled.
-        members.RemoveAll(m => group.Unreachable.Contains(m.Addr) && view.Find<Node>(m.Id)?.Spec.DesiredRole == NodeRole.Worker);
+        members.RemoveAll(
+            m => group.Unreachable.Contains(m.Addr) && view.Find<Node>(m.Id)?.Spec.DesiredRole == NodeRole.Worker);
         if (!GroupQuorum.CanLose(members.Select(m => new LogMember(m.Addr, !group.Unreachable.Contains(m.Addr))), member.Addr))
         {
             throw UseCaseException.Precondition("can't remove member from the raft: this would result in a loss of quorum");

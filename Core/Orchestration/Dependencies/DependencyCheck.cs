@@ -92,7 +92,9 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
             return dependency.Condition != Condition.Healthy || work.Service.IsJob();
         }
 
-        if (dependency.Condition == Condition.Completed || !task.IsWanted() || TaskFacts.HasLostItsTasks(work.NodeOf(task)))
+        if (dependency.Condition == Condition.Completed
+            || !task.IsWanted()
+            || TaskFacts.HasLostItsTasks(work.NodeOf(task)))
         {
             return false;
         }

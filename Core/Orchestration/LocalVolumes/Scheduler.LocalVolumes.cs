@@ -159,7 +159,8 @@ public sealed partial class Scheduler
         public bool IsTemporary(string nodeId) => nodes.GetValueOrDefault(nodeId) is { Node: { } stored } node
             && (!TaskFacts.IsDown(stored) || VolumeWait.IsAwaited(stored))
             && stored.Spec?.Availability is null or NodeSpec.Types.Availability.Active
-            && Array.TrueForAll(group.StaticFilters, f => f.Passes(node)) && (!node.TakesTasks || node.Tasks > node.ActiveTasks);
+            && Array.TrueForAll(group.StaticFilters, f => f.Passes(node))
+            && (!node.TakesTasks || node.Tasks > node.ActiveTasks);
 
         public bool IsAwaited(string nodeId) => VolumeWait.IsAwaited(nodes.GetValueOrDefault(nodeId)?.Node);
 

@@ -48,5 +48,7 @@ public sealed partial class Scheduler
 
     // The stopping task still holds its ports and reservations. Its replacement could not start elsewhere any sooner.
     private bool AwaitsPredecessor(SwarmTask task, PlacementGroup group) => task.DesiredState == TaskState.Ready
-        && _nodesById.GetValueOrDefault(task.PreferredNodeId) is { TakesTasks: true } node && node.Tasks > node.ActiveTasks && Array.TrueForAll(group.StaticFilters, f => f.Passes(node));
+        && _nodesById.GetValueOrDefault(task.PreferredNodeId) is { TakesTasks: true } node
+        && node.Tasks > node.ActiveTasks
+        && Array.TrueForAll(group.StaticFilters, f => f.Passes(node));
 }

@@ -64,7 +64,8 @@ public static class TaskFacts
         IsDown(node) || NodeConditions.OfEngine(node) is { IsExhausted: true };
 
     /// <summary>The node's tasks must be moved gracefully: it is draining without force and is still reachable.</summary>
-    public static bool IsDraining(Node? node) => !HasLostItsTasks(node) && node!.Spec is { Availability: NodeSpec.Types.Availability.Drain, ForceDrain: false };
+    public static bool IsDraining(Node? node) => !HasLostItsTasks(node)
+        && node!.Spec is { Availability: NodeSpec.Types.Availability.Drain, ForceDrain: false };
 
     /// <summary>The node takes new tasks.</summary>
     public static bool IsOpen(Node? node) => node?.Status?.State == NodeStatus.Types.State.Ready

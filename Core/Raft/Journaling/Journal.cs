@@ -238,7 +238,8 @@ internal sealed partial class Journal : IAsyncDisposable
     private Task<JournalFile> MakeNextAsync(long needed)
     {
         var number = _nextNumber++;
-        return Task.Factory.StartNew(() => MakeNext(number, needed), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return Task.Factory.StartNew(
+            () => MakeNext(number, needed), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     private JournalFile MakeNext(long number, long needed)

@@ -34,7 +34,7 @@ internal static class CloneRules
 
     /// <summary>How long a new agent waits for a holder that has not answered.</summary>
     /// <param name="holder">The result of the last probe.</param>
-    /// <param name="isSameAddress">The new agent is at the holder's address, so it is most likely its successor.</param>
+    /// <param name="isSameAddress">The new agent is at the holder's address, so it is probably its successor.</param>
     public static TimeSpan WaitFor(AgentLiveness holder, bool isSameAddress)
     {
         if (isSameAddress)
