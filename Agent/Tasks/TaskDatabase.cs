@@ -12,7 +12,9 @@ public sealed class TaskDatabase : ITaskDatabase
 
     private const int IoError = 10;
     private const int DiskFull = 13;
+    private const int CannotOpen = 14;
 
+    private readonly string _file;
     private readonly SqliteConnection _connection;
     private readonly Lock _lock = new();
 
@@ -26,10 +28,11 @@ public sealed class TaskDatabase : ITaskDatabase
     public TaskDatabase(string file)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!);
-        _connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = file, Pooling = false }.ToString());
+        _file = Path.GetFullPath(file);
+        _connection = ConnectionTo(file);
         try
         {
-            Open();
+            OpenIfThereIsRoom();
             _save = Prepare("INSERT INTO tasks (id, task) VALUES ($id, $content) ON CONFLICT (id) DO UPDATE SET task = excluded.task", new("$id", SqliteType.Text), new("$content", SqliteType.Blob));
             _saveStatus = Prepare("UPDATE tasks SET status = $content WHERE id = $id", new("$id", SqliteType.Text), new("$content", SqliteType.Blob));
             _delete = Prepare("DELETE FROM tasks WHERE id = $id", new SqliteParameter("$id", SqliteType.Text));
@@ -37,31 +40,19 @@ public sealed class TaskDatabase : ITaskDatabase
         catch (SqliteException e)
         {
             _connection.Dispose();
-            throw new InvalidDataException($"{file} is not a task database: {e.Message}", e);
+            var problem = MayLackRoom(e) ? "cannot be opened; check that its disk has room" : "is not a task database";
+            throw new InvalidDataException($"{file} {problem}: {e.Message}", e);
         }
     }
+
+    private bool IsOpen => _connection.State == System.Data.ConnectionState.Open;
 
     /// <inheritdoc />
     public IReadOnlyList<SwarmTask> Load()
     {
         lock (_lock)
         {
-            using var command = _connection.CreateCommand();
-            command.CommandText = "SELECT task, status FROM tasks";
-            using var reader = command.ExecuteReader();
-            var tasks = new List<SwarmTask>();
-            while (reader.Read())
-            {
-                var task = SwarmTask.Parser.ParseFrom((byte[])reader[0]);
-                if (reader[1] is byte[] status)
-                {
-                    task.Status = SwarmTaskStatus.Parser.ParseFrom(status);
-                }
-
-                tasks.Add(task);
-            }
-
-            return tasks;
+            return IsOpen ? Read(_connection) : ReadWithoutLog();
         }
     }
 
@@ -71,6 +62,7 @@ public sealed class TaskDatabase : ITaskDatabase
         ArgumentNullException.ThrowIfNull(tasks);
         lock (_lock)
         {
+            RequireOpen();
             using var transaction = _connection.BeginTransaction();
             _save.Transaction = transaction;
             foreach (var task in tasks)
@@ -88,6 +80,7 @@ public sealed class TaskDatabase : ITaskDatabase
         ArgumentNullException.ThrowIfNull(status);
         lock (_lock)
         {
+            RequireOpen();
             Execute(_saveStatus, taskId, status);
         }
     }
@@ -97,6 +90,7 @@ public sealed class TaskDatabase : ITaskDatabase
     {
         lock (_lock)
         {
+            RequireOpen();
             Execute(_delete, taskId);
         }
     }
@@ -109,6 +103,32 @@ public sealed class TaskDatabase : ITaskDatabase
         _delete.Dispose();
         _connection.Dispose();
     }
+
+    private static SqliteConnection ConnectionTo(string source) =>
+        new(new SqliteConnectionStringBuilder { DataSource = source, Pooling = false }.ToString());
+
+    private static List<SwarmTask> Read(SqliteConnection connection)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = "SELECT task, status FROM tasks";
+        using var reader = command.ExecuteReader();
+        var tasks = new List<SwarmTask>();
+        while (reader.Read())
+        {
+            var task = SwarmTask.Parser.ParseFrom((byte[])reader[0]);
+            if (reader[1] is byte[] status)
+            {
+                task.Status = SwarmTaskStatus.Parser.ParseFrom(status);
+            }
+
+            tasks.Add(task);
+        }
+
+        return tasks;
+    }
+
+    private static bool MayLackRoom(SqliteException error) =>
+        error.SqliteErrorCode is IoError or DiskFull or CannotOpen;
 
     // They are for pulling the image. A task that still has to when the agent was restarted waits for them.
     private static SwarmTask WithoutCredentials(SwarmTask task)
@@ -135,28 +155,62 @@ public sealed class TaskDatabase : ITaskDatabase
         command.ExecuteNonQuery();
     }
 
-    private void Open()
+    // Without a free inode there is no write-ahead log. The file is then complete, and each write tries again.
+    private void OpenIfThereIsRoom()
     {
+        try
+        {
+            RequireOpen();
+        }
+        catch (SqliteException e) when (MayLackRoom(e) && !HasLog())
+        {
+            ReadWithoutLog();
+        }
+    }
+
+    private bool HasLog() => new FileInfo($"{_file}-wal") is { Exists: true, Length: > 0 };
+
+    private List<SwarmTask> ReadWithoutLog()
+    {
+        using var connection = ConnectionTo($"file:{Uri.EscapeDataString(_file)}?immutable=1");
+        connection.Open();
+        return Read(connection);
+    }
+
+    private void RequireOpen()
+    {
+        if (IsOpen)
+        {
+            return;
+        }
+
         try
         {
             Open("NORMAL");
         }
-        catch (SqliteException e) when (e.SqliteErrorCode is IoError or DiskFull)
+        catch (SqliteException e) when (MayLackRoom(e))
         {
             // With an exclusive lock the index of the write-ahead log is in memory, so a full disk can be read.
-            _connection.Close();
             Open("EXCLUSIVE");
         }
     }
 
     private void Open(string lockingMode)
     {
-        _connection.Open();
-        Execute($"PRAGMA locking_mode={lockingMode}");
-        Execute("PRAGMA journal_mode=WAL");
-        Execute("PRAGMA synchronous=NORMAL");
-        Execute(
-            "CREATE TABLE IF NOT EXISTS tasks (id TEXT PRIMARY KEY, task BLOB NOT NULL, status BLOB) WITHOUT ROWID");
+        try
+        {
+            _connection.Open();
+            Execute($"PRAGMA locking_mode={lockingMode}");
+            Execute("PRAGMA journal_mode=WAL");
+            Execute("PRAGMA synchronous=NORMAL");
+            Execute("CREATE TABLE IF NOT EXISTS tasks "
+                + "(id TEXT PRIMARY KEY, task BLOB NOT NULL, status BLOB) WITHOUT ROWID");
+        }
+        catch (SqliteException)
+        {
+            _connection.Close();
+            throw;
+        }
     }
 
     private void Execute(string sql)

@@ -12,6 +12,29 @@ public sealed class TaskDatabaseTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    public void DatabaseWhoseLogCannotBeCreated_IsRead_AndWrittenOnceItCan()
+    {
+        using (var before = new TaskDatabase(File))
+        {
+            before.Save([Assignments.Task("t1")]);
+        }
+
+        // SQLite fails as on a disk without inodes.
+        var obstacle = Directory.CreateDirectory($"{File}-wal");
+        using (var database = new TaskDatabase(File))
+        {
+            Assert.Equal("t1", Assert.Single(database.Load()).Id);
+            Assert.ThrowsAny<System.Data.Common.DbException>(() => database.Delete("t1"));
+            obstacle.Delete();
+            database.Delete("t1");
+            database.Save([Assignments.Task("t2")]);
+        }
+
+        using var after = new TaskDatabase(File);
+        Assert.Equal("t2", Assert.Single(after.Load()).Id);
+    }
+
+    [Fact]
     [Covers("TestStorageInit", "TestStoragePutGet")]
     public void SavedTasks_AreThereAfterReopening()
     {
