@@ -32,11 +32,18 @@ internal sealed partial class Journal : IAsyncDisposable
     private long _flushedTicket;
     private volatile Exception? _failure;
 
-    private Journal(string directory, List<(string Path, long LastIndex)> files, ILogger logger)
+    private Journal(string directory, JournalReader reader, JournalReserve reserve, ILogger logger)
     {
+        var files = reader.Files;
         (_directory, _closed, _logger) = (directory, files, logger);
         _nextNumber = files.Count == 0 ? 1 : JournalFile.NumberOf(files[^1].Path) + 1;
-        _reserve = new JournalReserve(directory);
+        if (reader.RoomOffset is { } end)
+        {
+            _file = JournalFile.Continue(files[^1].Path, end, files[^1].LastIndex);
+            _closed.RemoveAt(_closed.Count - 1);
+        }
+
+        _reserve = reserve;
         _refilling = _reserve.RunAsync(_stop.Token);
         _next = MakeNextAsync(needed: 0);
     }
@@ -50,9 +57,15 @@ internal sealed partial class Journal : IAsyncDisposable
         string directory, long snapshotIndex, long snapshotTerm, long committedIndex, out List<JournalEntry> entries, ILogger? logger = null)
     {
         Directory.CreateDirectory(directory);
-        var reader = new JournalReader(directory, snapshotIndex, snapshotTerm, committedIndex);
+        var reserve = new JournalReserve(directory);
+
+        // A new file for each start would use up the reserve in a few restarts.
+        var reader = new JournalReader(directory, snapshotIndex, snapshotTerm, committedIndex)
+        {
+            KeepsRoom = reserve.IsShort,
+        };
         entries = reader.Read();
-        return new Journal(directory, reader.Files, logger ?? NullLogger.Instance);
+        return new Journal(directory, reader, reserve, logger ?? NullLogger.Instance);
     }
 
     /// <summary>Queues an entry; returns what to give to <see cref="FlushAsync"/>.</summary>

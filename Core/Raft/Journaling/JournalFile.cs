@@ -70,6 +70,16 @@ internal sealed partial class JournalFile : IDisposable
         return new JournalFile(path, handle, JournalReserve.FileLength);
     }
 
+    /// <summary>Opens a file that holds only zeros from <paramref name="end"/> on, to append there.</summary>
+    public static JournalFile Continue(string path, long end, long lastIndex)
+    {
+        var handle = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.Read);
+
+        // A process that was killed may have written more than it has flushed.
+        RandomAccess.FlushToDisk(handle);
+        return new JournalFile(path, handle, RandomAccess.GetLength(handle)) { _end = end, LastIndex = lastIndex };
+    }
+
     public static long NumberOf(string path) =>
         long.TryParse(System.IO.Path.GetFileNameWithoutExtension(path), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 

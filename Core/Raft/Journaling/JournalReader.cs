@@ -28,6 +28,12 @@ internal sealed class JournalReader
     /// <summary>Highest index in each file, the oldest file first.</summary>
     public List<(string Path, long LastIndex)> Files { get; } = [];
 
+    /// <summary>True to leave the room in the last file, if nothing was ever written there.</summary>
+    public bool KeepsRoom { get; init; }
+
+    /// <summary>Where that room begins; null if none was left.</summary>
+    public long? RoomOffset { get; private set; }
+
     /// <summary>The entries after the snapshot.</summary>
     /// <exception cref="LogCorruptException">A file is damaged or missing.</exception>
     public List<JournalEntry> Read()
@@ -76,7 +82,11 @@ internal sealed class JournalReader
         }
 
         CheckEnd(content, at, path, isLast);
-        if (at < content.Length && !_isReadOnly)
+        if (KeepsRoom && isLast && !content.Span[at..].ContainsAnyExcept((byte)0))
+        {
+            RoomOffset = at;
+        }
+        else if (at < content.Length && !_isReadOnly)
         {
             // What a torn write left must never be taken for a record that follows a new one.
             JournalFile.Truncate(path, at);
