@@ -41,6 +41,12 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public Task ShutdownAsync(CancellationToken cancellationToken) => ReleaseAfterAsync(inner.ShutdownAsync(cancellationToken));
 
+    public void Abandon()
+    {
+        inner.Abandon();
+        volumes.Release(task);
+    }
+
     public Task RemoveAsync(CancellationToken cancellationToken) => ReleaseAfterAsync(inner.RemoveAsync(cancellationToken));
 
     public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => inner.GetStatusAsync(cancellationToken);

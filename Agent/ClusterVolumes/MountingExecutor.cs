@@ -5,6 +5,8 @@ namespace SwarmOrleans.Agent.ClusterVolumes;
 /// <summary>Adds cluster volumes to an executor, which it does not own.</summary>
 internal sealed class MountingExecutor(IExecutor inner, VolumeMounter volumes) : IExecutor
 {
+    public Conditions.IEngineHealth? EngineHealth => inner.EngineHealth;
+
     public async Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken)
     {
         var description = await inner.DescribeAsync(cancellationToken);

@@ -251,7 +251,9 @@ internal sealed partial class TaskRunner
             // The container id is a task's default host name, which peers must resolve before the task is healthy (NET-14).
             // Without its engine, a container can only be found by its id.
             var needsId = task.Networks.Count > 0 || _executor.EngineHealth is not null;
-            var hasStatus = step == TaskStep.Prepare ? needsId : state >= TaskState.Starting && step != TaskStep.Advance;
+            var hasStatus = step == TaskStep.Prepare
+                ? needsId
+                : state >= TaskState.Starting && step != TaskStep.Advance;
             var container = hasStatus ? await _controller!.GetStatusAsync(_stop.Token) : null;
             var ports = step == TaskStep.Start ? await _controller!.GetPortsAsync(_stop.Token) : null;
             Report(state, message, "", container, ports);

@@ -266,6 +266,14 @@ public sealed class TaskRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task ExecutorWithClusterVolumes_ShowsTheHealthOfItsEngine()
+    {
+        _executor.EngineHealth = new Conditions.FakeEngineHealth();
+        await using var mounting = new SwarmOrleans.Agent.ClusterVolumes.MountingExecutor(_executor, volumes: null!);
+        Assert.Same(_executor.EngineHealth, mounting.EngineHealth);
+    }
+
+    [Fact]
     public void StartingTask_HasItsContainerId_SoThatItCanBeFoundWithoutTheEngine()
     {
         _executor.EngineHealth = new Conditions.FakeEngineHealth();
