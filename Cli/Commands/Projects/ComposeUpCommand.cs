@@ -113,6 +113,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
 
         async Task CompleteAsync()
         {
+            await mounts.ReleaseRemovedNodeAsync(cancellationToken);
             var completion = await ReportAsync();
             wait.Announce();
             await _note.WarnIfLostAsync(globals, result, response, cancellationToken);

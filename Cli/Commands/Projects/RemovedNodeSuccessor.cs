@@ -9,7 +9,7 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// </summary>
 internal static class RemovedNodeSuccessor
 {
-    /// <summary>The one node that has their directories; null if there is none, or several.</summary>
+    /// <summary>The node that has their directories, and of several the client's; null if there is none.</summary>
     public static DirectoryReport? Find(
         MountRecord record, IReadOnlyList<BindMount> mounts, IReadOnlyList<DirectoryReport> reports)
     {
@@ -21,7 +21,7 @@ internal static class RemovedNodeSuccessor
             candidates = [.. reports.Where(report => written.TrueForAll(report.DataPaths.Contains))];
         }
 
-        return candidates is [var only] ? only : null;
+        return candidates is [var only] ? only : candidates.Find(report => report.HasDirectory);
     }
 
     /// <summary>Another node that has, or may have, data that the successor lacks; null if there is none.</summary>
@@ -40,6 +40,14 @@ internal static class RemovedNodeSuccessor
     public static List<string> EmptySources(
         MountRecord record, IReadOnlyList<BindMount> mounts, DirectoryReport successor) =>
         [.. WrittenSources(record, mounts).Except(successor.DataPaths)];
+
+    /// <summary>A service that is not pinned with these could start anywhere if its claim were released.</summary>
+    public static bool IsClaimedOnlyBy(LocalVolume volume, IReadOnlyList<string> services)
+    {
+        // A claim is a service's name, with its slot if it has one.
+        return volume.Claims.All(
+            claim => services.Contains(claim) || services.Contains(Path.ChangeExtension(claim, null)));
+    }
 
     private static List<string> WrittenSources(MountRecord record, IReadOnlyList<BindMount> mounts)
     {

@@ -10,6 +10,10 @@ public sealed class ComposeMountTests : ComposeTest
 {
     private const string Database = "db: {image: x, restart: always, volumes: ['./data:/data', 'v:/v']}, backup: {image: x, restart: always, volumes: ['v:/v']}, web: {image: x, restart: always}";
 
+    private readonly TestVolumes _volumes = new();
+
+    public ComposeMountTests() => OtherServices.Add(_volumes);
+
     [Fact]
     public async Task ProjectOnANode_IsBoundThere_EvenAfterItsRemoval()
     {
@@ -34,6 +38,7 @@ public sealed class ComposeMountTests : ComposeTest
         Services(Database, "volumes: {v: }");
         await DoAsync(Up);
         await ReplaceNodeAsync();
+        Directories.Others.Add(new DirectoryReport { NodeId = "on-the-same-machine", HasDirectory = true });
         if (hasData)
         {
             Files.Write("data/rows", "1");
@@ -46,6 +51,29 @@ public sealed class ComposeMountTests : ComposeTest
         Assert.Equal(["node.id==node2", "node.id==node2", ""], Constraints("db", "backup", "web"));
         await DoAsync(Up);
         Assert.DoesNotContain("was removed", LastError, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "shop_db.1", true)]
+    [InlineData(false, "shop_db.1", false)]
+    [InlineData(true, "another.1", false)]
+    public async Task RemovedNodesClaim_IsReleased_IfTheNextNodeHasTheData(bool hasData, string claim, bool isReleased)
+    {
+        Directories.Root = "";
+        Services(Database, "volumes: {v: }");
+        await DoAsync(Up);
+        await ReplaceNodeAsync();
+        var directory = _volumes.Add($"{Files.Root}/data", "node1", claim);
+        if (hasData)
+        {
+            Files.Write("data/rows", "1");
+        }
+
+        await RunAsync("", exitCode: 2, [.. Up, "--dry-run"]);
+        Assert.Single(directory.Claims);
+        await DoAsync(Up);
+
+        Assert.Equal(isReleased, directory.Claims.Count == 0);
     }
 
     [Theory]

@@ -36,6 +36,12 @@ internal sealed class TestVolumes : LocalVolumeControl.LocalVolumeControlBase
         return Task.FromResult(response);
     }
 
+    public override Task<LocalVolumeResponse> ReleaseLocalVolume(LocalVolumeRequest request, ServerCallContext context)
+    {
+        _volumes.Single(v => v.Name == request.Volume && v.NodeId == request.NodeId).Claims.Clear();
+        return Task.FromResult(new LocalVolumeResponse());
+    }
+
     public override Task<LocalVolumeResponse> RemoveLocalVolume(LocalVolumeRequest request, ServerCallContext context)
     {
         var volume = _volumes.Single(v => v.Name == request.Volume && v.NodeId == request.NodeId);
