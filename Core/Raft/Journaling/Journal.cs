@@ -252,7 +252,10 @@ internal sealed partial class Journal : IAsyncDisposable
     {
         var number = _nextNumber++;
         return Task.Factory.StartNew(
-            () => MakeNext(number, needed), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            () => MakeNext(number, needed),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
     }
 
     private JournalFile MakeNext(long number, long needed)
