@@ -14,6 +14,9 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 {
     private readonly ControlRpc.ControlClient _client = globals.Client(result);
 
+    // Set by a plan that pins the services again: the sources that the next node has too.
+    private (string NodeId, List<string> Sources)? _replaced;
+
     public bool Ships { get; init; }
 
     public bool Relocates { get; init; }
@@ -57,6 +60,30 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         }, notes);
     }
 
+    /// <summary>
+    /// Once the plan is deployed, ends the services' wait for a removed node's directories that their new node has too.
+    /// </summary>
+    public async Task ReleaseRemovedNodeAsync(CancellationToken cancellationToken)
+    {
+        if (_replaced is not var (nodeId, sources))
+        {
+            return;
+        }
+
+        var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
+        var listed = await client.ListLocalVolumesAsync(
+            new ListLocalVolumesRequest(), cancellationToken: cancellationToken);
+        var services = project.Stack.Services.Select(service => service.Annotations.Name).ToList();
+        foreach (var volume in listed.Volumes.Where(v => v.NodeId == nodeId && sources.Contains(v.Name)))
+        {
+            if (RemovedNodeSuccessor.IsClaimedOnlyBy(volume, services))
+            {
+                var request = new LocalVolumeRequest { Volume = volume.Name, NodeId = nodeId };
+                await client.ReleaseLocalVolumeAsync(request, cancellationToken: cancellationToken);
+            }
+        }
+    }
+
     private static bool IsUsable(Node? node) => node is { Status.State: NodeStatus.Types.State.Ready, Spec.Availability: NodeSpec.Types.Availability.Active };
 
     private static string NameOf(Dictionary<string, Node> nodes, string id) => nodes.TryGetValue(id, out var node) ? Lookup.NameOf(node) : id;
@@ -66,7 +93,10 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
     /// <returns>What to tell the user; nothing if no node can take the removed one's place.</returns>
     private List<string> Repin(
-        MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, IReadOnlyList<DirectoryReport> reports)
+        MountRecord record,
+        List<BindMount> mounts,
+        Dictionary<string, Node> nodes,
+        IReadOnlyList<DirectoryReport> reports)
     {
         if (RemovedNodeSuccessor.Find(record, mounts, reports) is not { } successor)
         {
@@ -74,16 +104,29 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         }
 
         var name = NameOf(nodes, successor.NodeId);
+        var empty = RemovedNodeSuccessor.EmptySources(record, mounts, successor);
+        if (RemovedNodeSuccessor.FindRival(empty, reports) is { } rival)
+        {
+            var other = NameOf(nodes, rival.NodeId);
+            var finding = rival.Error.Length > 0
+                ? $"node {other} may have it, but cannot be asked: {rival.Error}; try again"
+                : $"node {other} has; run up there, or copy the data";
+            throw new CommandException(
+                $"node {record.NodeId} was removed, and node {name} has no data in {string.Join(", ", empty)}, while "
+                + $"{finding}, or pass --relocate-mounts to start without it");
+        }
+
         List<string> lines =
         [
             $"node {record.NodeId} was removed; pinning the services of project {project.Name} that ran there to node "
             + $"{name}, which has their directory",
         ];
-        foreach (var source in RemovedNodeSuccessor.EmptySources(record, mounts, successor))
+        foreach (var source in empty)
         {
             lines.Add($"node {name} has no data in {source}; the removed node's data is not copied");
         }
 
+        _replaced = (record.NodeId!, [.. mounts.Select(mount => mount.Source).Except(empty)]);
         record.NodeId = successor.NodeId;
         return lines;
     }
@@ -115,7 +158,8 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     // A guess could put an empty volume in the place of a node's data, so every node that is asked must answer.
     private async Task<IReadOnlyList<DirectoryReport>> LocateAsync(MountRecord record, List<BindMount> mounts, Dictionary<string, Node> nodes, CancellationToken cancellationToken)
     {
-        var isDecided = record is { HasCopies: true, Directory: null } && mounts.TrueForAll(m => record[m.Name] is not null);
+        var isDecided = record is { HasCopies: true, Directory: null }
+            && mounts.TrueForAll(m => record[m.Name] is not null);
         if (Ships || (isDecided && !IsNodeRemoved(record, nodes)))
         {
             return [];
