@@ -66,7 +66,7 @@ internal static class TaskCommands
                 .Add("Service", task.ServiceAnnotations?.Name)
                 .Head("Status").Add("  Desired State", Text.Of(task.DesiredState)).Add("  Last State", Text.Of(task.Status.State))
                 .Add("  Timestamp", Text.Time(task.Status.Timestamp)).Add("  Message", task.Status.Message).Add("  Error", task.Status.Err);
-            summary.Add("  Lost", task.IsLost ? "its node is down" : null);
+            summary.Add("  Lost", task.IsLost ? "its node or engine is down" : null);
             if (task.Lifecycle() is { } lifecycle)
             {
                 summary.Add("  Container", task.LivePhase() is { } phase ? Text.Upper(phase) : null);

@@ -14,7 +14,7 @@ internal static class Text
     {
         if (task.IsLost)
         {
-            return "LOST (its node is down)";
+            return "LOST (its node or engine is down)";
         }
 
         var text = WithAge(task.Status, now);

@@ -14,7 +14,7 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     public string Note => Task.Status?.Err is { Length: > 0 } error ? error : Condition switch
     {
         TaskCondition.Waiting => Task.Status?.Message ?? "",
-        _ when Task.IsLost => "its node is down",
+        _ when Task.IsLost => "its node or engine is down",
         TaskCondition.Stopping => "stopping",
         _ => string.Join("; ", Task.Status?.Warnings ?? []),
     };

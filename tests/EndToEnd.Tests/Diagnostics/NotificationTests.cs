@@ -18,7 +18,8 @@ public sealed class NotificationTests
         Assert.Contains("\"event\":\"test\"", receiver.Log, StringComparison.Ordinal);
         Assert.DoesNotContain(receiver.Url, await swarm.DoAsync("notify", "ls"), StringComparison.Ordinal);
         await swarm.DoAsync("notify", "rm", "ops");
-        Assert.Equal(1, (await swarm.TryAsync("notify", "test", "ops")).ExitCode);
+        var removed = await swarm.TryAsync("notify", "test", "ops");
+        Assert.Contains("not found", removed.StandardError, StringComparison.Ordinal);
     }
 
     // A problem must last a minute, so this takes minutes.

@@ -99,7 +99,7 @@ internal static class ContainerRow
         "paused" => "Up (paused)",
         "restarting" => $"Restarting ({ExitCodeOf(task)})",
         "exited" => $"Exited ({ExitCodeOf(task)})",
-        "lost" => "Lost (its node is down)",
+        "lost" => "Lost (its node or engine is down)",
         _ => "Created",
     };
 }
