@@ -81,7 +81,7 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
                 var pause = time.GetElapsedTime(begin) * PauseForWork;
                 pause = pause < ShortestPause ? ShortestPause : pause > LongestPause ? LongestPause : pause;
                 var changed = changes.AfterAsync(seen);
-                await (refreshAfter is { } limit ? Task.WhenAny(changed, Task.Delay(limit, time, cancellationToken)).Unwrap() : changed).WaitAsync(cancellationToken);
+                await UntilOutdatedAsync(content, changed, refreshAfter, cancellationToken);
                 hasChanged = changed.IsCompleted;
                 var rest = pause - time.GetElapsedTime(begin);
                 await Task.Delay(rest > Group ? rest : Group, time, cancellationToken);
@@ -90,6 +90,25 @@ internal sealed partial class LivePage(PageRequest request, PageRenderer rendere
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // No viewers remain.
+        }
+    }
+
+    private async Task UntilOutdatedAsync(
+        PageContent? content, Task changed, TimeSpan? refreshAfter, CancellationToken cancellationToken)
+    {
+        if (refreshAfter is not { } period)
+        {
+            await changed.WaitAsync(cancellationToken);
+            return;
+        }
+
+        while (true)
+        {
+            await Task.WhenAny(changed, Task.Delay(period, time, cancellationToken)).Unwrap();
+            if (changed.IsCompleted || content?.IsCurrent is not { } isCurrent || !await isCurrent(cancellationToken))
+            {
+                return;
+            }
         }
     }
 

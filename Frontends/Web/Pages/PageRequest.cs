@@ -21,6 +21,9 @@ internal sealed record PageContent(string Title, Type Component, Dictionary<stri
     /// <summary>When to render again without a change; null for never.</summary>
     public TimeSpan? RefreshAfter { get; init; }
 
+    /// <summary>Lets a page that is expensive to render skip a refresh that no change has caused.</summary>
+    public Func<CancellationToken, Task<bool>>? IsCurrent { get; init; }
+
     /// <summary>An earlier refresh after each change, for events that are recorded a little later.</summary>
     public TimeSpan? RefreshAfterChange { get; init; }
 }

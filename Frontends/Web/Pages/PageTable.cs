@@ -68,11 +68,14 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         Overview overview, PageRequest request, CancellationToken cancellationToken)
     {
         var problems = await _problems.AllAsync(cancellationToken);
-        return WithProblems("Swarm", typeof(SwarmPage), problems, new()
+        var page = WithProblems("Swarm", typeof(SwarmPage), problems, new()
         {
             ["Overview"] = overview,
             ["IsDeployer"] = request.Stacks is not null,
         });
+
+        // It counts all tasks.
+        return page with { IsCurrent = async stop => problems.IsSameAs(await _problems.AllAsync(stop)) };
     }
 
     private async Task<PageContent> OfStackAsync(

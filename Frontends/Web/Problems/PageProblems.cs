@@ -53,6 +53,10 @@ public sealed class PageProblems
     public PageProblems Only(Func<Problem, bool> isChosen) =>
         new(Items.Where(p => isChosen(p) || ProblemQueries.AffectsAll(p))) { Error = Error, Omitted = Omitted };
 
+    /// <summary>Whether a page would show the same for both.</summary>
+    internal bool IsSameAs(PageProblems other) =>
+        Error == other.Error && Omitted == other.Omitted && Items.SequenceEqual(other.Items);
+
     private static string? WorstOf(IEnumerable<Problem> problems)
     {
         var worst = problems.Select(problem => problem.Severity).DefaultIfEmpty().Max();

@@ -39,11 +39,15 @@ internal sealed class WebVisitor : IAsyncDisposable
         return page;
     }
 
-    public async ValueTask DisposeAsync()
+    public async Task CloseAllAsync()
     {
         foreach (var page in _pages)
         {
             await page.DisposeAsync();
         }
+
+        _pages.Clear();
     }
+
+    public async ValueTask DisposeAsync() => await CloseAllAsync();
 }

@@ -31,6 +31,7 @@ internal static class ConsoleLoad
         var probe = await DeployAsync(control, "probe", 1);
         await using var visitor = await WebVisitor.LogInAsync(managers);
         await ChangesAsync(new WatchClient(channel), control, visitor, probe, rounds, report);
+        await visitor.CloseAllAsync();
         await Task.Delay(Settle);
         var idle = await ShareAsync(managers[0], seconds);
         foreach (var path in (await PathsAsync(control)).Take(pages))

@@ -99,6 +99,10 @@ public sealed class ProblemPageTests : ConsoleWorld
 
         await page.UntilAsync("no quorum");
         Assert.DoesNotContain(Green, page.Html, StringComparison.Ordinal);
+
+        Problems.Error = "the list is away";
+
+        await page.UntilAsync("the list is away");
     }
 
     [Fact]
