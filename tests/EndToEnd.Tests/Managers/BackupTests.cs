@@ -33,6 +33,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Restore_BringsTheClusterBack_WithItsWorkersAndTheirTasks()
     {
         await using var swarm = new TestSwarm();

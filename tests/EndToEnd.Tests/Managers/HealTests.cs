@@ -17,6 +17,7 @@ public sealed class HealTests
 
     [Fact]
     [Covers("TestForceNewCluster")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task TwoOfThreeManagersLost_TheLastGoesOnAloneWithEverything()
     {
         await using var swarm = await TwelveTasksAsync();

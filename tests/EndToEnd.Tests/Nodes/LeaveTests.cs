@@ -39,6 +39,7 @@ public sealed class LeaveTests
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task ManagerThatStopsRightAfterItsDemotion_Leaves_ThoughItsCertificateIsOlder()
     {
         await using var swarm = new TestSwarm();
