@@ -112,7 +112,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             ["History"] = await HistoryOfAsync(id, cancellationToken),
             ["IsOperator"] = isOperator,
         });
-        return page with { RefreshAfterChange = HistoryDelay };
+        return page with { RefreshAfter = UsageSampling.Period, RefreshAfterChange = HistoryDelay };
     }
 
     // Null if the manager does not answer. The rest of the page is needed most then.
