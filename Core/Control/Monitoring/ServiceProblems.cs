@@ -199,7 +199,7 @@ public static class ServiceProblems
         var name = service.Spec.Annotations.Name;
         var remedy = $"run \"swarmctl service rollback {name}\" or \"swarmctl service resume {name}\"";
         var subject = ProblemObjects.Of(service);
-        if (status.Message.EndsWith("paused by an operator", StringComparison.Ordinal))
+        if (Rollouts.IsPausedByOperator(status))
         {
             assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Advice, subject, status.Message, remedy));
             return;

@@ -7,14 +7,20 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>An operator's actions on a rollout. Each returns the changed service, or null when there is no rollout for it.</summary>
 public static class Rollouts
 {
+    private const string PausedByOperator = "paused by an operator";
+
+    /// <summary>Whether an operator has paused the rollout, and not a failure.</summary>
+    public static bool IsPausedByOperator(UpdateStatus? status) =>
+        status?.Message.EndsWith(PausedByOperator, StringComparison.Ordinal) == true;
+
     /// <summary>No further slot is begun until <see cref="Resume"/>; null unless an update or rollback is in progress.</summary>
     public static Service? Pause(Service service)
     {
         ArgumentNullException.ThrowIfNull(service);
         return service.UpdateStatus?.State switch
         {
-            State.Updating => With(service, State.Paused, "update paused by an operator"),
-            State.RollbackStarted => With(service, State.RollbackPaused, "rollback paused by an operator"),
+            State.Updating => With(service, State.Paused, $"update {PausedByOperator}"),
+            State.RollbackStarted => With(service, State.RollbackPaused, $"rollback {PausedByOperator}"),
             _ => null,
         };
     }

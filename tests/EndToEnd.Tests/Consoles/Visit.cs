@@ -45,7 +45,8 @@ internal sealed class Visit(IBrowserContext context, IPage page) : IAsyncDisposa
         """
         caption => [...document.querySelectorAll('figure')].some(chart =>
             new RegExp(caption).test(chart.querySelector('figcaption').innerText.replace(/\s+/g, ' '))
-            && [...chart.querySelectorAll('path')].some(line => line.getBBox().width > 0 && getComputedStyle(line).stroke !== 'none'))
+            && [...chart.querySelectorAll('path')]
+                .some(line => line.getBBox().width > 0 && getComputedStyle(line).stroke !== 'none'))
         """,
         WaitOptions,
         caption);

@@ -42,9 +42,11 @@ public sealed class ExecutorSelectionTests : IDisposable
         var docker = Assert.IsType<DockerExecutor>(executor);
         Assert.StartsWith("cannot connect to the Docker engine", docker.Fault, StringComparison.Ordinal);
         await later.StartAsync();
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        limit.CancelAfter(TimeSpan.FromMinutes(1));
         while (docker.Fault is not null)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), Stop);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), limit.Token);
         }
 
         await docker.DescribeAsync(Stop);
