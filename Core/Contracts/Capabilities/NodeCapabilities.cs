@@ -111,6 +111,12 @@ public static class NodeCapabilities
     /// <summary>The agent limits json-file logs, and managers tell it if that is turned off.</summary>
     public static NodeCapability LogLimit { get; } = new("log-limit", "the log limit");
 
+    /// <summary>Managers run off-site backups and restores, and the agent serves its volumes to them.</summary>
+    public static NodeCapability OffsiteBackups { get; } = new("offsite-backups", "off-site backups")
+    {
+        IsUsedByService = spec => spec.Annotations?.Labels.Keys.Any(BackupNames.Labels.Contains) == true,
+    };
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -130,6 +136,7 @@ public static class NodeCapabilities
         Lifecycle,
         Releases,
         Notifications,
+        OffsiteBackups,
         RouteOptions,
         AccessLog,
         Conditions,

@@ -80,4 +80,16 @@ public enum ObjectKind
 
     /// <summary>A URL that is told about problems, and what it has been told.</summary>
     NotificationChannel = 45,
+
+    /// <summary>Where off-site backups go.</summary>
+    BackupTarget = 46,
+
+    /// <summary>The off-site backups of the state, of the images or of a volume.</summary>
+    BackupStatus = 47,
+
+    /// <summary>A restore of a volume from the backup target.</summary>
+    VolumeRestore = 48,
+
+    /// <summary>A recovery from the backup target.</summary>
+    Recovery = 49,
 }

@@ -10,7 +10,8 @@ internal static class StateFormat
     /// <summary>
     /// The format that this release writes. Increment it for any change that earlier releases would misread.
     /// 1: has no file. 2: long log entries lie in parts. 3: the store has tables for local volumes.
-    /// 4: tasks can be lost, volumes have identities, and the store has tables for releases and notifications.
+    /// 4: tasks can be lost, volumes have identities, and the store has tables for releases, notifications
+    /// and off-site backups.
     /// </summary>
     public const int Current = 4;
 

@@ -44,6 +44,10 @@ internal static class ObjectCodec
         ObjectKind.Release => Release.Parser.ParseFrom(content),
         ObjectKind.ReleaseSpecs => ReleaseSpecs.Parser.ParseFrom(content),
         ObjectKind.NotificationChannel => NotificationChannel.Parser.ParseFrom(content),
+        ObjectKind.BackupTarget => BackupTarget.Parser.ParseFrom(content),
+        ObjectKind.BackupStatus => BackupStatus.Parser.ParseFrom(content),
+        ObjectKind.VolumeRestore => VolumeRestore.Parser.ParseFrom(content),
+        ObjectKind.Recovery => Recovery.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
 

@@ -1,0 +1,56 @@
+namespace SwarmOrleans.Contracts;
+
+/// <summary>The names of repositories, of what their snapshots hold, and of the labels that choose a mode.</summary>
+public static class BackupNames
+{
+    /// <summary>The stream protocol that agents serve backups with.</summary>
+    public const string Protocol = "backups";
+
+    /// <summary>The repository of the cluster state.</summary>
+    public const string State = "state";
+
+    /// <summary>The repository of the image store.</summary>
+    public const string Images = "images";
+
+    /// <summary>What the repositories of volumes start with.</summary>
+    public const string VolumePrefix = "volumes/";
+
+    /// <summary>The only file in a snapshot of the state: a cluster backup, with the operator's password.</summary>
+    public const string StateFile = "cluster.backup";
+
+    /// <summary>The only file in a snapshot of a command's output.</summary>
+    public const string DumpFile = "dump";
+
+    /// <summary>The label with the modes of a service's volumes.</summary>
+    public const string ModeLabel = NodeCapabilities.SettingLabelPrefix + "backup";
+
+    /// <summary>The label with a service's own schedule.</summary>
+    public const string ScheduleLabel = ModeLabel + "-schedule";
+
+    /// <summary>The label with a service's own pause limit.</summary>
+    public const string PauseLimitLabel = ModeLabel + "-pause-limit";
+
+    /// <summary>The label with the command that prints a dump.</summary>
+    public const string CommandLabel = ModeLabel + "-command";
+
+    /// <summary>The label with the command that reads one.</summary>
+    public const string RestoreCommandLabel = ModeLabel + "-restore-command";
+
+    /// <summary>All labels.</summary>
+    public static IReadOnlyList<string> Labels { get; } =
+        [ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel];
+
+    /// <summary>A volume's repository.</summary>
+    public static string RepositoryOf(string volume) => VolumePrefix + volume;
+
+    /// <summary>A mode as labels spell it; empty for none.</summary>
+    public static string WordOf(BackupMode mode) =>
+        mode == BackupMode.Unspecified ? "" : mode.ToString().ToLowerInvariant();
+
+    /// <summary>A snapshot's ID as restic shows it.</summary>
+    public static string ShortId(BackupSnapshot snapshot)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        return snapshot.Id[..Math.Min(8, snapshot.Id.Length)];
+    }
+}

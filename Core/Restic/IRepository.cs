@@ -1,0 +1,73 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Restic;
+
+/// <summary>Opens the repositories of a target. That does no I/O.</summary>
+public interface IRepositories
+{
+    /// <summary>The repository with a name from <see cref="BackupNames"/>.</summary>
+    IRepository Open(TargetAccess access, string name, string password);
+}
+
+/// <summary>
+/// One restic repository. A snapshot counts only once it is completed. Reads take no lock, so they write nothing to
+/// the target. Every failure, also of a target that does not answer, is a <see cref="ResticException"/>.
+/// </summary>
+public interface IRepository
+{
+    /// <summary>Creates it.</summary>
+    Task CreateAsync(CancellationToken cancellationToken);
+
+    /// <summary>Lets another password open it too.</summary>
+    Task AddKeyAsync(string password, CancellationToken cancellationToken);
+
+    /// <summary>Removes the locks of processes that have died.</summary>
+    Task UnlockAsync(CancellationToken cancellationToken);
+
+    /// <summary>Its snapshots.</summary>
+    Task<SnapshotList> ListAsync(CancellationToken cancellationToken);
+
+    /// <summary>Uploads a directory, which is the only entry of the snapshot. It reads every file.</summary>
+    /// <param name="directory">An absolute path without symbolic links.</param>
+    /// <param name="snapshot">Its time, owner, lineage and mode.</param>
+    /// <param name="isLive">Files may vanish meanwhile.</param>
+    /// <param name="cancellationToken">Ends restic.</param>
+    Task<Upload> UploadAsync(
+        string directory, BackupSnapshot snapshot, bool isLive, CancellationToken cancellationToken);
+
+    /// <summary>Uploads one file. If <paramref name="write"/> fails, there is no snapshot.</summary>
+    Task<Upload> UploadAsync(
+        string file,
+        Func<Stream, CancellationToken, Task> write,
+        BackupSnapshot snapshot,
+        CancellationToken cancellationToken);
+
+    /// <summary>Marks an upload as complete, which gives its snapshot another ID.</summary>
+    Task CompleteAsync(Upload upload, CancellationToken cancellationToken);
+
+    /// <summary>Restores a snapshot into an empty directory, and compares the files with its checksums.</summary>
+    /// <returns>The path of the snapshot's only entry.</returns>
+    Task<string> RestoreAsync(string snapshotId, string directory, CancellationToken cancellationToken);
+
+    /// <summary>Reads one file. The stream fails, and does not end, if restic cannot deliver all of it.</summary>
+    Task DumpAsync(
+        string snapshotId, string file, Func<Stream, CancellationToken, Task> read, CancellationToken cancellationToken);
+
+    /// <summary>Removes snapshots, and the data that only they use.</summary>
+    Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken);
+
+    /// <summary>Applies the retention to the complete snapshots with the owner and lineage of this one.</summary>
+    Task ApplyRetentionAsync(BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken);
+}
+
+/// <summary>A snapshot that is not complete yet.</summary>
+/// <param name="SnapshotId">Its ID until it is completed.</param>
+/// <param name="Files">Its regular files.</param>
+/// <param name="SizeBytes">Their size.</param>
+/// <param name="AddedBytes">What the repository did not have, before compression.</param>
+public sealed record Upload(string SnapshotId, long Files, long SizeBytes, long AddedBytes);
+
+/// <summary>The snapshots that swarmd has made. Those that users have made themselves are in neither list.</summary>
+/// <param name="Complete">Oldest first.</param>
+/// <param name="IncompleteIds">Left by attempts that failed, or were provisional.</param>
+public sealed record SnapshotList(IReadOnlyList<BackupSnapshot> Complete, IReadOnlyList<string> IncompleteIds);

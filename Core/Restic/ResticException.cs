@@ -1,0 +1,27 @@
+namespace SwarmOrleans.Restic;
+
+/// <summary>Why restic has failed.</summary>
+public enum ResticError
+{
+    /// <summary>Any other cause, such as a target that does not answer or refuses the credentials.</summary>
+    Other,
+
+    /// <summary>There is no restic on this machine.</summary>
+    NotInstalled,
+
+    /// <summary>The target answers, and has no such repository.</summary>
+    NoRepository,
+
+    /// <summary>The password does not open it.</summary>
+    WrongPassword,
+
+    /// <summary>Another process has locked it.</summary>
+    Locked,
+}
+
+/// <summary>restic has failed. The message is one line, without credentials.</summary>
+public sealed class ResticException(ResticError error, string message) : IOException(message)
+{
+    /// <summary>The cause.</summary>
+    public ResticError Error { get; } = error;
+}
