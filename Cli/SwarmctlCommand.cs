@@ -42,6 +42,7 @@ public sealed class SwarmctlCommand
         _root.Add(SecretCommands.Create(globals));
         _root.Add(ConfigCommands.Create(globals));
         _root.Add(VolumeCommands.Create(globals));
+        _root.Add(Commands.OffsiteBackups.OffsiteBackupCommands.Create(globals));
         _root.Add(StatsCommand.Create(globals));
         _root.Add(StatusCommand.Create(globals));
         _root.Add(NotifyCommands.Create(globals));

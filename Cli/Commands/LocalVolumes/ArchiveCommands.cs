@@ -45,15 +45,38 @@ internal static class ArchiveCommands
 
     public static Command Restore(GlobalOptions globals)
     {
-        var file = new Argument<string>("FILE") { Description = "tar archive, plain or gzip-compressed, or - for standard input" };
+        var file = new Argument<string?>("FILE")
+        {
+            Description = "tar archive, plain or gzip-compressed, or - for standard input",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var backup = new Option<string?>("--from-backup")
+        {
+            Description = "restore an off-site backup instead: latest, or an ID from \"swarmctl backup ls VOLUME\"",
+        };
         var (node, from) = (LocalVolumeClient.NodeOption("node to restore on; the volume's claims and tasks move there"), LocalVolumeClient.FromOption());
         var force = new Option<bool>("--force", "-f") { Description = "replace the data of a volume that is not empty" };
-        var command = new Command("restore", "Replace a local volume's content with an archive, and restart its tasks") { new Argument<string>("VOLUME"), file, node, from, force };
+        var command = new Command("restore", "Replace a local volume's content with an archive or a backup, and restart its tasks")
+        {
+            new Argument<string>("VOLUME"), file, backup, node, from, force,
+        };
         command.SetAction(async (result, cancellationToken) =>
         {
+            var snapshot = result.GetValue(backup);
+            if ((snapshot is null) == (result.GetValue(file) is null))
+            {
+                throw new CommandException("specify either FILE or --from-backup");
+            }
+
             var (path, client) = (result.GetValue(file)!, await globals.LocalVolumesAsync(result, cancellationToken));
             var request = await ClaimCommands.RequestAsync(globals, result, node, from, cancellationToken);
             request.Force = result.GetValue(force);
+            if (snapshot is not null)
+            {
+                await new OffsiteBackups.RestoreWait(globals, result).RunAsync(request, snapshot, cancellationToken);
+                return;
+            }
+
             var restore = await TransferAsync(client.RestoreLocalVolume(cancellationToken: cancellationToken), path, async stream =>
             {
                 await using var input = path == "-" ? globals.OpenInput() : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);

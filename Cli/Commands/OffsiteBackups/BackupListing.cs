@@ -1,0 +1,154 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+
+namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
+
+/// <summary>Backups, snapshots and restores as text.</summary>
+internal static class BackupListing
+{
+    public const string Off = "Backups are off. Turn them on with \"swarmctl backup enable\".";
+
+    /// <summary>A volume's name, "state" or "images".</summary>
+    public static string NameOf(BackupInfo backup) => backup.Volume.Length > 0 ? backup.Volume : backup.Id;
+
+    /// <summary>The name, and the node if it has one.</summary>
+    public static string TitleOf(BackupInfo backup) =>
+        backup.NodeName.Length > 0 ? $"{NameOf(backup)} on {backup.NodeName}" : NameOf(backup);
+
+    public static void Write(TextWriter output, ListBackupsResponse list)
+    {
+        output.WriteLine(list.Url.Length > 0 ? HeaderOf(list) : Off);
+        if (list.IsRehearsal)
+        {
+            output.WriteLine("This is a rehearsal: nothing is written to the target.");
+        }
+
+        if (list.IsRecovering)
+        {
+            output.WriteLine("Recovery in progress.");
+        }
+
+        if (list.Backups.Count > 0)
+        {
+            output.WriteLine();
+            WriteTable(output, list.Backups);
+        }
+
+        var details = list.Backups.SelectMany(DetailsOf)
+            .Concat(list.Restores.Select(restore => $"Restore of {restore.Volume}: {ProgressOf(restore)}"))
+            .Concat(list.Notes.Select(note => $"Recovery: {note}"))
+            .ToList();
+        if (details.Count > 0)
+        {
+            output.WriteLine();
+            details.ForEach(output.WriteLine);
+        }
+    }
+
+    public static void WriteTable(TextWriter output, IEnumerable<BackupInfo> backups)
+    {
+        var table = new TextTable(
+            "Name", "Node", "Mode", "Last good backup", "Size", "Added", "Duration", "Pause", "Status");
+        foreach (var backup in backups)
+        {
+            var good = backup.Status.LastGood;
+            table.Add(
+                NameOf(backup),
+                backup.NodeName,
+                BackupNames.WordOf(backup.Mode),
+                good is null ? "never" : Text.Time(good.Snapshot?.Time),
+                good?.Snapshot is null ? "" : Text.Size(good.Snapshot.SizeBytes),
+                good is null ? "" : Text.Size(good.AddedBytes),
+                SpanOf(good?.Duration),
+                SpanOf(good?.Pause),
+                StatusOf(backup));
+        }
+
+        table.WriteTo(output);
+    }
+
+    public static void WriteSnapshots(TextWriter output, IEnumerable<BackupSnapshot> snapshots)
+    {
+        var table = new TextTable("ID", "Time", "Owner", "Mode", "Size");
+        foreach (var snapshot in snapshots)
+        {
+            table.Add(
+                BackupNames.ShortId(snapshot),
+                Text.Time(snapshot.Time),
+                snapshot.Owner,
+                BackupNames.WordOf(snapshot.Mode),
+                Text.Size(snapshot.SizeBytes));
+        }
+
+        table.WriteTo(output);
+    }
+
+    /// <summary>Such as "downloading backup 1a2b3c4d of 2030-01-01T03:00:00Z on m2".</summary>
+    public static string ProgressOf(VolumeRestore restore)
+    {
+        var backup = restore.Snapshot is { } snapshot
+            ? $"backup {BackupNames.ShortId(snapshot)} of {Text.Time(snapshot.Time)}"
+            : "a backup";
+        var place = restore.TargetNodeName.Length > 0 ? $" on {restore.TargetNodeName}" : "";
+        var stage = restore.Stage switch
+        {
+            Stage.Waiting => "waiting",
+            Stage.Downloading => $"downloading {backup}{place}",
+            Stage.Installing => $"installing {backup}{place}",
+            Stage.Loading => $"loading {backup}{place}",
+            Stage.Done when restore.Error.Length > 0 => "failed",
+            Stage.Done when restore.Note.Length > 0 => "done",
+            Stage.Done => $"restored {backup}{place}",
+            _ => "failed",
+        };
+        return string.Join(": ", new[] { stage, restore.Error, restore.Note }.Where(part => part.Length > 0));
+    }
+
+    private static string HeaderOf(ListBackupsResponse list)
+    {
+        var zone = list.Settings?.TimeZone is { Length: > 0 } named ? named : "UTC";
+        return $"Backups go to {list.Url} on the schedule \"{list.Settings?.Schedule}\" ({zone}).";
+    }
+
+    private static string SpanOf(Duration? span) => span is null ? "" : Text.Span(span);
+
+    private static string StatusOf(BackupInfo backup) => backup switch
+    {
+        { Exclusion.Length: > 0 } => "excluded",
+        { Status.IsRunning: true } => "running",
+        { Status.IsRequested: true } => "requested",
+        { Status.Error.Length: > 0 } => "failed",
+        { Status.VerifyError.Length: > 0 } => "verification failed",
+        { Status.LastGood: null } => "no backup",
+        _ => "ok",
+    };
+
+    private static IEnumerable<string> DetailsOf(BackupInfo backup)
+    {
+        var title = TitleOf(backup);
+        var status = backup.Status;
+        if (backup.Exclusion.Length > 0)
+        {
+            yield return $"{title}: not backed up: {backup.Exclusion}";
+            yield break;
+        }
+
+        if (status.Error.Length > 0)
+        {
+            var retry = status.RetryAt is null ? "" : $" (next attempt at {Text.Time(status.RetryAt)})";
+            yield return $"{title}: failed: {status.Error}{retry}";
+        }
+
+        if (status.VerifyError.Length > 0)
+        {
+            yield return $"{title}: verification failed: {status.VerifyError}";
+        }
+
+        if (status.Warning.Length > 0)
+        {
+            yield return $"{title}: warning: {status.Warning}";
+        }
+    }
+}

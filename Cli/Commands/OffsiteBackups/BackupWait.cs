@@ -1,0 +1,91 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
+
+/// <summary>Follows requested backups, with their progress on standard error.</summary>
+internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
+{
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Waits until all have ended, and prints them.</summary>
+    /// <returns>A line for each that has failed.</returns>
+    public async Task<List<string>> RunAsync(IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
+    {
+        var backups = await WaitAsync(ids.ToHashSet(), cancellationToken);
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(backups);
+        }
+        else
+        {
+            BackupListing.WriteTable(globals.Output, backups);
+        }
+
+        var failures = new List<string>();
+        foreach (var backup in backups)
+        {
+            var title = BackupListing.TitleOf(backup);
+            var error = backup.Exclusion.Length > 0 ? backup.Exclusion : backup.Status.Error;
+            if (error.Length > 0)
+            {
+                failures.Add($"{title}: {error}");
+            }
+            else if (backup.Status.LastGood is null)
+            {
+                failures.Add($"{title}: no backup was made");
+            }
+            else if (backup.Status.Warning.Length > 0)
+            {
+                await globals.Error.WriteLineAsync($"Warning: {title}: {backup.Status.Warning}");
+            }
+        }
+
+        var vanished = ids.Except(backups.Select(backup => backup.Id));
+        failures.AddRange(vanished.Select(id => $"{id}: it was removed, or backups were turned off, before it ended"));
+        return failures;
+    }
+
+    private async Task<List<BackupInfo>> WaitAsync(HashSet<string> ids, CancellationToken cancellationToken)
+    {
+        globals.OutlastsOutages = true;
+        var client = new BackupControl.BackupControlClient(globals.Connect(result));
+        var announced = new HashSet<string>();
+        try
+        {
+            while (true)
+            {
+                var list = await client.ListBackupsAsync(new ListBackupsRequest(), null, null, cancellationToken);
+                var backups = list.Backups.Where(backup => list.Url.Length > 0 && ids.Contains(backup.Id)).ToList();
+                if (!backups.Exists(IsPending))
+                {
+                    return backups;
+                }
+
+                foreach (var started in backups.Where(backup => backup.Status.IsRunning && announced.Add(backup.Id)))
+                {
+                    await globals.Error.WriteLineAsync($"backing up {BackupListing.TitleOf(started)}");
+                }
+
+                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
+            }
+        }
+        catch (Exception e) when (IsInterruption(e))
+        {
+            throw new CommandException(
+                $"{CauseOf(cancellationToken)}; the backups continue in the background. "
+                + "Check them with \"swarmctl backup ls\"");
+        }
+    }
+
+    /// <summary>Whether a wait has ended because of the user, or of a long outage.</summary>
+    public static bool IsInterruption(Exception error) =>
+        error is OperationCanceledException || (error is RpcException call && OutageRetry.IsOutage(call));
+
+    public static string CauseOf(CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested ? "interrupted" : "the manager is unavailable";
+
+    private static bool IsPending(BackupInfo backup) =>
+        backup.Exclusion.Length == 0 && (backup.Status.IsRequested || backup.Status.IsRunning);
+}

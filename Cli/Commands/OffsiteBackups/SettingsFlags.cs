@@ -1,0 +1,63 @@
+using System.CommandLine;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
+
+/// <summary>The flags of <c>backup enable</c> for the schedule, the retention and the pause limit.</summary>
+internal sealed class SettingsFlags
+{
+    private readonly Option<string> _schedule = new("--schedule")
+    {
+        Description = "when backups run, as a cron expression",
+        DefaultValueFactory = _ => "0 3 * * *",
+    };
+
+    private readonly Option<string?> _timeZone = new("--time-zone")
+    {
+        Description = "time zone of the schedule, such as Europe/Berlin; UTC by default",
+    };
+
+    private readonly Option<string> _pauseLimit = new("--pause-limit")
+    {
+        Description = "longest pause of a volume's containers, from 1s to 10m; a backup that needs more fails",
+        DefaultValueFactory = _ => "10s",
+    };
+
+    private readonly Option<int> _last = Keep("--keep-last", "number of latest backups to keep", 10);
+    private readonly Option<int> _daily = Keep("--keep-daily", "number of days to keep one backup of", 7);
+    private readonly Option<int> _weekly = Keep("--keep-weekly", "number of weeks to keep one backup of", 4);
+    private readonly Option<int> _monthly = Keep("--keep-monthly", "number of months to keep one backup of", 6);
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in new Option[] { _schedule, _timeZone, _last, _daily, _weekly, _monthly, _pauseLimit })
+        {
+            command.Add(option);
+        }
+    }
+
+    public BackupSettings Read(ParseResult result) => new()
+    {
+        Schedule = result.GetValue(_schedule)!,
+        TimeZone = result.GetValue(_timeZone) ?? "",
+        KeepLast = CountOf(result, _last),
+        KeepDaily = CountOf(result, _daily),
+        KeepWeekly = CountOf(result, _weekly),
+        KeepMonthly = CountOf(result, _monthly),
+        PauseLimit = Durations.Parse(_pauseLimit.Name, result.GetValue(_pauseLimit)!),
+    };
+
+    private static Option<int> Keep(string name, string description, int count) =>
+        new(name) { Description = description, DefaultValueFactory = _ => count };
+
+    private static uint CountOf(ParseResult result, Option<int> option)
+    {
+        var count = result.GetValue(option);
+        if (count < 0)
+        {
+            throw new CommandException($"{option.Name}: must not be negative");
+        }
+
+        return (uint)count;
+    }
+}
