@@ -13,11 +13,13 @@ namespace SwarmOrleans.Daemon;
 /// <summary>The command line of swarmd.</summary>
 internal static class NodeCommand
 {
+    public const string DefaultListenAddress = "0.0.0.0:4242";
+
     public static RootCommand Create(Func<Func<NodeOptions>, LogLevel, CancellationToken, Task<int>> run)
     {
         var stateDirectory = new Option<string>("--state-dir", "-d") { Description = "state directory", DefaultValueFactory = _ => "/var/lib/swarmd" };
         var hostname = new Option<string>("--hostname") { Description = "host name of the node", DefaultValueFactory = _ => Environment.MachineName };
-        var listenRemote = new Option<string>("--listen-remote-api") { Description = "listen address for cluster traffic (mTLS), HOST:PORT", DefaultValueFactory = _ => "0.0.0.0:4242" };
+        var listenRemote = new Option<string>("--listen-remote-api") { Description = "listen address for cluster traffic (mTLS), HOST:PORT", DefaultValueFactory = _ => DefaultListenAddress };
         var advertise = new Option<string>("--advertise-remote-api") { Description = "address advertised to other nodes, HOST:PORT; derived from the listen address by default", DefaultValueFactory = _ => "" };
         var listenControl = new Option<string>("--listen-control-api") { Description = "control socket path; swarmd.sock in the state directory by default", DefaultValueFactory = _ => "" };
         var joinAddress = new Option<string>("--join-addr") { Description = "address of a manager to join, HOST:PORT", DefaultValueFactory = _ => "" };
@@ -82,6 +84,7 @@ internal static class NodeCommand
         root.Add(noPortChecks);
         root.Add(noDraining);
         root.Add(Joining.JoinCommand.Create(Console.Out, stateDirectory, TimeProvider.System));
+        root.Add(Recovering.RecoverCommand.Create(Console.Out, stateDirectory, TimeProvider.System));
         var csi = new ClusterVolumes.CsiFlags(root);
         root.Add(RaftTool.RaftToolCommand.Create(Console.Out));
         root.Add(LeaveCommand.Create(Console.Out, stateDirectory, executor, engine));

@@ -30,7 +30,8 @@ internal static class JoinCommand
                     return 0;
                 }
 
-                await StartServiceAsync(cancellationToken);
+                await StartServiceAsync(
+                    "the node has its certificate", "run swarmd without join options", cancellationToken);
                 await WaitUntilConnectedAsync(directory, self, time, cancellationToken);
                 await output.WriteLineAsync($"{joined}.");
                 return 0;
@@ -67,26 +68,27 @@ internal static class JoinCommand
         }
     }
 
-    private static async Task StartServiceAsync(CancellationToken cancellationToken)
+    /// <summary>Enables and starts the installed service. An error says what is done already, and what to do.</summary>
+    public static async Task StartServiceAsync(string done, string advice, CancellationToken cancellationToken)
     {
-        const string Failure = "the node has its certificate, but the swarmd service could not be started";
+        var failure = $"{done}, but the swarmd service could not be started";
         try
         {
             using var systemctl = Process.Start("systemctl", ["enable", "--now", "swarmd"]);
             await systemctl.WaitForExitAsync(cancellationToken);
             if (systemctl.ExitCode != 0)
             {
-                throw new IOException($"{Failure}; run swarmd without join options");
+                throw new IOException($"{failure}; {advice}");
             }
         }
         catch (Win32Exception e)
         {
-            throw new IOException($"{Failure}, since there is no systemctl; run swarmd without join options", e);
+            throw new IOException($"{failure}, since there is no systemctl; {advice}", e);
         }
     }
 
     // The first session adds the managers' ids to the file. A manager is among them once it has caught up.
-    private static async Task WaitUntilConnectedAsync(string directory, PeerIdentity self, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task WaitUntilConnectedAsync(string directory, PeerIdentity self, TimeProvider time, CancellationToken cancellationToken)
     {
         var begin = time.GetTimestamp();
         while (!RemoteManagers.Load(StateDirectory.ManagersFileOf(directory)).Any(m => self.Role == NodeRole.Manager ? m.NodeId == self.NodeId : m.NodeId.Length > 0))

@@ -60,8 +60,26 @@ public static class RestoredCluster
 
     /// <summary>Makes the restored manager's files: an identity from the old root CA, so that old nodes trust it, and a log that begins with the old state.</summary>
     /// <exception cref="InvalidDataException">The backup has no cluster or no key of its root CA.</exception>
-    internal static async Task StageAsync(ManagerOptions options, SwarmStore restored, CancellationToken cancellationToken)
+    internal static Task StageAsync(ManagerOptions options, SwarmStore restored, CancellationToken cancellationToken) =>
+        StageAsync(
+            options.State.Path,
+            options.AdvertiseRemoteApi,
+            restored,
+            options.Security.Current.Self.NodeId,
+            options.TimeProvider.GetUtcNow(),
+            cancellationToken);
+
+    /// <summary>Stages a state, and an identity from its root CA for its only manager.</summary>
+    /// <exception cref="InvalidDataException">The state has no cluster or no key of its root CA.</exception>
+    public static async Task StageAsync(
+        string stateDirectory,
+        IPEndPoint address,
+        SwarmStore restored,
+        string nodeId,
+        DateTimeOffset now,
+        CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(restored);
         if (restored.Current.Cluster is not { RootCa.CaKey.IsEmpty: false } cluster)
         {
             throw new InvalidDataException("the backup has no root CA key, so the cluster's nodes would not trust this manager");
@@ -70,9 +88,8 @@ public static class RestoredCluster
         using var root = RootCa.FromPem(cluster.RootCa.CaCert.ToByteArray(), cluster.RootCa.CaKey.ToByteArray());
         var request = CertificateSigningRequest.Create();
         var validity = cluster.Spec.CaConfig?.NodeCertExpiry?.ToTimeSpan() ?? RootCa.DefaultNodeValidity;
-        var nodeId = options.Security.Current.Self.NodeId;
-        var certificate = root.Issue(request.CsrPem, nodeId, NodeRole.Manager, cluster.Id, validity, options.TimeProvider.GetUtcNow());
-        await StageAsync(options.State.Path, options.AdvertiseRemoteApi, restored, certificate, request.KeyPem, cancellationToken);
+        var certificate = root.Issue(request.CsrPem, nodeId, NodeRole.Manager, cluster.Id, validity, now);
+        await StageAsync(stateDirectory, address, restored, certificate, request.KeyPem, cancellationToken);
     }
 
     /// <summary>Stages a state and the identity of its only manager, for the next start in <paramref name="stateDirectory"/>.</summary>

@@ -9,10 +9,11 @@ namespace SwarmOrleans.Store.Backups;
 /// <summary>A replica that begins with objects from another store, which keep their versions and times.</summary>
 public static class SeededStore
 {
-    /// <summary>A replica with a new keyring and no log.</summary>
+    /// <summary>A replica with no log.</summary>
     /// <param name="items">The objects, each with its <c>Meta</c>. They are frozen from now on.</param>
     /// <param name="version">The store's version; no object's is higher.</param>
-    public static SwarmStore Create(IReadOnlyCollection<IStoreObject> items, ulong version)
+    /// <param name="keyring">Has the data key that the cluster object names; null for a new one.</param>
+    public static SwarmStore Create(IReadOnlyCollection<IStoreObject> items, ulong version, Keyring? keyring = null)
     {
         ArgumentNullException.ThrowIfNull(items);
         var draft = TableSet.Empty.Edit();
@@ -24,7 +25,8 @@ public static class SeededStore
         }
 
         draft.AddTasks([.. items.OfType<SwarmTask>()]);
-        var store = new SwarmStore(new SwarmStoreOptions { ManagerId = "", BootId = "", Keyring = Keyring.Generate() });
+        keyring ??= Keyring.Generate();
+        var store = new SwarmStore(new SwarmStoreOptions { ManagerId = "", BootId = "", Keyring = keyring });
         store.Install(new PreparedSnapshot(new StoreState(version, 1, draft.Freeze(), PersistentMap<OriginState>.Empty), TableSet.Empty, []));
         return store;
     }

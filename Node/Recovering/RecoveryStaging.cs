@@ -1,0 +1,231 @@
+using System.Net;
+using System.Net.Sockets;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.Recovering;
+using SwarmOrleans.Daemon.Migrating;
+using SwarmOrleans.Restic;
+using SwarmOrleans.Security;
+using SwarmOrleans.Silo.Restoring;
+using SwarmOrleans.Store;
+using SwarmOrleans.Store.Backups;
+
+namespace SwarmOrleans.Daemon.Recovering;
+
+/// <summary>Restores the cluster state and the images into a state directory, for swarmd's next start.</summary>
+internal sealed class RecoveryStaging(
+    RecoverOptions options, IRepositories repositories, TextWriter output, TimeProvider time)
+{
+    private const string LeaveAdvice =
+        "to replace it, run \"systemctl stop swarmd\" and \"swarmd leave --force\" first, which deletes its state";
+
+    private readonly string _directory = options.StateDirectory;
+    private readonly string _staged = Path.Combine(options.StateDirectory, RestoredCluster.Folder);
+
+    /// <summary>The manager that is staged in the state directory, or else the node that it belongs to.</summary>
+    public PeerIdentity? FindIdentity() => StateDirectory.PeerIn(_staged) ?? StateDirectory.PeerIn(_directory);
+
+    /// <summary>Stages the recovery, unless an interrupted run has.</summary>
+    public async Task<RecoveryMarker> RunAsync(CancellationToken cancellationToken)
+    {
+        if (RecoveryMarker.Load(_directory) is { } marker && FindIdentity()?.NodeId == marker.NodeId)
+        {
+            await ResumeAsync(marker, cancellationToken);
+            return marker;
+        }
+
+        using var state = OpenEmpty();
+        var repository = repositories.Open(options.Access, BackupNames.State, options.Password);
+        var snapshot = await FindSnapshotAsync(repository, cancellationToken);
+        var snapshotTime = RecoverySummary.TimeOf(snapshot.Time.ToDateTimeOffset());
+        await output.WriteLineAsync($"Reading the cluster state of {snapshotTime}...");
+        await using var backup = await ReadAsync(repository, snapshot, cancellationToken);
+        return await StageAsync(state, snapshot, backup, cancellationToken);
+    }
+
+    private async Task ResumeAsync(RecoveryMarker marker, CancellationToken cancellationToken)
+    {
+        if (marker.Arguments != options.Arguments)
+        {
+            throw new IOException(
+                $"{_directory} has an unfinished recovery with other arguments ({marker.Arguments}); "
+                + "repeat that command, or stop swarmd and delete the directory");
+        }
+
+        // Once it has started, this manager itself may answer at an old address.
+        if (marker.Rehearsed is null && StateDirectory.PeerIn(_directory) is null)
+        {
+            await RequireSilenceAsync(marker.OldManagerAddresses, cancellationToken);
+        }
+
+        await output.WriteLineAsync("Resuming an interrupted recovery.");
+    }
+
+    private StateDirectory OpenEmpty()
+    {
+        StateDirectory state;
+        try
+        {
+            state = StateDirectory.Open(_directory);
+        }
+        catch (IOException e) when (e.InnerException is IOException && FindIdentity() is not null)
+        {
+            throw new IOException($"{_directory} belongs to a running node; {LeaveAdvice}", e);
+        }
+
+        try
+        {
+            state.RollBackBootstrap();
+            if (state.HasIdentity)
+            {
+                throw new IOException($"{_directory} already belongs to a node of a cluster; {LeaveAdvice}");
+            }
+
+            if (Directory.Exists(_staged))
+            {
+                throw new IOException(
+                    $"{_directory} already has a restored cluster; start swarmd with it, or delete the directory");
+            }
+
+            return state;
+        }
+        catch
+        {
+            state.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<BackupSnapshot> FindSnapshotAsync(IRepository repository, CancellationToken cancellationToken)
+    {
+        var none = $"TARGET: {options.Access.Url} has no complete backup of a cluster state";
+        IReadOnlyList<BackupSnapshot> snapshots;
+        try
+        {
+            snapshots = (await repository.ListAsync(cancellationToken)).Complete;
+        }
+        catch (ResticException e) when (e.Error == ResticError.NoRepository)
+        {
+            throw new IOException(none, e);
+        }
+        catch (ResticException e) when (e.Error == ResticError.WrongPassword)
+        {
+            throw new IOException($"--password-file: wrong password for the backups in {options.Access.Url}", e);
+        }
+
+        if (snapshots.Count == 0)
+        {
+            throw new IOException(none);
+        }
+
+        var oldest = RecoverySummary.TimeOf(snapshots[0].Time.ToDateTimeOffset());
+        return snapshots.LastOrDefault(snapshot => options.Before is null || snapshot.Time <= options.Before)
+            ?? throw new IOException($"--before: the oldest backup of the cluster state is from {oldest}");
+    }
+
+    private async Task<SwarmStore> ReadAsync(
+        IRepository repository, BackupSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        SwarmStore? store = null;
+        await repository.DumpAsync(
+            snapshot.Id,
+            BackupNames.StateFile,
+            async (stream, stop) => store = (await ClusterBackup.ReadAsync(stream, options.Password, stop)).Store,
+            cancellationToken);
+        return store!;
+    }
+
+    private async Task<RecoveryMarker> StageAsync(
+        StateDirectory state, BackupSnapshot snapshot, SwarmStore backup, CancellationToken cancellationToken)
+    {
+        var view = backup.Current;
+        var recovered = new RecoveredState(view, time.GetUtcNow())
+        {
+            Access = options.Access,
+            Password = options.Password,
+            NodeWait = options.NodeWait,
+            Before = options.Before,
+            Rehearsal = options.Rehearsed is null ? null : RehearsalScope.Of(view, options.Rehearsed),
+        };
+        var managers = view.All<Manager>().Select(manager => manager.Addr).Order(StringComparer.Ordinal).ToList();
+        if (recovered.Rehearsal is null)
+        {
+            await RequireSilenceAsync(managers, cancellationToken);
+        }
+
+        await using var store = SeededStore.Create(recovered.Objects(), view.Version, backup.Keyring);
+        var incomplete = await RestoreImagesAsync(state, view, snapshot, cancellationToken);
+        var seeded = store.Current;
+        var cluster = seeded.Cluster ?? throw new InvalidDataException("the backup has no cluster");
+        var address = Addresses.Advertised(options.Advertise ?? IPEndPoint.Parse(NodeCommand.DefaultListenAddress));
+        var marker = new RecoveryMarker
+        {
+            Arguments = options.Arguments,
+            NodeId = RandomIdSource.Secure.NewId(),
+            Address = address.ToString(),
+            ClusterId = cluster.Id,
+            BackupTime = snapshot.Time.ToDateTimeOffset(),
+            Counts = $"services: {seeded.Count<Service>()}, secrets: {seeded.Count<Secret>()}, "
+                + $"images: {seeded.Count<StoredImage>()}, volumes: {seeded.Count<VolumeRestore>()}",
+            RetiredNodes = [.. recovered.RetiredNodes.Select(NameOf).Order(StringComparer.Ordinal)],
+            OldManagerAddresses = managers,
+            Workers = seeded.Count<Node>(),
+            Rehearsed = recovered.Rehearsal?.Services.Select(RehearsalScope.NameOf).ToList(),
+            ManagerToken = cluster.RootCa.JoinTokens.Manager,
+            WorkerToken = cluster.RootCa.JoinTokens.Worker,
+            UnlockKey = ClusterLocking.UnlockKeyOf(cluster)?.Text,
+            BindMounts = [.. recovered.BindMounts.Order(StringComparer.Ordinal)],
+            IncompleteImages = [.. incomplete.Select(NameOf)],
+        };
+        marker.Save(_directory);
+        StoreAddress(state, address);
+        await RestoredCluster.StageAsync(
+            _directory, address, store, marker.NodeId, time.GetUtcNow(), cancellationToken);
+        return marker;
+    }
+
+    private async Task<List<StoredImage>> RestoreImagesAsync(
+        StateDirectory state, StoreView view, BackupSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        var images = view.All<StoredImage>().ToList();
+        if (images.Count == 0)
+        {
+            return [];
+        }
+
+        await output.WriteLineAsync("Restoring the images...");
+        var repository = repositories.Open(options.Access, BackupNames.Images, options.Password);
+        return await new ImageRecovery(repository, state.ImageDirectory).RunAsync(images, snapshot, cancellationToken);
+    }
+
+    // As after a migration, the stored addresses replace the defaults of swarmd's flags.
+    private void StoreAddress(StateDirectory state, IPEndPoint address)
+    {
+        File.Delete(state.ManagersFile);
+        File.Delete(StateDirectory.MigratedFileOf(_directory));
+        if (options.Advertise is not null)
+        {
+            var any = address.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
+            new MigratedNode(new IPEndPoint(any, address.Port).ToString(), address.ToString(), "").Save(_directory);
+        }
+    }
+
+    private async Task RequireSilenceAsync(IReadOnlyList<string> managers, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(managers.Select(
+            address => Ports.AcceptsAsync(Addresses.Parse("manager address", address), time, cancellationToken)));
+        cancellationToken.ThrowIfCancellationRequested();
+        var answering = managers.Where((_, index) => answers[index]).ToList();
+        if (answering.Count > 0)
+        {
+            throw new IOException(
+                $"an old manager still answers at {string.Join(", ", answering)}; stop it first, or keep its newer "
+                + "state with \"swarmd --force-new-cluster\" there; to test the backups, use --rehearse");
+        }
+    }
+
+    private static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } name ? name : node.Id;
+
+    private static string NameOf(StoredImage image) =>
+        image.Tags.Count > 0 ? $"{image.Name}:{image.Tags[0]}" : $"{image.Name}@{image.Digest}";
+}
