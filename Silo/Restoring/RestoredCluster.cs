@@ -60,7 +60,8 @@ public static class RestoredCluster
 
     /// <summary>Makes the restored manager's files: an identity from the old root CA, so that old nodes trust it, and a log that begins with the old state.</summary>
     /// <exception cref="InvalidDataException">The backup has no cluster or no key of its root CA.</exception>
-    internal static Task StageAsync(ManagerOptions options, SwarmStore restored, CancellationToken cancellationToken) =>
+    internal static Task StageAsync(
+        ManagerOptions options, SwarmStore restored, CancellationToken cancellationToken) =>
         StageAsync(
             options.State.Path,
             options.AdvertiseRemoteApi,

@@ -9,6 +9,13 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Whether a wait has ended because of the user, or of a long outage.</summary>
+    public static bool IsInterruption(Exception error) =>
+        error is OperationCanceledException || (error is RpcException call && OutageRetry.IsOutage(call));
+
+    public static string CauseOf(CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested ? "interrupted" : "the manager is unavailable";
+
     /// <summary>Waits until all have ended, and prints them.</summary>
     /// <returns>A line for each that has failed.</returns>
     public async Task<List<string>> RunAsync(IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
@@ -78,13 +85,6 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
                 + "Check them with \"swarmctl backup ls\"");
         }
     }
-
-    /// <summary>Whether a wait has ended because of the user, or of a long outage.</summary>
-    public static bool IsInterruption(Exception error) =>
-        error is OperationCanceledException || (error is RpcException call && OutageRetry.IsOutage(call));
-
-    public static string CauseOf(CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested ? "interrupted" : "the manager is unavailable";
 
     private static bool IsPending(BackupInfo backup) =>
         backup.Exclusion.Length == 0 && (backup.Status.IsRequested || backup.Status.IsRunning);
