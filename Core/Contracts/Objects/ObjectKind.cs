@@ -85,7 +85,7 @@ public enum ObjectKind
     BackupTarget = 46,
 
     /// <summary>The off-site backups of the state, of the images or of a volume.</summary>
-    BackupStatus = 47,
+    BackupRecord = 47,
 
     /// <summary>A restore of a volume from the backup target.</summary>
     VolumeRestore = 48,

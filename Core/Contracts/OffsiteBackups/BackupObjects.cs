@@ -8,9 +8,9 @@ public sealed partial class BackupTarget : IStoreObject
     ObjectKind IStoreObject.Kind => ObjectKind.BackupTarget;
 }
 
-public sealed partial class BackupStatus : IStoreObject
+public sealed partial class BackupRecord : IStoreObject
 {
-    ObjectKind IStoreObject.Kind => ObjectKind.BackupStatus;
+    ObjectKind IStoreObject.Kind => ObjectKind.BackupRecord;
 }
 
 public sealed partial class VolumeRestore : IStoreObject

@@ -45,7 +45,7 @@ internal static class ObjectCodec
         ObjectKind.ReleaseSpecs => ReleaseSpecs.Parser.ParseFrom(content),
         ObjectKind.NotificationChannel => NotificationChannel.Parser.ParseFrom(content),
         ObjectKind.BackupTarget => BackupTarget.Parser.ParseFrom(content),
-        ObjectKind.BackupStatus => BackupStatus.Parser.ParseFrom(content),
+        ObjectKind.BackupRecord => BackupRecord.Parser.ParseFrom(content),
         ObjectKind.VolumeRestore => VolumeRestore.Parser.ParseFrom(content),
         ObjectKind.Recovery => Recovery.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
