@@ -16,6 +16,8 @@ start() { # STATE [OPTION...]
   swarmd -d "$work/$1" --hostname m1 --executor process --listen-remote-api 127.0.0.1:4242 --listen-control-api "$SWARM_SOCKET" \
     --stop-tasks-on-exit "${@:2}" > "$work/$1.log" 2>&1 &
   daemon=$!
+  # Until it leads, a manager may answer from a part of its log.
+  await "the node on state $1" grep -q 'node is ready' "$work/$1.log"
   await "the manager on state $1" prints 1 ' READY ' swarmctl node ls
 }
 stop() { kill "$daemon"; wait "$daemon" || fail "swarmd exited with status $?"; }

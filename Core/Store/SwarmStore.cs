@@ -52,6 +52,9 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
     /// <inheritdoc />
     public bool IsShortOfSpace => _log?.IsShortOfSpace == true;
 
+    /// <summary>False while its log is being opened, when it may have only a part of what is on the disk.</summary>
+    public bool IsAttached => _log is not null;
+
     /// <inheritdoc />
     public long AppliedIndex => Volatile.Read(ref _state).Index;
 

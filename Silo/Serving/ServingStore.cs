@@ -11,6 +11,7 @@ namespace SwarmOrleans.Silo.Serving;
 public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmStore
 {
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AttachPoll = TimeSpan.FromMilliseconds(20);
 
     private CancellationTokenSource _lost = new();
 
@@ -96,6 +97,7 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     public async ValueTask<StoreView> ReadAsync(CancellationToken cancellationToken)
     {
         await Bootstrapped.WaitAsync(cancellationToken);
+        await UntilAttachedAsync(cancellationToken);
         var lost = Volatile.Read(ref _lost).Token;
         try
         {
@@ -119,6 +121,15 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     public IAsyncEnumerable<ChangeBatch> WatchAsync(ulong? afterVersion, CancellationToken cancellationToken) => store.WatchAsync(afterVersion, cancellationToken);
 
     private static bool IsLed(LeadershipState leadership) => leadership is { IsLeader: true } or { LeaderAddress: not null };
+
+    // A manager that starts gets as long as an election before it serves a half-read log as a stale state.
+    private async ValueTask UntilAttachedAsync(CancellationToken cancellationToken)
+    {
+        for (var waited = TimeSpan.Zero; !store.IsAttached && waited < LeaderTimeout; waited += AttachPoll)
+        {
+            await time.DelayAsync(AttachPoll, cancellationToken);
+        }
+    }
 
     // Waits for an election to end. False when there has been no leader for too long.
     private async ValueTask<bool> IsLedAsync(CancellationToken lost, CancellationToken cancellationToken)
