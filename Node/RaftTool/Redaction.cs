@@ -34,6 +34,8 @@ internal static class Redaction
                 return new IngressConfig(ingress) { AcmeKey = "", LocalCaKey = "", EabHmacKey = ByteString.Empty };
             case HostCertificate certificate:
                 return new HostCertificate(certificate) { Key = "", OrderKey = "" };
+            case BackupTarget target:
+                return new BackupTarget(target) { Access = new TargetAccess { Url = target.Access.Url }, Password = "" };
             case NotificationChannel channel:
                 var withoutUrl = new NotificationChannel(channel) { Url = "" };
 

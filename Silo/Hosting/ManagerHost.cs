@@ -25,6 +25,7 @@ using SwarmOrleans.Silo.Managers;
 using SwarmOrleans.Silo.Monitoring;
 using SwarmOrleans.Silo.Networking;
 using SwarmOrleans.Silo.Notifying;
+using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Silo.Serving;
@@ -129,6 +130,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddExec();
         services.AddBackups();
         services.AddImages();
+        services.AddOffsiteBackups();
         services.AddUsage();
         services.AddAutoscaling();
         services.AddCanaries();

@@ -29,6 +29,9 @@ internal sealed class BlobDirectory(string path, Func<string, (long Total, long 
     {
     }
 
+    /// <summary>The directory of the complete blobs.</summary>
+    public string BlobPath => _blobs.FullName;
+
     public bool Has(ImageBlob blob) => new FileInfo(FileOf(blob)) is { Exists: true } file && file.Length == blob.Size;
 
     public IEnumerable<ImageBlob> List() =>

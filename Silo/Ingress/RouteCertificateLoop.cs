@@ -36,6 +36,10 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
         return CertificateSchedule.Issued(row, new LocalCa(config.LocalCaCertificate, config.LocalCaKey).Issue(row.Id, key, now), key, now);
     }
 
+    private static IEnumerable<HostCertificate> LocalIssues(List<HostCertificate> wanted, IngressConfig config, DateTimeOffset now) => wanted
+        .Where(row => row.Directory.Length == 0 && CertificateSchedule.DueAt(row, config, now) <= now)
+        .Select(row => IssueLocally(row, config, now));
+
     private void Observe(ChangeBatch batch)
     {
         if (batch.View.IngressConfig is not null && batch.Changes.Any(c => c.Kind is ObjectKind.IngressConfig or ObjectKind.HostCertificate
@@ -88,6 +92,12 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
 
         var now = time.GetUtcNow();
         var wanted = Wanted(view, now).ToList();
+        if (view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true })
+        {
+            // A rehearsal serves the certificates that it has, and orders none with the real swarm's account.
+            await store.CommitAllAsync([.. LocalIssues(wanted, config, now).Select(issuer.Write)], cancellationToken);
+            return MaxInterval;
+        }
 
         // Renewals come before new names, and those before names that keep failing.
         var due = wanted.Where(r => !_orders.ContainsKey(r.Id) && CertificateSchedule.DueAt(r, config, now) <= now).OrderBy(r => (r.Chain.Length == 0, r.Failures)).ToLookup(r => r.Directory.Length == 0);

@@ -19,6 +19,9 @@ internal sealed class OperationHandle(ISwarmStore store, TimeProvider time, stri
 
     public VolumeOperation Current => In(store.Current);
 
+    /// <summary>The work reports no progress, and notices a stall itself.</summary>
+    public bool MayStall { get; set; }
+
     public void AddProgress(int bytes) => Interlocked.Add(ref _copied, bytes);
 
     /// <summary>Waits until the users have stopped, then runs <paramref name="copy"/>. Progress is stored meanwhile, which renews the lease.</summary>
@@ -80,7 +83,7 @@ internal sealed class OperationHandle(ISwarmStore store, TimeProvider time, stri
     private async Task ReportAsync(CancellationToken cancellationToken)
     {
         var last = (Bytes: 0L, At: time.GetTimestamp());
-        while (time.GetElapsedTime(last.At) < StallTimeout)
+        while (MayStall || time.GetElapsedTime(last.At) < StallTimeout)
         {
             await time.DelayAsync(ProgressInterval, cancellationToken);
             var bytes = Interlocked.Read(ref _copied);

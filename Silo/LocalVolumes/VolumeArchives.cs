@@ -57,8 +57,22 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
         }
     }
 
-    // The labels that a task would have created the volume with, such as its stack's.
-    private MapField<string, string> LabelsOf(VolumeOperation restore) => restore.ServiceIds.Select(store.Current.Find<Service>)
+    /// <summary>Stops a volume's users for work that has its own time limits, and starts them again.</summary>
+    public async Task RunStoppedAsync(
+        Type type, LocalVolumeRequest request, Func<VolumeOperation, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        var approved = await operations.CheckAsync(type, request, cancellationToken);
+        await WhileStoppedAsync(approved, request, RunAsync, cancellationToken);
+
+        Task RunAsync(OperationHandle handle, CancellationToken stop)
+        {
+            handle.MayStall = true;
+            return work(handle.Current, stop);
+        }
+    }
+
+    /// <summary>The labels that a task would have created the volume with, such as its stack's.</summary>
+    public MapField<string, string> LabelsOf(VolumeOperation restore) => restore.ServiceIds.Select(store.Current.Find<Service>)
         .SelectMany(s => s?.Spec.Task.Container?.Mounts ?? []).FirstOrDefault(m => m.Source == restore.Volumes[0])?.VolumeOptions?.Labels ?? [];
 
     private async Task<VolumeOperation> WhileStoppedAsync(
@@ -71,9 +85,9 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
             await handle.CompleteAsync(cancellationToken);
             return handle.Current;
         }
-        catch (Exception e) when (e is NodeStreamException or OperationCanceledException)
+        catch (Exception e) when (e is NodeStreamException or UseCaseException or OperationCanceledException)
         {
-            await handle.RollBackAsync(e is NodeStreamException ? e.Message : "the client disconnected", CancellationToken.None);
+            await handle.RollBackAsync(e is OperationCanceledException ? "the client disconnected" : e.Message, CancellationToken.None);
             throw;
         }
     }

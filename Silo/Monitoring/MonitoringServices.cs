@@ -15,6 +15,7 @@ internal static class MonitoringServices
         services.AddSingleton<IProblemProbe, ManagersProbe>();
         services.AddSingleton<IProblemProbe, SettingsProbe>();
         services.AddSingleton<IProblemProbe, ImagesProbe>();
+        services.AddSingleton<IProblemProbe, BackupsProbe>();
         services.AddSingleton<IProblemProbe, ProxiesProbe>();
         services.AddSingleton<IProblemProbe>(s =>
             new RequestsProbe(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));

@@ -59,6 +59,8 @@ public static class AuditRecords
             GrantsRequest r => $"stack {r.Stack}",
             AdoptStackRequest r => $"stack {r.Stack}",
             LocalVolumeRequest r => $"volume {r.Volume}",
+            RestoreFromBackupRequest r => $"volume {r.Volume}",
+            EnableBackupsRequest or DisableBackupsRequest or RunBackupsRequest or VerifyBackupRequest => "backups",
             PushImageRequest r => $"image {r.Name}:{r.Tag}",
             RemoveImageRequest r => $"image {r.Reference}",
             AddChannelRequest r => Notifying.ChannelWrites.AuditTarget(r.Name),

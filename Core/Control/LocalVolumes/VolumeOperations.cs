@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
@@ -81,10 +82,18 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
                 throw UseCaseException.Invalid($"volume {request.Volume} has several operations in progress; choose one with --node");
             }
 
+            var transaction = new StoreTransaction();
+            var restore = VolumeRestores.Cancel(transaction, view, request);
+            if (restore is not null && !active.Exists(o => o.IsLocking))
+            {
+                ended = VolumeRestores.CancelledOperation(restore);
+                return transaction;
+            }
+
             var operation = active.MinBy(o => o.Phase) ?? throw new UseCaseException(UseCaseError.NotFound, $"volume {request.Volume} has no operation in progress");
             ended = operation.IsLocking ? OperationSteps.RolledBack(operation, "it was cancelled") : operation.Clone();
             ended.Phase = VolumeOperation.Types.Phase.Done;
-            return new StoreTransaction().Update(ended);
+            return transaction.Update(ended);
         }
     }
 

@@ -36,14 +36,14 @@ public static class ClusterProblems
                 "run \"swarmctl cluster update default --rotate-ca\"");
         }
 
-        if (spec.BackupPolicy is not { IsEnabled: true })
+        if (spec.BackupPolicy is not { IsEnabled: true } && view.Count<BackupTarget>() == 0)
         {
             yield return new Symptom(
                 ProblemKinds.BackupsOff,
                 Severity.Advice,
                 ProblemObjects.Cluster,
                 "automatic backups of its state are off",
-                "run \"swarmctl cluster update default --backup-public-key FILE\"");
+                "run \"swarmctl backup enable TARGET --password-file FILE\"");
         }
 
         foreach (var channel in view.All<NotificationChannel>().Where(channel => channel.Error.Length > 0))

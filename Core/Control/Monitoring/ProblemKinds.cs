@@ -9,6 +9,9 @@ internal static class ProblemKinds
     public const string ManagerDegraded = "manager-degraded";
     public const string BackupFailed = "backup-failed";
     public const string BackupsOff = "backups-off";
+    public const string BackupOverdue = "backup-overdue";
+    public const string NoBackup = "no-backup";
+    public const string Restore = "restore";
     public const string DataLimit = "data-limit";
     public const string RootCertificate = "root-certificate";
     public const string NodeDown = "node-down";

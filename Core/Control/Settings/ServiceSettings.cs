@@ -1,6 +1,7 @@
 using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Lifecycle;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Store;
@@ -10,7 +11,8 @@ namespace SwarmOrleans.Control;
 /// <summary>Turns the spec that any front end sent into the spec to store: applies setting labels, validates, and checks the managers' capabilities.</summary>
 internal static class ServiceSettings
 {
-    private static readonly string[] Keys = [.. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key), DockerSocketMount.Label];
+    private static readonly string[] Keys =
+        [.. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key), DockerSocketMount.Label, .. BackupNames.Labels];
 
     /// <summary>Returns the spec to store. The arguments are not modified.</summary>
     /// <param name="view">The cluster state.</param>
@@ -50,6 +52,7 @@ internal static class ServiceSettings
         }
 
         RestartSettings.Validate(spec);
+        BackupLabels.Validate(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);
         ManagerCapabilities.Require(view, stored, spec);
         return spec;

@@ -17,6 +17,11 @@ internal static class ServiceHolds
             return [new Hold { Kind = Kind.Removal, Text = "the service is being removed: waiting for its tasks to stop", Count = (ulong)work.Tasks.Count }];
         }
 
+        if (work.Service.RecoveryHold.Length > 0)
+        {
+            return [new Hold { Kind = Kind.Recovery, Text = $"held by the recovery: {work.Service.RecoveryHold}" }];
+        }
+
         if (work.Service.IsStopped())
         {
             return [.. LifecycleHolds.Of(work)];

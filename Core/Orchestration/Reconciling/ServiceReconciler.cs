@@ -18,6 +18,11 @@ public static class ServiceReconciler
             return RemovalStep.Run(work, input.Service);
         }
 
+        if (!RecoveryHoldStep.Run(work, input.UsesLockedVolume))
+        {
+            return work.Finish();
+        }
+
         RevisionStep.Run(work);
         ImageVolumeStep.Learn(work);
         if (!DependencyStep.Run(work, input.FindDependency))

@@ -115,6 +115,9 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
         ("ReleaseControl" or "Problems", _) or ("Notifications", "ListChannels") => CallerRole.ReadOnly,
         ("TaskExec", _) => CallerRole.Operator,
+        ("BackupControl", "ListBackups" or "GetVolumeRestore") => CallerRole.ReadOnly,
+        ("BackupControl", "EnableBackups" or "DisableBackups") => CallerRole.Administrator,
+        ("BackupControl", _) => CallerRole.Operator,
         ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>

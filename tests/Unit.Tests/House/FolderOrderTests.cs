@@ -10,7 +10,7 @@ public sealed partial class FolderOrderTests
         "Tracing", "Admission", "Serving", "Loops", "Rpc", "Features", "Restoring", "ClusterBackups", "History",
         "Reconciling", "Membership", "Group", "Stats", "Grains", "Keys", "Certificates", "Networking", "ClusterVolumes",
         "Autoscaling", "CanaryRollouts", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images",
-        "Managers", "Scheduling", "Planning", "Explaining", "Deploying", "Monitoring", "Notifying", "Diagnosing",
+        "OffsiteBackups", "Managers", "Scheduling", "Planning", "Explaining", "Deploying", "Monitoring", "Notifying", "Diagnosing",
         "Auditing", "Users", "ControlApi", "Lifecycle", "Releasing", "Hosting",
     ];
 

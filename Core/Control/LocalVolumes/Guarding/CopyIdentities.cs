@@ -44,6 +44,7 @@ public static class CopyIdentities
         if ((replaced?.Expected ?? replaced?.Identity) is { } parent)
         {
             identity.Generation = parent.Generation + 1;
+            identity.Lineage = parent.Ancestors.Count < MaxAncestors ? parent.Lineage : LineageOf(parent);
             identity.Ancestors.AddRange(parent.Ancestors.TakeLast(MaxAncestors - 1));
             identity.Ancestors.Add(new CopyIdentity.Types.Ancestor { Id = parent.Id, Generation = parent.Generation });
         }
@@ -64,6 +65,14 @@ public static class CopyIdentities
         return new CopyIdentity { Id = source.Id, SupersededVersion = move.StartVersion };
     }
 
+    /// <summary>What the backups of a copy and of its descendants have in common; empty without an identity.</summary>
+    internal static string LineageOf(CopyIdentity? identity) => identity switch
+    {
+        null => "",
+        { Lineage.Length: > 0 } => identity.Lineage,
+        _ => identity.Ancestors.FirstOrDefault()?.Id ?? identity.Id,
+    };
+
     internal static CopyIdentity First(StoreView view, string id) =>
         new() { Id = id, Generation = 1, ClusterId = view.Cluster?.Id ?? "" };
 
@@ -77,6 +86,7 @@ public static class CopyIdentities
 
         var adopted = First(view, identity.Id);
         adopted.Generation = identity.Generation;
+        adopted.Lineage = identity.Lineage;
         adopted.Ancestors.AddRange(identity.Ancestors);
         return adopted;
     }

@@ -1,0 +1,83 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.OffsiteBackups;
+
+/// <summary>What an agent is asked to do for a backup, and what forbids asking. Pure.</summary>
+public static class BackupCommands
+{
+    /// <summary>The command for a job of volumes, without the target and the passwords.</summary>
+    /// <exception cref="UseCaseException">The job cannot run now.</exception>
+    public static BackupCommand For(
+        StoreView view, IReadOnlyList<BackupUnit> job, BackupSettings settings, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(job);
+        ArgumentNullException.ThrowIfNull(settings);
+        RequireAgent(view, job[0].NodeId);
+        var limit = job.Min(unit => unit.Service is null ? null : BackupLabels.PauseLimitOf(unit.Service.Spec));
+        var command = new BackupCommand { Mode = job[0].Mode, PauseLimit = limit?.ToDuration() ?? settings.PauseLimit };
+        foreach (var unit in job)
+        {
+            RequireRightCopy(view, unit);
+            var snapshot = new BackupSnapshot
+            {
+                Time = now.ToTimestamp(),
+                Owner = unit.Owner,
+                Lineage = CopyIdentities.LineageOf(view.LocalVolumes.Copy(unit.NodeId, unit.Volume)?.Identity),
+                Mode = unit.Mode,
+            };
+            command.Items.Add(new BackupItem { Volume = unit.Volume, Snapshot = snapshot });
+        }
+
+        if (command.Mode == BackupMode.Command)
+        {
+            command.Command = BackupLabels.ValueOf(job[0].Service?.Spec, BackupNames.CommandLabel);
+            command.TaskId = ReadyTaskOf(view, job[0].Claims[0])?.Id ?? "";
+            if (command.TaskId.Length == 0)
+            {
+                throw UseCaseException.Precondition(
+                    $"{BackupUnits.OwnerOf(job[0].Claims[0])} is not ready, so it cannot run its backup command");
+            }
+        }
+
+        return command;
+    }
+
+    /// <exception cref="UseCaseException">The node cannot serve backups now.</exception>
+    public static void RequireAgent(StoreView view, string nodeId)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        OperationPlans.RequireAgent(view, nodeId);
+        if (!NodeCapabilities.OffsiteBackups.IsSupportedBy(view.Find<Node>(nodeId)))
+        {
+            throw UseCaseException.Precondition(
+                $"node {view.NodeName(nodeId)} does not support off-site backups; upgrade its swarmd");
+        }
+    }
+
+    /// <summary>The task of a claim's slot that is ready on the claim's node; null if there is none.</summary>
+    internal static SwarmTask? ReadyTaskOf(StoreView view, VolumeClaim claim)
+    {
+        var serviceId = view.FindByName<Service>(claim.Service)?.Id;
+        return view.Tasks.OfNode(claim.NodeId).FirstOrDefault(
+            task => task.ServiceId == serviceId && task.Slot == claim.Slot && task.IsWanted() && task.IsServing());
+    }
+
+    // A backup of the wrong data would become the latest one.
+    private static void RequireRightCopy(StoreView view, BackupUnit unit)
+    {
+        OperationPlans.RequireUnlocked(view, unit.NodeId, unit.Volume);
+        if (VolumeRestores.Unfinished(view, unit.Claims) is not null)
+        {
+            throw UseCaseException.Precondition($"the restore of volume {unit.Volume} has not been completed");
+        }
+
+        if (new CopyJudge(view).FaultOf(unit.Claims[0]) is { } fault)
+        {
+            throw UseCaseException.Precondition(fault.Problem);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control.OffsiteBackups;
+
+/// <summary>Reads and checks the labels by which a service chooses how its volumes are backed up. Pure.</summary>
+internal static class BackupLabels
+{
+    private const string Modes = "pause, live, stop, command or off";
+
+    /// <summary>The mode of one of the service's mounts. A label from before it was checked counts as none.</summary>
+    public static BackupMode ModeOf(ServiceSpec spec, Mount mount)
+    {
+        var mode = BackupMode.Pause;
+        foreach (var (key, word) in EntriesOf(spec))
+        {
+            if (Parse(word) is not { } given)
+            {
+                continue;
+            }
+
+            if (key.Length > 0 && Names(spec, key, mount))
+            {
+                return given;
+            }
+
+            // An image can declare volumes beside the one that the dump stands for.
+            var isBesideDump = given == BackupMode.Command
+                && AnonymousVolumes.IsAnonymous(mount)
+                && VolumesOf(spec).Any(other => !AnonymousVolumes.IsAnonymous(other));
+            if (key.Length == 0 && !isBesideDump)
+            {
+                mode = given;
+            }
+        }
+
+        return mode;
+    }
+
+    /// <summary>Empty if the service lacks the label.</summary>
+    public static string ValueOf(ServiceSpec? spec, string label) =>
+        spec?.Annotations.Labels.GetValueOrDefault(label) ?? "";
+
+    /// <summary>Null if the service has no valid limit of its own.</summary>
+    public static TimeSpan? PauseLimitOf(ServiceSpec spec)
+    {
+        var text = ValueOf(spec, BackupNames.PauseLimitLabel);
+        try
+        {
+            return text.Length == 0 ? null : Durations.Parse(BackupNames.PauseLimitLabel, text).ToTimeSpan();
+        }
+        catch (InvalidValueException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The named local volumes that a service mounts.</summary>
+    public static IEnumerable<Mount> VolumesOf(ServiceSpec spec) =>
+        (spec.Task?.Container?.Mounts ?? []).Where(m => m.Type == Mount.Types.Type.Volume && LocalMounts.IsLocal(m));
+
+    /// <exception cref="UseCaseException">A label is invalid, or would have no effect.</exception>
+    public static void Validate(ServiceSpec spec)
+    {
+        var labels = spec.Annotations.Labels;
+        var keys = new HashSet<string>();
+        foreach (var (key, word) in EntriesOf(spec))
+        {
+            if (Parse(word) is null)
+            {
+                throw Invalid(BackupNames.ModeLabel, $"\"{word}\" must be {Modes}");
+            }
+
+            if (!keys.Add(key))
+            {
+                throw Invalid(BackupNames.ModeLabel, "it has two modes for the same volumes");
+            }
+
+            // A project's anonymous volumes can be added later, from its image.
+            var mayBeDeclared = key.StartsWith('/') && spec.Task.Project is not null;
+            if (key.Length > 0 && !mayBeDeclared && !VolumesOf(spec).Any(mount => Names(spec, key, mount)))
+            {
+                throw Invalid(BackupNames.ModeLabel, $"the service mounts no local volume \"{key}\"");
+            }
+        }
+
+        if (labels.TryGetValue(BackupNames.ScheduleLabel, out var cron) && BackupTimes.ErrorOf(cron, "") is { } error)
+        {
+            throw Invalid(BackupNames.ScheduleLabel, error);
+        }
+
+        if (labels.ContainsKey(BackupNames.PauseLimitLabel) && !BackupTimes.IsPauseLimit(PauseLimitOf(spec)))
+        {
+            throw Invalid(BackupNames.PauseLimitLabel, BackupTimes.PauseLimitRule);
+        }
+
+        ValidateCommands(spec);
+    }
+
+    private static void ValidateCommands(ServiceSpec spec)
+    {
+        var usesCommand = EntriesOf(spec).Any(entry => Parse(entry.Word) == BackupMode.Command);
+        foreach (var label in (string[])[BackupNames.CommandLabel, BackupNames.RestoreCommandLabel])
+        {
+            if (usesCommand && string.IsNullOrWhiteSpace(ValueOf(spec, label)))
+            {
+                throw Invalid(label, $"is required with {BackupNames.ModeLabel}=command");
+            }
+
+            if (!usesCommand && spec.Annotations.Labels.ContainsKey(label))
+            {
+                throw Invalid(label, $"needs {BackupNames.ModeLabel}=command");
+            }
+        }
+
+        var dumped = VolumesOf(spec)
+            .Where(mount => !mount.Readonly && !AnonymousVolumes.IsAnonymous(mount))
+            .Where(mount => ModeOf(spec, mount) == BackupMode.Command)
+            .Select(mount => mount.Source)
+            .Distinct()
+            .ToList();
+        if (dumped.Count > 1)
+        {
+            throw Invalid(
+                BackupNames.ModeLabel, $"a dump stands for one volume; name it, as in \"{dumped[0]}=command\"");
+        }
+    }
+
+    private static IEnumerable<(string Key, string Word)> EntriesOf(ServiceSpec spec)
+    {
+        if (!spec.Annotations.Labels.TryGetValue(BackupNames.ModeLabel, out var value))
+        {
+            yield break;
+        }
+
+        foreach (var entry in value.Split(',', StringSplitOptions.TrimEntries))
+        {
+            var equals = entry.LastIndexOf('=');
+            yield return (entry[..Math.Max(equals, 0)].Trim(), entry[(equals + 1)..].Trim());
+        }
+    }
+
+    private static bool Names(ServiceSpec spec, string key, Mount mount) =>
+        key == mount.Source
+        || $"{ValueOf(spec, StackLabels.Stack)}_{key}" == mount.Source
+        || (key.StartsWith('/') && LocalMounts.Normalize(key) == LocalMounts.Normalize(mount.Target));
+
+    private static BackupMode? Parse(string word) => word.ToUpperInvariant() switch
+    {
+        "PAUSE" => BackupMode.Pause,
+        "LIVE" => BackupMode.Live,
+        "STOP" => BackupMode.Stop,
+        "COMMAND" => BackupMode.Command,
+        "OFF" => BackupMode.Off,
+        _ => null,
+    };
+
+    private static UseCaseException Invalid(string label, string rule) =>
+        UseCaseException.Invalid($"label {label}: {rule}");
+}

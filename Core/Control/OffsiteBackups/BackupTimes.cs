@@ -1,0 +1,96 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+
+namespace SwarmOrleans.Control.OffsiteBackups;
+
+/// <summary>When a unit is due, retried and overdue (BAK-2). Pure.</summary>
+public static class BackupTimes
+{
+    internal const string PauseLimitRule = "must be from 1s to 10m";
+
+    // A database that is being initialized has nothing to lose yet.
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LastRetry = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
+
+    /// <summary>When the next attempt is due; null if this manager cannot read the schedule.</summary>
+    public static DateTimeOffset? DueAt(
+        BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(unit);
+        ArgumentNullException.ThrowIfNull(status);
+        if (status.AttemptedAt?.ToDateTimeOffset() is not { } attempted)
+        {
+            return CreationOf(status, now) + FirstDelay;
+        }
+
+        // An attempt by a clock that was far ahead must not put off all later ones.
+        var hasNewMode = status.Error.Length > 0 && status.AttemptedMode != unit.Mode;
+        if (hasNewMode || attempted > now + Grace)
+        {
+            return now;
+        }
+
+        var next = Next(unit, settings, attempted);
+        var retry = status.RetryAt?.ToDateTimeOffset();
+        return next is null || retry < next ? retry : next;
+    }
+
+    /// <summary>From when the lack of a newer good backup is a problem.</summary>
+    public static DateTimeOffset OverdueAt(
+        BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        if (status.LastGood is not { } good)
+        {
+            return CreationOf(status, now) + FirstDelay + Grace;
+        }
+
+        var last = good.Snapshot.Time.ToDateTimeOffset();
+        return (Next(unit, settings, last) ?? last) + good.Duration.Or(TimeSpan.Zero) + Grace;
+    }
+
+    /// <summary>When an attempt is repeated after so many failures in a row.</summary>
+    public static Timestamp RetryAt(uint failures, DateTimeOffset now)
+    {
+        var delay = FirstRetry * Math.Pow(2, Math.Clamp(failures, 1, 10) - 1);
+        return (now + (delay < LastRetry ? delay : LastRetry)).ToTimestamp();
+    }
+
+    internal static bool IsPauseLimit(TimeSpan? limit) =>
+        limit >= TimeSpan.FromSeconds(1) && limit <= TimeSpan.FromMinutes(10);
+
+    /// <summary>Null for a valid schedule.</summary>
+    internal static string? ErrorOf(string cron, string timeZone)
+    {
+        try
+        {
+            CronSchedule.Parse(new JobSchedule { Cron = cron, TimeZone = timeZone });
+            return null;
+        }
+        catch (FormatException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private static DateTimeOffset CreationOf(BackupRecord status, DateTimeOffset now) =>
+        status.Meta?.CreatedAt?.ToDateTimeOffset() ?? now;
+
+    private static DateTimeOffset? Next(BackupUnit unit, BackupSettings settings, DateTimeOffset after)
+    {
+        var own = BackupLabels.ValueOf(unit.Service?.Spec, BackupNames.ScheduleLabel);
+        var schedule = new JobSchedule { Cron = own.Length > 0 ? own : settings.Schedule, TimeZone = settings.TimeZone };
+        try
+        {
+            return CronSchedule.Parse(schedule).Next(after);
+        }
+        catch (FormatException)
+        {
+            // This manager lacks the time zone. The backup becomes overdue, which is a problem.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,192 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.OffsiteBackups;
+
+/// <summary>Enables, requests and disables off-site backups. Refusals are <see cref="UseCaseException"/>s.</summary>
+public sealed class BackupWrites(ISwarmStore store)
+{
+    private const int MaxPasswordLength = 4096;
+    private const uint MaxKept = 10_000;
+
+    /// <summary>The stored target.</summary>
+    public static BackupTarget TargetIn(StoreView view)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        if (view.Find<BackupTarget>(BackupTarget.RowId) is not { } target)
+        {
+            throw UseCaseException.Precondition("backups are off; run \"swarmctl backup enable\"");
+        }
+
+        return target;
+    }
+
+    /// <summary>The target that a request describes. Nothing is stored or contacted.</summary>
+    public async Task<BackupTarget> CheckAsync(EnableBackupsRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (ErrorOf(request) is { } error)
+        {
+            throw UseCaseException.Invalid(error);
+        }
+
+        var view = await store.ViewAsync(cancellationToken);
+        ManagerCapabilities.Require(view, NodeCapabilities.OffsiteBackups);
+        RequireNoRehearsal(view);
+        if (view.Find<BackupTarget>(BackupTarget.RowId)?.Access.Url != request.Access.Url)
+        {
+            RequireNoRestore(view);
+        }
+
+        return new BackupTarget
+        {
+            Id = BackupTarget.RowId,
+            Access = request.Access,
+            Password = request.Password,
+            Settings = request.Settings,
+        };
+    }
+
+    /// <summary>Stores a checked target. What is known of the backups on another one is dropped.</summary>
+    public async Task EnableAsync(BackupTarget target, CancellationToken cancellationToken)
+    {
+        await store.DecideAsync(await store.ViewAsync(cancellationToken), Enable, cancellationToken);
+
+        StoreTransaction Enable(StoreView view)
+        {
+            if (view.Find<BackupTarget>(BackupTarget.RowId) is not { } stored)
+            {
+                return new StoreTransaction().Create(target.Clone());
+            }
+
+            var transaction = new StoreTransaction().Update(new BackupTarget(target) { Meta = stored.Meta });
+            return stored.Access.Url == target.Access.Url ? transaction : WithoutStatuses(transaction, view);
+        }
+    }
+
+    /// <summary>Removes the target, and returns its URL; empty if there was none.</summary>
+    public async Task<string> DisableAsync(CancellationToken cancellationToken)
+    {
+        var current = await store.ViewAsync(cancellationToken);
+        if (current.Find<BackupTarget>(BackupTarget.RowId) is not { } target)
+        {
+            return "";
+        }
+
+        await store.DecideAsync(current, Disable, cancellationToken);
+        return target.Access.Url;
+
+        static StoreTransaction Disable(StoreView view)
+        {
+            RequireNoRestore(view);
+            return WithoutStatuses(new StoreTransaction().Remove(TargetIn(view)), view);
+        }
+    }
+
+    /// <summary>Requests backups, and returns the IDs of their statuses.</summary>
+    /// <param name="names">Empty for everything.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
+    {
+        var ids = new List<string>();
+        await store.DecideAsync(await store.ViewAsync(cancellationToken), Request, cancellationToken);
+        return ids;
+
+        StoreTransaction Request(StoreView view)
+        {
+            RequireNoRehearsal(view);
+            var transaction = new StoreTransaction().RequireUnchanged(TargetIn(view));
+            ids = [.. Select(BackupUnits.Of(view), names).Select(unit => unit.Id)];
+            foreach (var id in ids)
+            {
+                if (view.Find<BackupRecord>(id) is { } stored)
+                {
+                    transaction.Update(new BackupRecord(stored) { IsRequested = true });
+                }
+                else
+                {
+                    transaction.Create(new BackupRecord { Id = id, IsRequested = true });
+                }
+            }
+
+            return transaction;
+        }
+    }
+
+    private static IEnumerable<BackupUnit> Select(List<BackupUnit> units, IReadOnlyList<string> names)
+    {
+        var repositories = names.Select(BackupUnits.RepositoryOf).ToList();
+        foreach (var (name, repository) in names.Zip(repositories))
+        {
+            var named = units.FindAll(unit => unit.Repository == repository || unit.Volume == name);
+            if (named.Count == 0)
+            {
+                throw new UseCaseException(
+                    UseCaseError.NotFound, $"there is nothing named {name} to back up; see \"swarmctl backup ls\"");
+            }
+
+            if (named.TrueForAll(unit => unit.Exclusion.Length > 0))
+            {
+                throw UseCaseException.Precondition($"{named[0].Title} is not backed up: {named[0].Exclusion}");
+            }
+        }
+
+        return units.Where(
+            unit => unit.Exclusion.Length == 0 && (names.Count == 0 || repositories.Contains(unit.Repository)));
+    }
+
+    private static StoreTransaction WithoutStatuses(StoreTransaction transaction, StoreView view)
+    {
+        foreach (var status in view.All<BackupRecord>())
+        {
+            transaction.Remove(status);
+        }
+
+        return transaction;
+    }
+
+    private static void RequireNoRehearsal(StoreView view)
+    {
+        if (view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true })
+        {
+            throw UseCaseException.Precondition("this swarm is a rehearsal, which makes no backups");
+        }
+    }
+
+    private static void RequireNoRestore(StoreView view)
+    {
+        if (view.All<VolumeRestore>().FirstOrDefault(VolumeRestores.IsActive) is { Volume: var volume })
+        {
+            throw UseCaseException.Precondition(
+                $"volume {volume} is being restored from the present target; "
+                + $"wait, or run \"swarmctl volume cancel {volume}\"");
+        }
+    }
+
+    private static string? ErrorOf(EnableBackupsRequest request)
+    {
+        if (request is not { Access: { } access, Settings: { } settings })
+        {
+            return "access and settings are required";
+        }
+
+        if (request.Password.Length is 0 or > MaxPasswordLength || request.Password.Contains('\0'))
+        {
+            return $"password: must have 1 to {MaxPasswordLength} characters, and no NUL";
+        }
+
+        uint[] kept = [settings.KeepLast, settings.KeepDaily, settings.KeepWeekly, settings.KeepMonthly];
+        if (settings.KeepLast == 0 || kept.Max() > MaxKept)
+        {
+            return $"retention: keep-last must be at least 1, and each number at most {MaxKept}";
+        }
+
+        var isInRange = settings.PauseLimit is { Seconds: >= 0 and < int.MaxValue, Nanos: >= 0 and < 1_000_000_000 };
+        if (!isInRange || !BackupTimes.IsPauseLimit(settings.PauseLimit.ToTimeSpan()))
+        {
+            return $"pause limit: {BackupTimes.PauseLimitRule}";
+        }
+
+        return TargetRules.ErrorOf(access) ?? BackupTimes.ErrorOf(settings.Schedule, settings.TimeZone);
+    }
+}

@@ -1,0 +1,211 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+
+namespace SwarmOrleans.Control.OffsiteBackups;
+
+/// <summary>The decisions about restores from the backup target (BAK-5, BAK-6). Pure.</summary>
+public static class VolumeRestores
+{
+    /// <summary>Whether the leader still has work to do for it.</summary>
+    public static bool IsActive(VolumeRestore restore) => restore is { Stage: < Stage.Failed };
+
+    /// <summary>Its claims that still exist.</summary>
+    public static List<VolumeClaim> ClaimsOf(StoreView view, VolumeRestore restore)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(restore);
+        return [.. restore.ClaimIds.Select(view.Find<VolumeClaim>).OfType<VolumeClaim>()];
+    }
+
+    /// <summary>A new row for a checked operation, without its snapshot.</summary>
+    public static VolumeRestore For(StoreView view, VolumeOperation operation, string id)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(operation);
+        BackupCommands.RequireAgent(view, operation.TargetNodeId);
+        var claims = view.LocalVolumes.ClaimsOf(operation.Volumes[0]).Where(c => operation.NodeIds.Contains(c.NodeId));
+        return new VolumeRestore
+        {
+            Id = id,
+            Volume = operation.Volumes[0],
+            SourceNodeId = operation.SourceNodeId,
+            TargetNodeId = operation.TargetNodeId,
+            TargetNodeName = operation.TargetNodeName,
+            Force = operation.Force,
+            ClaimIds = { claims.Select(claim => claim.Id).Order(StringComparer.Ordinal) },
+        };
+    }
+
+    /// <summary>What "latest" means for a restore.</summary>
+    public static SnapshotChoice ChoiceOf(StoreView view, VolumeRestore restore)
+    {
+        var claims = ClaimsOf(view, restore);
+        var owners = claims.ConvertAll(BackupUnits.OwnerOf);
+        if (restore.IsRecovery)
+        {
+            return new SnapshotChoice(restore.Volume, owners, CopyIdentities.LineageOf(restore.Lost)) { IsStrict = true };
+        }
+
+        // After a start without its data, the volume's own backups may be those of an empty database.
+        var copy = claims.Count == 0 ? null : view.LocalVolumes.Copy(claims[0].NodeId, restore.Volume);
+        var startedEmpty = copy?.Warning.Length > 0 || claims.Exists(claim => claim.Warning.Length > 0);
+        return new SnapshotChoice(restore.Volume, owners, startedEmpty ? "" : CopyIdentities.LineageOf(copy?.Expected));
+    }
+
+    /// <summary>Stores a user's restore. It takes the place of one that has failed, or that a recovery awaits.</summary>
+    /// <exception cref="UseCaseException">Another one is at work, or nothing could load its dump.</exception>
+    public static StoreTransaction Begin(StoreView view, VolumeRestore restore)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(restore);
+        RequireLoader(view, restore);
+        var transaction = new StoreTransaction().RequireUnchanged(BackupWrites.TargetIn(view));
+        var next = restore.Clone();
+        foreach (var other in view.All<VolumeRestore>().Where(r => r.Volume == restore.Volume && r.Stage != Stage.Done))
+        {
+            if (other.TargetNodeId != restore.TargetNodeId && !other.ClaimIds.Any(restore.ClaimIds.Contains))
+            {
+                continue;
+            }
+
+            if (other is not ({ Stage: Stage.Failed } or { Stage: Stage.Waiting, IsRecovery: true }))
+            {
+                throw UseCaseException.Precondition(
+                    $"volume {restore.Volume} is being restored; wait, or run \"swarmctl volume cancel {restore.Volume}\"");
+            }
+
+            // If the new one fails too, the volume must still not count as whole.
+            next.ReplacesUnfinished = true;
+            transaction.Remove(other);
+        }
+
+        return transaction.Create(next);
+    }
+
+    /// <exception cref="UseCaseException">The snapshot is a dump, and no service has a restore command.</exception>
+    public static void RequireLoader(StoreView view, VolumeRestore restore)
+    {
+        ArgumentNullException.ThrowIfNull(restore);
+        if (restore.Snapshot.Mode == BackupMode.Command && LoaderOf(view, restore) is null)
+        {
+            throw UseCaseException.Precondition(
+                $"backup {BackupNames.ShortId(restore.Snapshot)} is the output of a command, and no service that "
+                + $"claims volume {restore.Volume} has the label {BackupNames.RestoreCommandLabel}");
+        }
+    }
+
+    /// <summary>The command that loads the dump, without its target and item; null while no task is ready.</summary>
+    public static BackupCommand? LoadOf(StoreView view, VolumeRestore restore)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(restore);
+        var claim = LoaderOf(view, restore);
+        if (claim?.NodeId != restore.TargetNodeId || BackupCommands.ReadyTaskOf(view, claim) is not { } task)
+        {
+            return null;
+        }
+
+        var command = RestoreCommandOf(view, claim);
+        return new BackupCommand { Verb = BackupCommand.Types.Verb.Load, Command = command, TaskId = task.Id };
+    }
+
+    /// <summary>The row after the volume's content has been replaced.</summary>
+    public static VolumeRestore Installed(VolumeRestore restore)
+    {
+        ArgumentNullException.ThrowIfNull(restore);
+        if (restore.Snapshot.Mode != BackupMode.Command)
+        {
+            return new VolumeRestore(restore) { Stage = Stage.Done, Note = "", Error = "" };
+        }
+
+        return new VolumeRestore(restore)
+        {
+            Stage = Stage.Loading,
+            Note = "waiting for a task to be ready for the restore command",
+            Error = "",
+        };
+    }
+
+    /// <summary>The row after a step has failed.</summary>
+    public static VolumeRestore Failed(VolumeRestore restore, string error)
+    {
+        ArgumentNullException.ThrowIfNull(restore);
+        var failed = new VolumeRestore(restore) { Error = error, Note = "" };
+        if (restore.Stage == Stage.Loading)
+        {
+            failed.Stage = Stage.Failed;
+            failed.Error = $"{error}; the volume may have a part of the dump";
+        }
+        else if (restore is { IsRecovery: true, Stage: Stage.Installing })
+        {
+            // The volume was empty and its services are held, so whatever it has now is from this restore.
+            failed.Stage = Stage.Waiting;
+            failed.Force = true;
+        }
+        else if (restore.IsRecovery)
+        {
+            failed.Stage = Stage.Waiting;
+        }
+        else if (restore.Stage == Stage.Installing)
+        {
+            failed.Stage = Stage.Failed;
+            failed.Error = $"{error}; the volume has either its old content or the whole new one";
+        }
+        else
+        {
+            failed.Stage = restore.ReplacesUnfinished ? Stage.Failed : Stage.Done;
+        }
+
+        return failed;
+    }
+
+    /// <summary>The row after a load whose end nobody has seen. It begins again with an empty volume.</summary>
+    public static VolumeRestore Reloaded(VolumeRestore restore) => new(restore)
+    {
+        Stage = Stage.Waiting,
+        SourceNodeId = "",
+        Force = true,
+        IsLoadStarted = false,
+        ReplacesUnfinished = true,
+        Note = "the restore command was interrupted, and starts again",
+    };
+
+    /// <summary>A restore of these claims that is not done; null if there is none.</summary>
+    internal static VolumeRestore? Unfinished(StoreView view, IReadOnlyCollection<VolumeClaim> claims) =>
+        view.All<VolumeRestore>().FirstOrDefault(
+            restore => restore.Stage != Stage.Done && claims.Any(claim => restore.ClaimIds.Contains(claim.Id)));
+
+    /// <summary>Adds the end of a volume's restores to a transaction, and returns one of them, or null.</summary>
+    internal static VolumeRestore? Cancel(StoreTransaction transaction, StoreView view, LocalVolumeRequest request)
+    {
+        var restores = view.All<VolumeRestore>()
+            .Where(restore => restore.Volume == request.Volume && restore.Stage != Stage.Done)
+            .Where(r => request.NodeId.Length == 0 || request.NodeId == r.SourceNodeId || request.NodeId == r.TargetNodeId)
+            .ToList();
+        foreach (var restore in restores)
+        {
+            transaction.Update(new VolumeRestore(restore) { Stage = Stage.Done, Note = "", Error = "it was cancelled" });
+        }
+
+        return restores.FirstOrDefault();
+    }
+
+    /// <summary>What a client is told of a cancelled restore. It has an error if the volume is as it was.</summary>
+    internal static VolumeOperation CancelledOperation(VolumeRestore restore) => new()
+    {
+        Type = VolumeOperation.Types.Type.Restore,
+        Phase = VolumeOperation.Types.Phase.Done,
+        Volumes = { restore.Volume },
+        TargetNodeId = restore.TargetNodeId,
+        TargetNodeName = restore.TargetNodeName.Length > 0 ? restore.TargetNodeName : "no node",
+        Error = restore.Stage < Stage.Installing ? "it was cancelled" : "",
+    };
+
+    /// <summary>The claim whose service has a restore command; null if none has.</summary>
+    internal static VolumeClaim? LoaderOf(StoreView view, VolumeRestore restore) =>
+        ClaimsOf(view, restore).Find(claim => RestoreCommandOf(view, claim).Length > 0);
+
+    private static string RestoreCommandOf(StoreView view, VolumeClaim claim) =>
+        BackupLabels.ValueOf(view.FindByName<Service>(claim.Service)?.Spec, BackupNames.RestoreCommandLabel);
+}

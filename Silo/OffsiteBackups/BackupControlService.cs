@@ -1,0 +1,115 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Silo.Rpc;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Off-site backups over gRPC.</summary>
+internal sealed class BackupControlService(
+    ISwarmStore store,
+    BackupWrites writes,
+    TargetRepositories repositories,
+    BackupVerifier verifier,
+    VolumeOperations operations,
+    IIdSource ids,
+    TimeProvider time) : BackupControl.BackupControlBase
+{
+    private const int StrongPasswordLength = 16;
+
+    public override Task<RunBackupsResponse> EnableBackups(EnableBackupsRequest request, ServerCallContext context) =>
+        AnswerAsync(() => EnableAsync(request, context.CancellationToken));
+
+    public override Task<DisableBackupsResponse> DisableBackups(DisableBackupsRequest request, ServerCallContext context) =>
+        AnswerAsync(async () => new DisableBackupsResponse { Url = await writes.DisableAsync(context.CancellationToken) });
+
+    public override Task<ListBackupsResponse> ListBackups(ListBackupsRequest request, ServerCallContext context) =>
+        AnswerAsync(async () => BackupListing.Of(await store.ViewAsync(context.CancellationToken), time.GetUtcNow()));
+
+    public override Task<ListSnapshotsResponse> ListSnapshots(ListSnapshotsRequest request, ServerCallContext context) =>
+        AnswerAsync(() => ListSnapshotsAsync(request.Name, context.CancellationToken));
+
+    public override Task<RunBackupsResponse> RunBackups(RunBackupsRequest request, ServerCallContext context) =>
+        AnswerAsync(() => RequestAsync(request.Names, context.CancellationToken));
+
+    public override Task<BackupSnapshot> VerifyBackup(VerifyBackupRequest request, ServerCallContext context) =>
+        AnswerAsync(() => verifier.VerifyAsync(request, context.CancellationToken));
+
+    public override Task<VolumeRestore> RestoreFromBackup(RestoreFromBackupRequest request, ServerCallContext context) =>
+        AnswerAsync(() => RestoreAsync(request, context.CancellationToken));
+
+    public override Task<VolumeRestore> GetVolumeRestore(GetVolumeRestoreRequest request, ServerCallContext context) =>
+        AnswerAsync(() => FindRestoreAsync(request.Id, context.CancellationToken));
+
+    private static Task<T> AnswerAsync<T>(Func<Task<T>> call) => UseCaseErrors.AnswerAsync(async () =>
+    {
+        try
+        {
+            return await call();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw UseCaseException.Precondition(e.Message);
+        }
+    });
+
+    private async Task<RunBackupsResponse> EnableAsync(EnableBackupsRequest request, CancellationToken cancellationToken)
+    {
+        var target = await writes.CheckAsync(request, cancellationToken);
+        await repositories.AdoptAsync(target, store.Current.Cluster!.Id, cancellationToken);
+        await writes.EnableAsync(target, cancellationToken);
+        var response = await RequestAsync([], cancellationToken);
+        if (TargetRules.IsDirectory(target.Access))
+        {
+            response.Warnings.Add(
+                $"{target.Access.Url} must be mounted on every manager and every node with a volume, "
+                + "from storage that outlives them");
+        }
+
+        if (target.Password.Length < StrongPasswordLength)
+        {
+            response.Warnings.Add(
+                $"the password has fewer than {StrongPasswordLength} characters, "
+                + "and whoever can read the target can try to guess it");
+        }
+
+        return response;
+    }
+
+    private async Task<RunBackupsResponse> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        new() { Ids = { await writes.RequestAsync(names, cancellationToken) } };
+
+    private async Task<ListSnapshotsResponse> ListSnapshotsAsync(string name, CancellationToken cancellationToken)
+    {
+        var repository = BackupUnits.RepositoryOf(name);
+        var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
+        var snapshots = await repositories.ListAsync(target, repository, cancellationToken);
+        return new ListSnapshotsResponse { Snapshots = { snapshots } };
+    }
+
+    private async Task<VolumeRestore> RestoreAsync(RestoreFromBackupRequest request, CancellationToken cancellationToken)
+    {
+        var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
+        var volume = new LocalVolumeRequest
+        {
+            Volume = request.Volume,
+            NodeId = request.NodeId,
+            FromNodeId = request.FromNodeId,
+            Force = request.Force,
+        };
+        var operation = await operations.CheckAsync(VolumeOperation.Types.Type.Restore, volume, cancellationToken);
+        var restore = VolumeRestores.For(store.Current, operation, ids.NewId());
+        var snapshots = await repositories.ListAsync(target, BackupNames.RepositoryOf(request.Volume), cancellationToken);
+        restore.Snapshot = VolumeRestores.ChoiceOf(store.Current, restore).From(snapshots, request.Snapshot);
+        await store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
+        return await FindRestoreAsync(restore.Id, cancellationToken);
+    }
+
+    private async Task<VolumeRestore> FindRestoreAsync(string id, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        return view.Find<VolumeRestore>(id) ?? throw UseCaseException.NotFound("restore", id);
+    }
+}

@@ -1,0 +1,39 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Store.Log;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>How the backup of one unit has ended.</summary>
+/// <param name="Result">Null if it has failed.</param>
+/// <param name="Message">The error, or with a result a warning.</param>
+/// <param name="IsTransient">It is retried before its next due time.</param>
+internal sealed record BackupOutcome(BackupResult? Result, string Message = "", bool IsTransient = true)
+{
+    /// <summary>The failures that a target, a node or the state of the swarm can cause.</summary>
+    public static bool IsExpected(Exception error) =>
+        error is IOException or UnauthorizedAccessException or NodeStreamException or UseCaseException
+            or NotLeaderException;
+
+    public static BackupOutcome Of(Exception error) =>
+        new(null, error.Message, error is not NodeStreamException { IsTransient: false });
+
+    public BackupRecord ApplyTo(BackupRecord stored, DateTimeOffset now)
+    {
+        var record = new BackupRecord(stored) { IsRunning = false, RetryAt = null };
+        if (Result is not null)
+        {
+            record.LastGood = Result;
+            record.Warning = Message;
+            record.Error = "";
+            record.Failures = 0;
+            return record;
+        }
+
+        record.Error = Message;
+        record.Failures++;
+        record.RetryAt = IsTransient ? BackupTimes.RetryAt(record.Failures, now) : null;
+        return record;
+    }
+}

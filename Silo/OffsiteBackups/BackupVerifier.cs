@@ -1,0 +1,133 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Restic;
+using SwarmOrleans.Silo.Images;
+using SwarmOrleans.Store;
+using SwarmOrleans.Store.Backups;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Proves that the last good backup of a unit can be restored, and records the result.</summary>
+internal sealed class BackupVerifier(
+    ISwarmStore store, TargetRepositories repositories, IBackupAgents agents, BlobReplica blobs, TimeProvider time)
+{
+    private readonly KeyedGate _scratch = new();
+
+    private string ScratchPath => Path.Combine(Path.GetDirectoryName(blobs.Directory.BlobPath)!, "verify");
+
+    /// <summary>Deletes what a verification has left in a crash, then waits until cancelled.</summary>
+    public async Task CleanUpAsync(CancellationToken cancellationToken)
+    {
+        // If it fails, the next verification tries again and reports why.
+        await Task.WhenAny(_scratch.RunAsync("", () => Task.Run(RemoveScratch, cancellationToken), cancellationToken));
+        await time.DelayAsync(Timeout.InfiniteTimeSpan, cancellationToken);
+    }
+
+    /// <exception cref="UseCaseException">It cannot be restored, or that could not be tried.</exception>
+    public async Task<BackupSnapshot> VerifyAsync(VerifyBackupRequest request, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        var target = BackupWrites.TargetIn(view);
+        var unit = BackupUnits.Of(view).Find(unit => unit.Id == request.Id)
+            ?? throw UseCaseException.NotFound("backup", request.Id);
+        var snapshot = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot
+            ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
+        var error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
+        await store.DecideAsync(store.Current, Record, cancellationToken);
+        if (error.Length > 0)
+        {
+            throw UseCaseException.Precondition(error);
+        }
+
+        return snapshot;
+
+        StoreTransaction Record(StoreView current)
+        {
+            var record = current.Find<BackupRecord>(unit.Id) ?? throw UseCaseException.NotFound("backup", unit.Id);
+            var now = time.GetUtcNow().ToTimestamp();
+            return new StoreTransaction().Update(new BackupRecord(record) { VerifiedAt = now, VerifyError = error });
+        }
+    }
+
+    // Empty if there is none. What says nothing about the backup, such as a node that is down, is thrown.
+    private async Task<string> FindErrorAsync(
+        BackupTarget target, BackupUnit unit, BackupSnapshot snapshot, string nodeId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // With the operator's password, as a recovery would.
+            var snapshots = await repositories.ListAsync(target, unit.Repository, cancellationToken);
+            if (!snapshots.Any(other => other.Id == snapshot.Id))
+            {
+                return $"snapshot {BackupNames.ShortId(snapshot)} is no longer on the target";
+            }
+
+            var repository = repositories.Open(target, unit.Repository);
+            if (unit.IsVolume)
+            {
+                await VerifyVolumeAsync(target, unit, snapshot, nodeId, cancellationToken);
+            }
+            else if (unit.Id == BackupNames.State)
+            {
+                await repository.DumpAsync(snapshot.Id, BackupNames.StateFile, ReadStateAsync, cancellationToken);
+            }
+            else
+            {
+                await _scratch.RunAsync("", () => VerifyImagesAsync(repository, snapshot, cancellationToken), cancellationToken);
+            }
+
+            return "";
+        }
+        catch (Exception e) when (e is ResticException { Error: not ResticError.NotInstalled }
+            or InvalidDataException or NodeStreamException { IsTransient: false })
+        {
+            return e.Message;
+        }
+
+        async Task ReadStateAsync(Stream file, CancellationToken stop)
+        {
+            var (_, state) = await ClusterBackup.ReadAsync(file, target.Password, stop);
+            await state.DisposeAsync();
+        }
+    }
+
+    private async Task VerifyVolumeAsync(
+        BackupTarget target, BackupUnit unit, BackupSnapshot snapshot, string nodeId, CancellationToken cancellationToken)
+    {
+        nodeId = nodeId.Length > 0 ? nodeId : unit.NodeId;
+        BackupCommands.RequireAgent(store.Current, nodeId);
+        var password = TargetRepositories.PasswordOf(target, unit.Volume);
+        var command = new BackupCommand
+        {
+            Verb = BackupCommand.Types.Verb.Verify,
+            Access = target.Access,
+            Items = { new BackupItem { Volume = unit.Volume, Password = password, Snapshot = snapshot } },
+        };
+        await agents.RunAsync(nodeId, command, cancellationToken);
+    }
+
+    private async Task VerifyImagesAsync(
+        IRepository repository, BackupSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        RemoveScratch();
+        blobs.Directory.RequireSpace(snapshot.SizeBytes);
+        try
+        {
+            await repository.RestoreAsync(snapshot.Id, Directory.CreateDirectory(ScratchPath).FullName, cancellationToken);
+        }
+        finally
+        {
+            RemoveScratch();
+        }
+    }
+
+    private void RemoveScratch()
+    {
+        if (Directory.Exists(ScratchPath))
+        {
+            Directory.Delete(ScratchPath, recursive: true);
+        }
+    }
+}

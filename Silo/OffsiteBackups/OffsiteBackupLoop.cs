@@ -1,0 +1,154 @@
+using Google.Protobuf.WellKnownTypes;
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Keeps a record for each unit, and runs the backups that are requested or due (BAK-2).</summary>
+internal sealed partial class OffsiteBackupLoop(
+    ISwarmStore store, IBackupRunner runner, TimeProvider time, ILogger<OffsiteBackupLoop> logger) : ILeaderLoop
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly ILogger _logger = logger;
+    private readonly AsyncSignal _changed = new();
+
+    public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
+        cancellationToken,
+        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop),
+        stop => ScheduleAsync(term, stop));
+
+    private static BackupTarget? TargetIn(StoreView view) =>
+        view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true } ? null : view.Find<BackupTarget>(BackupTarget.RowId);
+
+    private static List<StoreTransaction> UpkeepOf(StoreView view, List<BackupUnit> units, HashSet<string> runningIds)
+    {
+        var writes = units
+            .Where(unit => view.Find<BackupRecord>(unit.Id) is null)
+            .Select(unit => new StoreTransaction().Create(new BackupRecord { Id = unit.Id }))
+            .ToList();
+        var ids = units.Select(unit => unit.Id).ToHashSet();
+        foreach (var record in view.All<BackupRecord>().Where(record => !runningIds.Contains(record.Id)))
+        {
+            if (!ids.Contains(record.Id))
+            {
+                writes.Add(new StoreTransaction().Remove(record));
+            }
+            else if (record.IsRunning)
+            {
+                // An earlier leader has not finished it.
+                var repeated = new BackupRecord(record) { IsRunning = false, IsRequested = true };
+                writes.Add(new StoreTransaction().Update(repeated));
+            }
+        }
+
+        return writes;
+    }
+
+    private void Observe(ChangeBatch batch)
+    {
+        if (batch.Changes.Any(change => change.Kind is ObjectKind.BackupTarget or ObjectKind.BackupRecord))
+        {
+            _changed.Set();
+        }
+    }
+
+    private async Task ScheduleAsync(long term, CancellationToken cancellationToken)
+    {
+        await using var running = new RunningJobs<Job>(_changed);
+        while (true)
+        {
+            var target = TargetIn(store.Current);
+            await running.SweepAsync(job => job.Url != target?.Access.Url);
+            if (target is not null)
+            {
+                await StepAsync(target, running, term, cancellationToken);
+                await time.DelayAsync(MinInterval, cancellationToken);
+            }
+
+            await _changed.WaitAsync(target is null ? Timeout.InfiniteTimeSpan : Interval, time, cancellationToken);
+        }
+    }
+
+    private async Task StepAsync(
+        BackupTarget target, RunningJobs<Job> running, long term, CancellationToken cancellationToken)
+    {
+        var view = store.Current;
+        var units = BackupUnits.Of(view).FindAll(unit => unit.Exclusion.Length == 0);
+        var busy = running.Jobs.ConvertAll(job => job.Units);
+        var upkeep = UpkeepOf(view, units, [.. busy.SelectMany(job => job).Select(unit => unit.Id)]);
+        if (upkeep.Count > 0)
+        {
+            await store.CommitAllAsync(upkeep.ConvertAll(w => w.UnderTerm(term).RequireUnchanged(target)), cancellationToken);
+            return;
+        }
+
+        var now = time.GetUtcNow();
+        foreach (var job in BackupQueue.Next(view, units, target.Settings, busy, now))
+        {
+            var begin = new StoreTransaction().UnderTerm(term).RequireUnchanged(target);
+            foreach (var unit in job)
+            {
+                begin.Update(new BackupRecord(view.Find<BackupRecord>(unit.Id))
+                {
+                    IsRequested = false,
+                    IsRunning = true,
+                    AttemptedAt = now.ToTimestamp(),
+                    AttemptedMode = unit.Mode,
+                });
+            }
+
+            if ((await store.CommitAsync(begin, cancellationToken)).IsCommitted)
+            {
+                running.Start(new Job(target.Access.Url, job), stop => BackUpAsync(target, job, now, term, stop));
+            }
+        }
+    }
+
+    private async Task BackUpAsync(
+        BackupTarget target, List<BackupUnit> job, DateTimeOffset start, long term, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<BackupOutcome> outcomes;
+        try
+        {
+            outcomes = await runner.RunAsync(target, job, start, cancellationToken);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Repeating it at once would pause the same containers again and again.
+            LogCrashed(e);
+            outcomes = job.ConvertAll(_ => BackupOutcome.Of(e));
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        var rows = new RowWrites(store, time, term);
+        foreach (var (unit, outcome) in job.Zip(outcomes))
+        {
+            await rows.UpdateAsync<BackupRecord>(
+                unit.Id, record => record.IsRunning ? outcome.ApplyTo(record, time.GetUtcNow()) : null, cancellationToken);
+            if (outcome.Result is { } result)
+            {
+                LogBackedUp(unit.Title, BackupNames.ShortId(result.Snapshot));
+            }
+            else
+            {
+                LogFailed(unit.Title, outcome.Message);
+            }
+        }
+    }
+
+    [LoggerMessage(5600, LogLevel.Information, "backed up {Unit} as snapshot {SnapshotId}")]
+    private partial void LogBackedUp(string unit, string snapshotId);
+
+    [LoggerMessage(5601, LogLevel.Warning, "the backup of {Unit} has failed: {Reason}")]
+    private partial void LogFailed(string unit, string reason);
+
+    [LoggerMessage(5602, LogLevel.Error, "a backup has failed unexpectedly")]
+    private partial void LogCrashed(Exception exception);
+
+    private sealed record Job(string Url, IReadOnlyList<BackupUnit> Units);
+}

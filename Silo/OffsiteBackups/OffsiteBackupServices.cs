@@ -1,0 +1,27 @@
+using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Restic;
+using SwarmOrleans.Silo.Features;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Registers off-site backups, restores from them, and recovery.</summary>
+internal static class OffsiteBackupServices
+{
+    public static void AddOffsiteBackups(this IServiceCollection services)
+    {
+        services.AddSingleton<IRepositories>(s => new ResticRepositories(s.Time()));
+        services.AddSingleton<TargetRepositories>();
+        services.AddSingleton<IBackupAgents, BackupAgents>();
+        services.AddSingleton<IBackupRunner, BackupRunner>();
+        services.AddSingleton<RestoreRunner>();
+        services.AddSingleton<BackupVerifier>();
+        services.AddSingleton<BackupWrites>();
+        services.AddRpc<BackupControlService>();
+        services.AddBackground((s, stop) => s.Get<BackupVerifier>().CleanUpAsync(stop));
+        services.AddLeaderLoop((store, s) => new OffsiteBackupLoop(
+            store, s.Get<IBackupRunner>(), s.Time(), s.Logger<OffsiteBackupLoop>()));
+        services.AddLeaderLoop((store, s) => new RestoreLoop(
+            store, s.Get<RestoreRunner>(), s.Time(), s.Logger<RestoreLoop>()));
+    }
+}
