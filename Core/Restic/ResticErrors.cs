@@ -1,0 +1,189 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Restic;
+
+/// <summary>Keeps the few lines of restic's standard error that say why it has failed.</summary>
+internal sealed partial class ResticErrors(TargetAccess access, string workingDirectory)
+{
+    /// <summary>The exit status of a backup that could not read every file.</summary>
+    public const int IncompleteStatus = 3;
+
+    private const int NoRepositoryStatus = 10;
+    private const int MaxPartLength = 500;
+    private const int MaxRetryDelaySeconds = 15;
+    private const string NoSuchFile = "no such file or directory";
+
+    private static readonly string[] MissingAnswers =
+        [NoSuchFile, "file does not exist", "specified key does not exist", "specified bucket does not exist"];
+
+    private string? _reason;
+    private string? _ssh;
+    private string? _file;
+    private string? _fatal;
+    private string? _retry;
+    private string? _last;
+    private bool _hasFileVanished;
+    private volatile bool _isRetryingInVain;
+    private volatile bool _isClosed;
+
+    /// <summary>The target has failed for so long that restic, which would go on for 15 minutes, should end.</summary>
+    public bool IsRetryingInVain => _isRetryingInVain;
+
+    public bool HaveFilesOnlyVanished => _hasFileVanished && _file is null;
+
+    /// <summary>It has left out a snapshot that it could not read, which does not change its exit status.</summary>
+    public bool HasSkippedSnapshots { get; private set; }
+
+    /// <summary>Ignores all further lines, which only say that restic was interrupted.</summary>
+    public void Close(string? reason)
+    {
+        _reason = reason;
+        _isClosed = true;
+    }
+
+    public void Add(string line)
+    {
+        // Lines of stack traces are indented, or one word.
+        if (_isClosed || line.StartsWith('\t') || (line.StartsWith('{') && TryAddJson(line)) || !line.Contains(' '))
+        {
+            return;
+        }
+
+        if (Retry().Match(line) is { Success: true } retry)
+        {
+            _retry = retry.Groups["cause"].Value;
+            var seconds = retry.Groups["seconds"];
+            var isLong = seconds.Success &&
+                double.Parse(seconds.Value, CultureInfo.InvariantCulture) >= MaxRetryDelaySeconds;
+            _isRetryingInVain |= isLong || retry.Groups["minutes"].Success;
+        }
+        else if (line.StartsWith("subprocess ssh: ", StringComparison.Ordinal))
+        {
+            _ssh = line["subprocess ".Length..];
+        }
+        else if (line.StartsWith("ignoring error for ", StringComparison.Ordinal))
+        {
+            _file ??= line["ignoring ".Length..];
+        }
+        else if (line.StartsWith("Fatal: ", StringComparison.Ordinal) || Has(line, "is already locked"))
+        {
+            _fatal = line.Replace("Fatal: ", "", StringComparison.Ordinal);
+        }
+        else
+        {
+            HasSkippedSnapshots |= Has(line, "could not load snapshot") || Has(line, "failed to load snapshot");
+            HasSkippedSnapshots |= line.StartsWith("Ignoring ", StringComparison.Ordinal);
+            _last = line;
+        }
+    }
+
+    public ResticException ToException(int status, string? summary = null)
+    {
+        var cause = _fatal ?? (_isClosed ? _retry ?? _last : _last ?? _retry);
+        string?[] parts = [summary, _reason, cause, _file, _ssh];
+        var message = string.Join("; ", parts.OfType<string>().Select(Clean));
+        if (message.Length == 0)
+        {
+            message = $"exit status {status}";
+        }
+
+        return new ResticException(ErrorOf(status, cause ?? ""), $"restic: {message}");
+    }
+
+    private static ResticError ErrorOf(int status, string cause)
+    {
+        if (Has(cause, "wrong password or no key found"))
+        {
+            return ResticError.WrongPassword;
+        }
+
+        if (Has(cause, "is already locked"))
+        {
+            return ResticError.Locked;
+        }
+
+        // restic asks "Is there a repository at the following location?" whatever has kept it from the config file.
+        var isAboutConfig = Has(cause, "unable to open config file") && !Has(cause, "dial ");
+        var isMissing = isAboutConfig && MissingAnswers.Any(answer => Has(cause, answer));
+        return isMissing || status == NoRepositoryStatus ? ResticError.NoRepository : ResticError.Other;
+    }
+
+    private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
+
+    private static string? TextOf(JsonElement element, string name)
+    {
+        var isThere = element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out _);
+        return isThere ? element.GetProperty(name).ToString() : null;
+    }
+
+    [GeneratedRegex(@"retrying after ((?<minutes>[0-9]+m[0-9])|(?<seconds>[0-9]+(\.[0-9]+)?)s)?\S*: (?<cause>.*)")]
+    private static partial Regex Retry();
+
+    [GeneratedRegex(@"(?<=://)[^/@\s]+:[^/@\s]+(?=@)")]
+    private static partial Regex UserAndPassword();
+
+    private bool TryAddJson(string line)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(line);
+            var root = document.RootElement;
+            if (TextOf(root, "message_type") == "exit_error")
+            {
+                Add("Fatal: " + TextOf(root, "message")?.Split('\n')[0]);
+            }
+            else if (root.TryGetProperty("error", out var error) && TextOf(root, "during") != "scan")
+            {
+                AddFileError(TextOf(root, "item") ?? "", error);
+            }
+
+            return true;
+        }
+        catch (JsonException)
+        {
+            _file ??= line;
+            return false;
+        }
+    }
+
+    // restic 0.14 prints the fields of Go's error: an error number, or nothing at all.
+    private void AddFileError(string item, JsonElement error)
+    {
+        var message = TextOf(error, "message");
+        if (message is null && int.TryParse(TextOf(error, "Err"), CultureInfo.InvariantCulture, out var number))
+        {
+            message = Marshal.GetPInvokeErrorMessage(number);
+        }
+
+        var hasVanished = message?.EndsWith(NoSuchFile, StringComparison.OrdinalIgnoreCase)
+            ?? !Path.Exists(Path.Combine(workingDirectory, item));
+        if (hasVanished)
+        {
+            _hasFileVanished = true;
+            _last = $"{item} vanished while it was read";
+        }
+        else
+        {
+            _file ??= $"{item}: {message ?? "cannot be read"}";
+        }
+    }
+
+    private string Clean(string text)
+    {
+        foreach (var (name, value) in access.Environment.OrderByDescending(pair => pair.Value.Length))
+        {
+            var isSecret = Has(name, "KEY") || Has(name, "TOKEN") || Has(name, "SECRET") || Has(name, "EXTERNAL_ID");
+            if (isSecret && value.Length > 0)
+            {
+                text = text.Replace(value, "***", StringComparison.Ordinal);
+            }
+        }
+
+        text = UserAndPassword().Replace(text, "***");
+        return string.Concat(text.Take(MaxPartLength).Select(c => char.IsControl(c) ? ' ' : c)).Trim();
+    }
+}

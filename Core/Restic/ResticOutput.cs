@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Restic;
+
+/// <summary>Reads what restic prints on its standard output.</summary>
+internal static partial class ResticOutput
+{
+    /// <summary>The summary of <c>backup --json</c>.</summary>
+    public static Upload UploadOf(string output)
+    {
+        var summary = output.Split('\n').LastOrDefault(l => l.Contains("\"snapshot_id\"", StringComparison.Ordinal));
+        return Parse(summary ?? "", "the summary of a backup", root => new Upload(
+            root.GetProperty("snapshot_id").GetString()!,
+            root.GetProperty("total_files_processed").GetInt64(),
+            root.GetProperty("total_bytes_processed").GetInt64(),
+            root.GetProperty("data_added").GetInt64()));
+    }
+
+    /// <summary>The list of <c>snapshots --json</c>.</summary>
+    public static SnapshotList SnapshotsOf(string output) => Parse(output, "a list of snapshots", ListOf);
+
+    /// <summary>Whether <c>tag</c> has changed a snapshot. It succeeds even if it has not.</summary>
+    public static bool HasTagged(string output) => Tagged().IsMatch(output);
+
+    /// <summary>Whether the restic that has printed this version has <c>restore --sparse</c>.</summary>
+    public static bool CanRestoreSparse(string version)
+    {
+        return Version.TryParse(VersionNumber().Match(version).Value, out var number) && number >= new Version(0, 15);
+    }
+
+    private static SnapshotList ListOf(JsonElement root)
+    {
+        List<BackupSnapshot> complete = [];
+        List<string> incomplete = [];
+        if (root.ValueKind == JsonValueKind.Null)
+        {
+            return new SnapshotList(complete, incomplete);
+        }
+
+        foreach (var element in root.EnumerateArray())
+        {
+            List<string> tags = [];
+            if (element.TryGetProperty("tags", out var array) && array.ValueKind == JsonValueKind.Array)
+            {
+                tags.AddRange(array.EnumerateArray().Select(tag => tag.ToString()));
+            }
+
+            if (!tags.Contains(SnapshotTags.Ours))
+            {
+                continue;
+            }
+
+            if (tags.Contains(SnapshotTags.Complete))
+            {
+                complete.Add(SnapshotOf(element, tags));
+            }
+            else
+            {
+                incomplete.Add(element.GetProperty("id").ToString());
+            }
+        }
+
+        return new SnapshotList([.. complete.OrderBy(snapshot => snapshot.Time)], incomplete);
+    }
+
+    private static BackupSnapshot SnapshotOf(JsonElement element, List<string> tags)
+    {
+        var mode = ValueOf(SnapshotTags.Mode);
+        return new BackupSnapshot
+        {
+            Id = element.GetProperty("id").ToString(),
+            Time = Timestamp.FromDateTimeOffset(element.GetProperty("time").GetDateTimeOffset()),
+            Owner = element.TryGetProperty("hostname", out var host) ? host.ToString() : "",
+            Lineage = ValueOf(SnapshotTags.Lineage),
+            Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
+            SizeBytes = long.TryParse(ValueOf(SnapshotTags.Size), CultureInfo.InvariantCulture, out var size) ? size : 0,
+        };
+
+        string ValueOf(string prefix) =>
+            tags.Find(tag => tag.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..] ?? "";
+    }
+
+    private static T Parse<T>(string json, string expected, Func<JsonElement, T> read)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(json);
+            return read(document.RootElement);
+        }
+        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException
+            or FormatException)
+        {
+            throw new ResticException(ResticError.Other, $"restic: its output is not {expected}");
+        }
+    }
+
+    [GeneratedRegex("modified (tags on )?1 snapshot")]
+    private static partial Regex Tagged();
+
+    [GeneratedRegex(@"[0-9]+\.[0-9]+")]
+    private static partial Regex VersionNumber();
+}

@@ -1,0 +1,30 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Restic;
+
+/// <summary>The tags of swarmd's snapshots. restic takes several as one list with commas.</summary>
+internal static class SnapshotTags
+{
+    public const string Ours = "swarmorleans";
+    public const string Complete = "complete";
+    public const string Mode = "mode=";
+    public const string Lineage = "lineage=";
+    public const string Size = "size=";
+
+    public static string OfUpload(BackupSnapshot snapshot)
+    {
+        var mode = snapshot.Mode == BackupMode.Unspecified ? "" : $",{Mode}{BackupNames.WordOf(snapshot.Mode)}";
+        return Ours + mode + LineageOf(snapshot);
+    }
+
+    public static string OfCompletion(Upload upload) => $"{Complete},{Size}{upload.SizeBytes}";
+
+    public static string OfRetention(BackupSnapshot newest) => $"{Ours},{Complete}{LineageOf(newest)}";
+
+    // A volume has the tag even if its lineage is empty. Otherwise its retention would select every lineage.
+    private static string LineageOf(BackupSnapshot snapshot)
+    {
+        var hasNone = snapshot.Lineage.Length == 0 && snapshot.Mode == BackupMode.Unspecified;
+        return hasNone ? "" : $",{Lineage}{snapshot.Lineage}";
+    }
+}
