@@ -1,0 +1,83 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Restic;
+
+namespace SwarmOrleans.Tests.Unit;
+
+public sealed class ResticOutputTests
+{
+    [Fact]
+    public void Summary_IsAnUpload()
+    {
+        const string Output = """{"message_type":"summary","data_added":699,"total_files_processed":1,""" +
+            """ "total_bytes_processed":3,"total_duration":0.217563161,"snapshot_id":"74410dd8"}""";
+
+        Assert.Equal(new Upload("74410dd8", 1, 3, 699), ResticOutput.UploadOf(Output + "\n"));
+        Assert.Throws<ResticException>(() => ResticOutput.UploadOf(""));
+    }
+
+    [Fact]
+    public void Snapshots_CountOnlyIfTheyAreOursAndComplete()
+    {
+        var list = ResticOutput.SnapshotsOf("""
+            [{"time":"2026-12-27T08:46:28.496587736Z","hostname":"db.1","id":"new",
+              "tags":["swarmorleans","mode=pause","lineage=a","complete","size=3"]},
+             {"time":"2026-12-26T08:46:27Z","hostname":"db.1","id":"old","tags":["swarmorleans","complete"]},
+             {"time":"2026-12-27T08:46:29Z","hostname":"db.1","id":"torn","tags":["swarmorleans"]},
+             {"time":"2026-12-27T08:46:30Z","hostname":"laptop","id":"foreign"}]
+            """);
+
+        Assert.Equal("old new", string.Join(' ', list.Complete.Select(snapshot => snapshot.Id)));
+        Assert.Equal("torn", Assert.Single(list.IncompleteIds));
+        Assert.True(list.Complete[1] is { Owner: "db.1", Lineage: "a", Mode: BackupMode.Pause, SizeBytes: 3 });
+    }
+
+    [Theory]
+    [InlineData("restic 0.14.0 compiled with go1.19.8 on linux/amd64", false)]
+    [InlineData("restic 0.18.1 compiled with go1.25.1 on linux/amd64", true)]
+    public void Version_DecidesOnSparseFiles(string version, bool expected) =>
+        Assert.Equal(expected, ResticOutput.CanRestoreSparse(version));
+
+    [Theory]
+    [InlineData("Fatal: unable to open config file: stat a/config: no such file or directory", ResticError.NoRepository)]
+    [InlineData("Fatal: unable to open config file: Stat: Access Denied.", ResticError.Other)]
+    [InlineData("Fatal: wrong password or no key found", ResticError.WrongPassword)]
+    [InlineData("unable to create lock in backend: repository is already locked by PID 7", ResticError.Locked)]
+    public void Failure_IsClassifiedByItsCause(string line, ResticError expected)
+    {
+        var errors = ErrorsOf(line, "Is there a repository at the following location?");
+
+        Assert.Equal(expected, errors.ToException(1).Error);
+    }
+
+    [Theory]
+    [InlineData("552.330144ms", false)]
+    [InlineData("8.1s", false)]
+    [InlineData("17.5s", true)]
+    [InlineData("1m2.5s", true)]
+    public void LongRetryDelay_EndsRestic(string delay, bool expected)
+    {
+        var errors = ErrorsOf($"Stat(<config/>) returned error, retrying after {delay}: Stat: hunter2 is unknown");
+
+        Assert.Equal(expected, errors.IsRetryingInVain);
+        Assert.Equal("restic: Stat: *** is unknown", errors.ToException(1).Message);
+    }
+
+    [Theory]
+    [InlineData("""{"Op":"lstat","Path":"d/f","Err":2}""", true)]
+    [InlineData("""{"Op":"read","Path":"d/f","Err":5}""", false)]
+    [InlineData("""{"message":"lstat d/f: no such file or directory"}""", true)]
+    [InlineData("""{"message":"read d/f: input/output error"}""", false)]
+    public void OnlyVanishedFiles_AreExcused(string error, bool expected)
+    {
+        var errors = ErrorsOf($$"""{"message_type":"error","error":{{error}},"during":"archival","item":"/d/f"}""");
+
+        Assert.Equal(expected, errors.HaveFilesOnlyVanished);
+    }
+
+    private static ResticErrors ErrorsOf(params string[] lines)
+    {
+        var errors = new ResticErrors(new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } }, "/");
+        Array.ForEach(lines, errors.Add);
+        return errors;
+    }
+}
