@@ -214,6 +214,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 [AccessLogFormat.Stream] = new AccessLogServer(state.Path).ServeAsync,
                 [DirectoryProbe.Protocol] = docker.ServeDirectoryProbeAsync,
                 [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
+                [BackupNames.Protocol] = docker.ServeBackupsAsync,
             },
             Security = security,
             Random = random,

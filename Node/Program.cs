@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon;
 using SwarmOrleans.Proxy;
@@ -15,6 +16,8 @@ using SwarmOrleans.Store.Log;
 return await (args is [NetworkDaemon.Command, NetworkDaemon.StateOption, var directory, .. ([] or [NetworkDaemon.ExitOption]) and var rest]
     ? NetworkDaemon.RunAsync(directory, exitsWithState: rest.Length > 0, TimeProvider.System)
     : args is [ProxyProtocol.Command, var state, .. var ids] ? RunProxyAsync(state, ids)
+    : args is [PauseWatchdog.Command, var socket, var limit, .. var containers]
+        ? PauseWatchdog.RunAsync(socket, limit, containers, TimeProvider.System)
     : ParseAsync(args));
 
 // Apart, so that no other process loads the proxy's assemblies.

@@ -35,6 +35,8 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IDis
 
     public ApiSockets.ApiSocketMounts ApiMounts { get; } = new(connection.Client.Containers, logger);
 
+    public OffsiteBackups.Pausing.PausedContainers BackupPauses { get; } = new();
+
     /// <summary>Limits concurrent container starts.</summary>
     public SemaphoreSlim Starts { get; } = new(MaxConcurrentStarts);
 

@@ -26,6 +26,8 @@ public sealed partial class LocalVolumeAgent : IDisposable
     /// <summary>Stores identities; null for an agent that keeps none.</summary>
     internal IGuardedEngine? Identities { get; init; }
 
+    internal OffsiteBackups.VolumeAccess CreateAccess() => new(_engine, _staging, _time);
+
     /// <summary>The handler of <see cref="VolumeStreams.Protocol"/>.</summary>
     public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken) => new VolumeServer(_engine, _staging, _time).ServeAsync(stream, cancellationToken);
 

@@ -84,15 +84,27 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
         await stream.SendAsync(summary, cancellationToken);
 
         var identity = await stream.ReceiveAsync<CopyIdentity>(cancellationToken);
-        var target = (await FindReplaceableAsync(name, command.Force, cancellationToken))?.Mountpoint ?? await engine.CreateAsync(name, command.Labels, cancellationToken);
+        await InstallAsync(name, staged, command.Force, command.Labels, identity, cancellationToken);
+        await stream.SendAsync(new Empty(), cancellationToken);
+    }
+
+    /// <summary>Makes a staged directory the content of an unused volume, which is created if necessary.</summary>
+    public async Task InstallAsync(
+        string name,
+        string staged,
+        bool force,
+        IDictionary<string, string> labels,
+        CopyIdentity identity,
+        CancellationToken cancellationToken)
+    {
+        var target = (await FindReplaceableAsync(name, force, cancellationToken))?.Mountpoint
+            ?? await engine.CreateAsync(name, labels, cancellationToken);
         await RequireUnusedAsync(name, cancellationToken);
         VolumeFiles.Install(staged, target);
         if (identity.Id.Length > 0)
         {
             IdentityFiles.Change(Path.GetDirectoryName(target)!, _ => identity);
         }
-
-        await stream.SendAsync(new Empty(), cancellationToken);
     }
 
     private async Task SupersedeAsync(string name, CopyIdentity mark, CancellationToken cancellationToken)
@@ -146,16 +158,16 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
         return volume;
     }
 
-    private async Task<NodeVolume?> FindCopyableAsync(string name, CancellationToken cancellationToken) =>
+    public async Task<NodeVolume?> FindCopyableAsync(string name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) is var volume && volume is { Problem.Length: > 0 } ? throw new NodeStreamException(volume.Problem) : volume;
 
-    private async Task<NodeVolume?> FindReplaceableAsync(string name, bool overwrite, CancellationToken cancellationToken) =>
+    public async Task<NodeVolume?> FindReplaceableAsync(string name, bool overwrite, CancellationToken cancellationToken) =>
         await FindCopyableAsync(name, cancellationToken) is var volume && volume is { HasData: true } && !overwrite
             ? throw new NodeStreamException($"volume {name} is not empty; use --force to replace its data")
             : volume;
 
     // A task that a manager has marked as ended may still be stopping.
-    private async Task RequireUnusedAsync(string name, CancellationToken cancellationToken)
+    public async Task RequireUnusedAsync(string name, CancellationToken cancellationToken)
     {
         if ((await engine.UsersAsync(name, cancellationToken)).FirstOrDefault(u => u.IsRunning) is { } user)
         {

@@ -6,9 +6,11 @@ using SwarmOrleans.Agent.Images;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Daemon.Agents;
@@ -27,6 +29,7 @@ internal sealed class DockerFeatures(
     private readonly TimeProvider _time = TimeProvider.System;
     private DockerExecutor? _localEngine;
     private IAsyncDisposable? _images;
+    private BackupAgent? _backups;
 
     public OverlayNetworking? Overlay { get; private set; }
 
@@ -87,6 +90,9 @@ internal sealed class DockerFeatures(
         }
 
         LocalVolumes = _localEngine.CreateLocalVolumes(security.Current.Self.NodeId, _time, _logger);
+        var repositories = new ResticRepositories(_time);
+        _backups = _localEngine.StartBackups(
+            LocalVolumes, repositories, options.Engine.LocalPath, state.WorkerDirectory, _time, _logger);
         var records = new MountRecordFiles(state.WorkerDirectory);
         ClusterVolumes = new VolumeMounter(plugins, records, _time, loggers.CreateLogger<VolumeMounter>());
     }
@@ -104,6 +110,16 @@ internal sealed class DockerFeatures(
         return LocalVolumes.ServeAsync(stream, cancellationToken);
     }
 
+    public Task ServeBackupsAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        if (_backups is null)
+        {
+            throw new NodeStreamException("backups of volumes need a Docker engine on a unix socket");
+        }
+
+        return _backups.ServeAsync(stream, cancellationToken);
+    }
+
     /// <summary>For a node whose tasks stop with it.</summary>
     public async Task RemoveOverlayAsync()
     {
@@ -117,6 +133,7 @@ internal sealed class DockerFeatures(
     {
         await using (_images)
         await using (Overlay)
+        await using (_backups)
         {
             LocalVolumes?.Dispose();
         }

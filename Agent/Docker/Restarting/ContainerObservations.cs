@@ -7,8 +7,6 @@ namespace SwarmOrleans.Agent.Docker.Restarting;
 /// <summary>Reads the engine's description of a container. Pure.</summary>
 internal static class ContainerObservations
 {
-    private const long DefaultRetries = 3;
-
     public static ContainerObservation Of(ContainerInspectResponse container)
     {
         var state = container.State ?? new State();
@@ -30,7 +28,6 @@ internal static class ContainerObservations
         };
     }
 
-    // The engine calls a container unhealthy from a pause until its next successful check, though none has failed.
     private static HealthState HealthOf(ContainerInspectResponse container)
     {
         var health = container.State?.Health;
@@ -39,9 +36,7 @@ internal static class ContainerObservations
             return HealthState.Healthy;
         }
 
-        var retries = container.Config?.Healthcheck?.Retries is { } given and > 0 ? given : DefaultRetries;
-        var hasFailed = health?.Status == "unhealthy" && health.FailingStreak >= retries;
-        return hasFailed ? HealthState.Unhealthy : HealthState.Unknown;
+        return ContainerHealth.HasFailed(container) ? HealthState.Unhealthy : HealthState.Unknown;
     }
 
     private static DateTimeOffset TimeOf(string? text) =>

@@ -16,7 +16,13 @@ internal sealed partial class DockerController : IRestartableContainer
     async Task<ContainerObservation> IRestartableContainer.ObserveAsync(CancellationToken cancellationToken)
     {
         await RequestEndedAsync(cancellationToken);
+        var wasPausedByBackup = engine.BackupPauses.Watch();
         var container = await RequireAsync(cancellationToken);
+        if (container.State is { Paused: true } state && wasPausedByBackup(container.ID))
+        {
+            state.Paused = false;
+        }
+
         NoteHealth(container);
         return ContainerObservations.Of(container);
     }

@@ -169,7 +169,7 @@ internal sealed partial class FakeEngine : IAsyncDisposable
             return JsonSerializer.Serialize(new
             {
                 Id = "c1",
-                State = new { Status, Running = Status == "running", ExitCode, Health = Health is null ? null : new { Status = Health } },
+                State = new { Status, Running = Status == "running", ExitCode, Health = Health is null ? null : new { Status = Health, FailingStreak = Health == "unhealthy" ? 3 : 0 } },
                 Config = new { Healthcheck = Health is null ? null : new { Test = new[] { "CMD", "check" }, Interval = 1_000_000 } },
             });
         }

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Agent.OffsiteBackups;
+using SwarmOrleans.Agent.OffsiteBackups.Pausing;
+using SwarmOrleans.Restic;
+
+namespace SwarmOrleans.Agent.Docker;
+
+public sealed partial class DockerExecutor
+{
+    /// <summary>Serves backups of the volumes, and unpauses the containers that an interrupted one has left.</summary>
+    public BackupAgent StartBackups(
+        LocalVolumeAgent volumes,
+        IRepositories repositories,
+        string engineSocket,
+        string workerDirectory,
+        TimeProvider time,
+        ILogger logger)
+    {
+        ArgumentNullException.ThrowIfNull(volumes);
+        var containers = new DockerBackupContainers(_engine.Client);
+        var watchdogs = new WatchdogLauncher(DaemonLauncher.ProgramLine(), engineSocket, time);
+        var journal = Path.Combine(workerDirectory, "paused-containers");
+        var pauser = new ContainerPauser(containers, watchdogs, _engine.BackupPauses, journal, time, logger);
+        pauser.Recover();
+        return new BackupAgent(volumes.CreateAccess(), containers, pauser, repositories, time);
+    }
+}

@@ -1,0 +1,144 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.OffsiteBackups.Pausing;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Restic;
+using Verb = SwarmOrleans.Contracts.BackupCommand.Types.Verb;
+
+namespace SwarmOrleans.Agent.OffsiteBackups;
+
+/// <summary>Backs up, verifies and restores the node's volumes, while a manager keeps a stream open.</summary>
+public sealed class BackupAgent : IAsyncDisposable
+{
+    private readonly KeyedGate _backups = new();
+    private readonly VolumeAccess _volumes;
+    private readonly IRepositories _repositories;
+    private readonly ContainerPauser _pauser;
+    private readonly TaskCommands _commands;
+    private readonly VolumeUploader _uploader;
+    private readonly VolumeDownloader _downloader;
+
+    internal BackupAgent(
+        VolumeAccess volumes,
+        IBackupContainers containers,
+        ContainerPauser pauser,
+        IRepositories repositories,
+        TimeProvider time)
+    {
+        _volumes = volumes;
+        _repositories = repositories;
+        _pauser = pauser;
+        _commands = new TaskCommands(containers, time);
+        var pausedCopy = new PausedCopy(volumes.Engine, containers, pauser, time);
+        _uploader = new VolumeUploader(volumes, repositories, pausedCopy, _commands, time);
+        _downloader = new VolumeDownloader(volumes, time);
+    }
+
+    /// <summary>The handler of <see cref="BackupNames.Protocol"/>.</summary>
+    public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(stream);
+        var command = await stream.ReceiveAsync<BackupCommand>(cancellationToken);
+        var reply = new BackupReply();
+        if (command.Verb == Verb.Restore && IsValid(command))
+        {
+            await RestoreAsync(command, reply, stream, cancellationToken);
+        }
+        else
+        {
+            await AnswerAsync(stream, reply, stop => RunAsync(command, reply, stop), cancellationToken);
+        }
+    }
+
+    /// <inheritdoc />
+    public ValueTask DisposeAsync() => _pauser.DisposeAsync();
+
+    private static bool IsValid(BackupCommand command)
+    {
+        var names = command.Items.Select(item => item.Volume).ToHashSet();
+        var hasVolumes = command.Verb == Verb.Backup ? names.Count > 0 : names.Count == 1;
+        return command.Access is not null && hasVolumes && names.Count == command.Items.Count
+            && command.Items.All(item => LocalMounts.IsVolumeName(item.Volume) && item.Snapshot is not null);
+    }
+
+    // The manager's answer is awaited from the start, so a stream that closes cancels the work.
+    private static Task<CopyIdentity> AnswerAsync(
+        NodeStream stream, BackupReply reply, Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        return stream.RequestAsync<CopyIdentity>(WorkAndReplyAsync, cancellationToken);
+
+        async Task WorkAndReplyAsync(CancellationToken stop)
+        {
+            try
+            {
+                await work(stop);
+            }
+            catch (Exception e) when (BackupException.IsExpected(e) && !stop.IsCancellationRequested)
+            {
+                reply.Error = e.Message;
+                reply.IsTransient = BackupException.MayPass(e);
+                foreach (var item in reply.Items.Where(item => item.Error.Length == 0))
+                {
+                    item.Error = e.Message;
+                }
+            }
+
+            await stream.SendAsync(reply, stop);
+        }
+    }
+
+    private Task RunAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
+    {
+        if (!IsValid(command))
+        {
+            throw new BackupException("invalid backup command: it needs a target, and volumes with snapshots");
+        }
+
+        var item = command.Items[0];
+        return command.Verb switch
+        {
+            Verb.Backup => _backups.RunAsync(
+                "", () => _uploader.RunAsync(command, reply, cancellationToken), cancellationToken),
+            Verb.Verify => _downloader.VerifyAsync(item, RepositoryOf(command), cancellationToken),
+            Verb.Load => _commands.LoadAsync(command, RepositoryOf(command), item.Snapshot.Id, cancellationToken),
+            _ => throw new BackupException($"invalid backup command {command.Verb}"),
+        };
+    }
+
+    // The staging volume outlives the reply, so it is held by a task of its own.
+    private async Task RestoreAsync(
+        BackupCommand command, BackupReply reply, NodeStream stream, CancellationToken cancellationToken)
+    {
+        var item = command.Items[0];
+        var downloaded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var approved = new TaskCompletionSource<CopyIdentity>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var restoring = _volumes.StageAsync(item.Volume, DownloadAndInstallAsync, ending.Token);
+        try
+        {
+            var identity = await AnswerAsync(
+                stream, reply, stop => downloaded.Task.UnlessAsync(restoring).WaitAsync(stop), cancellationToken);
+            if (reply.Error.Length == 0)
+            {
+                approved.SetResult(identity);
+                await restoring;
+            }
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await Task.WhenAny(restoring);
+        }
+
+        async Task DownloadAndInstallAsync(string directory, CancellationToken stop)
+        {
+            var staged = await _downloader.DownloadAsync(item, RepositoryOf(command), command.Force, directory, stop);
+            downloaded.SetResult();
+            var identity = await approved.Task.WaitAsync(stop);
+            await _volumes.Server.InstallAsync(item.Volume, staged, command.Force, command.Labels, identity, stop);
+            await stream.SendAsync(new Empty(), stop);
+        }
+    }
+
+    private IRepository RepositoryOf(BackupCommand command) => _repositories.Open(
+        command.Access, BackupNames.RepositoryOf(command.Items[0].Volume), command.Items[0].Password);
+}

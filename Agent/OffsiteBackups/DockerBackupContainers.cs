@@ -1,0 +1,77 @@
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Agent.Docker.Exec;
+using SwarmOrleans.Agent.Exec;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.OffsiteBackups;
+
+/// <summary>Containers through the Engine API.</summary>
+internal sealed class DockerBackupContainers(DockerClient client) : IBackupContainers
+{
+    public async Task<IReadOnlyList<VolumeWriter>> WritersAsync(
+        IReadOnlyList<string> volumes, CancellationToken cancellationToken)
+    {
+        var ids = new HashSet<string>();
+        foreach (var volume in volumes)
+        {
+            var users = await ListAsync("volume", volume, cancellationToken);
+            ids.UnionWith(users.Where(c => c.Mounts?.Any(m => m.Name == volume && m.RW) == true).Select(c => c.ID));
+        }
+
+        var writers = new List<VolumeWriter>();
+        foreach (var container in await Task.WhenAll(ids.Select(id => InspectAsync(id, cancellationToken))))
+        {
+            if (container?.State is { Running: true, Restarting: false } state)
+            {
+                var isStarting = state.Health?.Status == "starting";
+                writers.Add(new VolumeWriter(container.ID, container.Name.TrimStart('/'), state.Paused, isStarting));
+            }
+        }
+
+        return writers;
+    }
+
+    public Task PauseAsync(string id, CancellationToken cancellationToken) =>
+        Errors.TranslateAsync(() => client.Containers.PauseContainerAsync(id, cancellationToken));
+
+    public async Task UnpauseAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Errors.TranslateAsync(() => client.Containers.UnpauseContainerAsync(id, cancellationToken));
+        }
+        catch (TaskException e) when (e.InnerException is DockerApiException)
+        {
+            // Engines differ in the status for a container that is not paused.
+            if (await InspectAsync(id, cancellationToken) is { State.Paused: true })
+            {
+                throw;
+            }
+        }
+    }
+
+    public async Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken)
+    {
+        var containers = await ListAsync("label", $"com.docker.swarm.task.id={taskId}", cancellationToken);
+        if (containers.FirstOrDefault(c => c.State == "running") is not { } container)
+        {
+            throw new TaskException($"task {taskId} has no running container", isTemporary: true);
+        }
+
+        return await Errors.TranslateAsync(
+            () => ExecProcess.StartAsync(client.Exec, container.ID, spec, cancellationToken));
+    }
+
+    private Task<IList<ContainerListResponse>> ListAsync(string key, string value, CancellationToken cancellationToken)
+    {
+        var parameters = new ContainersListParameters { Filters = EngineNetworkCalls.Filter(key, value) };
+        return Errors.TranslateAsync(
+            () => client.Containers.ListContainersAsync(parameters, cancellationToken), isRepeated: true);
+    }
+
+    private Task<ContainerInspectResponse?> InspectAsync(string id, CancellationToken cancellationToken) =>
+        Errors.TranslateAsync(
+            () => client.Containers.InspectContainerAsync(id, cancellationToken).OrNullAsync(), isRepeated: true);
+}

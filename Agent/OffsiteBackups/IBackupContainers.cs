@@ -1,0 +1,22 @@
+using SwarmOrleans.Agent.Exec;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.OffsiteBackups;
+
+/// <summary>What backups do with the engine's containers. Failures are <see cref="TaskException"/>s.</summary>
+internal interface IBackupContainers
+{
+    /// <summary>The containers that have a process and may write to one of the volumes.</summary>
+    Task<IReadOnlyList<VolumeWriter>> WritersAsync(IReadOnlyList<string> volumes, CancellationToken cancellationToken);
+
+    Task PauseAsync(string id, CancellationToken cancellationToken);
+
+    /// <summary>Succeeds too if the container is not paused, or is gone.</summary>
+    Task UnpauseAsync(string id, CancellationToken cancellationToken);
+
+    /// <summary>Starts a process in the running container of a task.</summary>
+    Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken);
+}
+
+/// <summary>A container that may write to a volume. It is starting until its health check has a result.</summary>
+internal sealed record VolumeWriter(string Id, string Name, bool IsPaused, bool IsStarting);

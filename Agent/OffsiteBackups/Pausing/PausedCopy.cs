@@ -1,0 +1,84 @@
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+
+namespace SwarmOrleans.Agent.OffsiteBackups.Pausing;
+
+/// <summary>A volume's directory, and that of its copy.</summary>
+internal sealed record StagedVolume(string Name, string Source, string Copy)
+{
+    /// <summary>The regular files of the copy.</summary>
+    public long Files { get; set; }
+}
+
+/// <summary>Copies volumes as they are at one instant. Only the last of three passes needs a pause.</summary>
+internal sealed class PausedCopy(
+    IEngineVolumes engine, IBackupContainers containers, ContainerPauser pauser, TimeProvider time)
+{
+    // A pass that competes with the writers is slower than one during the pause, but not by more than this.
+    private const int HopelessFactor = 3;
+
+    /// <summary>Returns for how long containers were paused.</summary>
+    public async Task<TimeSpan> RunAsync(
+        IReadOnlyList<StagedVolume> volumes, string directory, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var advice = $"free some, or {BackupException.OtherModes}";
+        var reserve = new DiskReserve(directory, DiskReserve.ScratchPercent, advice);
+        if (!ContentCopier.CanClone(directory))
+        {
+            var sizes = await Task.WhenAll(volumes.Select(v => VolumeFiles.MeasureAsync(v.Source, cancellationToken)));
+            reserve.Require(sizes.Sum() ?? 0);
+        }
+
+        var names = volumes.Select(v => v.Name).ToList();
+        await PassAsync(volumes, isFinal: false, reserve, cancellationToken);
+        var catchUp = time.GetTimestamp();
+        await PassAsync(volumes, isFinal: false, reserve, cancellationToken);
+        var estimate = time.GetElapsedTime(catchUp);
+        if (estimate > HopelessFactor * limit
+            && (await containers.WritersAsync(names, cancellationToken)).Any(w => !w.IsPaused))
+        {
+            throw ContainerPauser.TooSlow($"a trial copy took {(long)estimate.TotalSeconds}s, far more than", limit);
+        }
+
+        var begin = time.GetUtcNow();
+        var pause = await pauser.RunAsync(names, limit, FinalPassAsync, cancellationToken);
+
+        // A container may have come and gone during the pause.
+        foreach (var name in names)
+        {
+            if (await engine.WasMountedSinceAsync(name, begin, cancellationToken))
+            {
+                throw new BackupException($"a container mounted volume {name} during the copy", isTransient: true);
+            }
+        }
+
+        return pause;
+
+        Task FinalPassAsync(CancellationToken stop)
+        {
+            begin = time.GetUtcNow();
+            return PassAsync(volumes, isFinal: true, reserve, stop);
+        }
+    }
+
+    private static Task PassAsync(
+        IReadOnlyList<StagedVolume> volumes, bool isFinal, DiskReserve reserve, CancellationToken cancellationToken)
+    {
+        return Task.Factory.StartNew(Pass, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        void Pass()
+        {
+            foreach (var volume in volumes)
+            {
+                try
+                {
+                    volume.Files = Mirror.Run(volume.Source, volume.Copy, isFinal, reserve.Require, cancellationToken);
+                }
+                catch (Exception e) when (e is BackupException or IOException)
+                {
+                    throw new BackupException($"volume {volume.Name}: {e.Message}");
+                }
+            }
+        }
+    }
+}

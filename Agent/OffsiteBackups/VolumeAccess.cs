@@ -1,0 +1,24 @@
+using SwarmOrleans.Agent.LocalVolumes;
+
+namespace SwarmOrleans.Agent.OffsiteBackups;
+
+/// <summary>What backups share with the volume protocol.</summary>
+internal sealed class VolumeAccess(IEngineVolumes engine, StagingArea staging, TimeProvider time)
+{
+    public IEngineVolumes Engine => engine;
+
+    public VolumeServer Server { get; } = new(engine, staging, time);
+
+    /// <summary>Runs work in an empty staging volume, which is removed even if the work is cancelled.</summary>
+    public Task StageAsync(string key, Func<string, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        return staging.RunAsync(key, RunAsync, CancellationToken.None);
+
+        async Task RunAsync(string directory, CancellationToken preempted)
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(preempted, cancellationToken);
+            var path = VolumeFiles.RealPath(directory);
+            await work(path ?? throw new BackupException($"swarmd cannot access {directory}"), either.Token);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups.Pausing;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Restic;
+
+namespace SwarmOrleans.Agent.OffsiteBackups;
+
+/// <summary>Backs up volumes, one command at a time. A snapshot is completed only if it is known to be whole.</summary>
+internal sealed class VolumeUploader(
+    VolumeAccess volumes, IRepositories repositories, PausedCopy pausedCopy, TaskCommands commands, TimeProvider time)
+{
+    // No volume has a slash in its name.
+    private const string StagingKey = "backup/";
+
+    private static readonly TimeSpan DefaultPauseLimit = TimeSpan.FromSeconds(10);
+
+    /// <summary>Fills in the reply's items. A volume that fails by itself does not keep the others back.</summary>
+    public async Task RunAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
+    {
+        var jobs = new List<Job>();
+        foreach (var item in command.Items)
+        {
+            var result = new BackupReply.Types.Item { Volume = item.Volume };
+            reply.Items.Add(result);
+            var repository = repositories.Open(command.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
+            jobs.Add(new Job(item.Volume, item.Snapshot, repository, result));
+        }
+
+        if (command.Mode != BackupMode.Command)
+        {
+            await ForEachAsync(async job => job.Source = await FindAsync(job.Volume, cancellationToken));
+        }
+
+        switch (command.Mode)
+        {
+            case BackupMode.Live:
+            case BackupMode.Stop when command.IsProvisional:
+                await UploadEachAsync(
+                    job => job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: true, cancellationToken));
+                break;
+            case BackupMode.Stop:
+                await UploadEachAsync(job => UploadUnusedAsync(job, cancellationToken));
+                break;
+            case BackupMode.Pause:
+                await UploadPausedAsync(jobs.FindAll(job => !job.HasFailed));
+                break;
+            case BackupMode.Command when jobs.Count == 1:
+                await UploadEachAsync(job => job.Repository.UploadAsync(
+                    BackupNames.DumpFile,
+                    (output, stop) => commands.DumpAsync(command, output, stop),
+                    job.Snapshot,
+                    cancellationToken));
+                break;
+            default:
+                throw new BackupException($"invalid backup mode {command.Mode} for {jobs.Count} volumes");
+        }
+
+        async Task UploadPausedAsync(List<Job> found)
+        {
+            if (found.Count == 0)
+            {
+                return;
+            }
+
+            // Nothing is paused for a target that this node cannot reach.
+            await found[0].Repository.ListAsync(cancellationToken);
+            var limit = command.PauseLimit?.ToTimeSpan() is { Ticks: > 0 } given ? given : DefaultPauseLimit;
+            await volumes.StageAsync(StagingKey, CopyAndUploadAsync, cancellationToken);
+
+            async Task CopyAndUploadAsync(string directory, CancellationToken stop)
+            {
+                var staged = found.ConvertAll(
+                    job => new StagedVolume(job.Volume, job.Source, Path.Combine(directory, job.Volume, "_data")));
+                reply.Pause = (await pausedCopy.RunAsync(staged, directory, limit, stop)).ToDuration();
+                await UploadEachAsync(job => UploadCopyAsync(job, staged[found.IndexOf(job)], stop));
+            }
+        }
+
+        Task UploadEachAsync(Func<Job, Task<Upload>> send) => ForEachAsync(async job =>
+        {
+            var upload = await send(job);
+            if (!command.IsProvisional)
+            {
+                await job.Repository.CompleteAsync(upload, cancellationToken);
+            }
+
+            job.Result.AddedBytes = upload.AddedBytes;
+        });
+
+        async Task ForEachAsync(Func<Job, Task> step)
+        {
+            foreach (var job in jobs.FindAll(job => !job.HasFailed))
+            {
+                try
+                {
+                    await step(job);
+                }
+                catch (Exception e) when (BackupException.IsExpected(e) && !cancellationToken.IsCancellationRequested)
+                {
+                    job.Result.Error = e.Message;
+                    reply.IsTransient |= BackupException.MayPass(e);
+                }
+            }
+        }
+    }
+
+    private static async Task<Upload> UploadCopyAsync(Job job, StagedVolume staged, CancellationToken cancellationToken)
+    {
+        var upload = await job.Repository.UploadAsync(staged.Copy, job.Snapshot, isLive: false, cancellationToken);
+        if (upload.Files != staged.Files)
+        {
+            throw new BackupException($"restic has read {upload.Files} of {staged.Files} files", isTransient: true);
+        }
+
+        return upload;
+    }
+
+    private async Task<Upload> UploadUnusedAsync(Job job, CancellationToken cancellationToken)
+    {
+        var begin = time.GetUtcNow();
+        await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
+        var upload = await job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: false, cancellationToken);
+        await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
+        if (await volumes.Engine.WasMountedSinceAsync(job.Volume, begin, cancellationToken))
+        {
+            throw new BackupException($"a container mounted volume {job.Volume} during the backup", isTransient: true);
+        }
+
+        return upload;
+    }
+
+    private async Task<string> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        var volume = await volumes.Server.FindCopyableAsync(name, cancellationToken);
+        if (volume is null || VolumeFiles.RealPath(volume.Mountpoint) is not { } path)
+        {
+            throw new BackupException($"volume {name} does not exist");
+        }
+
+        return path;
+    }
+
+    private sealed record Job(
+        string Volume, BackupSnapshot Snapshot, IRepository Repository, BackupReply.Types.Item Result)
+    {
+        public string Source { get; set; } = "";
+
+        public bool HasFailed => Result.Error.Length > 0;
+    }
+}
