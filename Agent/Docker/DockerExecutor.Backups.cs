@@ -15,11 +15,12 @@ public sealed partial class DockerExecutor
         IRepositories repositories,
         string engineSocket,
         string workerDirectory,
+        bool disablesExec,
         TimeProvider time,
         ILogger logger)
     {
         ArgumentNullException.ThrowIfNull(volumes);
-        var containers = new DockerBackupContainers(_engine.Client);
+        var containers = new DockerBackupContainers(_engine.Client, disablesExec);
         var watchdogs = new WatchdogLauncher(DaemonLauncher.ProgramLine(), engineSocket, time);
         var journal = Path.Combine(workerDirectory, "paused-containers");
         var pauser = new ContainerPauser(containers, watchdogs, _engine.BackupPauses, journal, time, logger);

@@ -8,7 +8,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
 /// <summary>Containers through the Engine API.</summary>
-internal sealed class DockerBackupContainers(DockerClient client) : IBackupContainers
+internal sealed class DockerBackupContainers(DockerClient client, bool disablesExec) : IBackupContainers
 {
     public async Task<IReadOnlyList<VolumeWriter>> WritersAsync(
         IReadOnlyList<string> volumes, CancellationToken cancellationToken)
@@ -54,6 +54,11 @@ internal sealed class DockerBackupContainers(DockerClient client) : IBackupConta
 
     public async Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken)
     {
+        if (disablesExec)
+        {
+            throw new TaskException("backup and restore commands cannot run on a node with --disable-exec");
+        }
+
         var containers = await ListAsync("label", $"com.docker.swarm.task.id={taskId}", cancellationToken);
         if (containers.FirstOrDefault(c => c.State == "running") is not { } container)
         {

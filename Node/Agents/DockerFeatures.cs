@@ -90,9 +90,14 @@ internal sealed class DockerFeatures(
         }
 
         LocalVolumes = _localEngine.CreateLocalVolumes(security.Current.Self.NodeId, _time, _logger);
-        var repositories = new ResticRepositories(_time);
         _backups = _localEngine.StartBackups(
-            LocalVolumes, repositories, options.Engine.LocalPath, state.WorkerDirectory, _time, _logger);
+            LocalVolumes,
+            new ResticRepositories(_time),
+            options.Engine.LocalPath,
+            state.WorkerDirectory,
+            options.DisablesExec,
+            _time,
+            _logger);
         var records = new MountRecordFiles(state.WorkerDirectory);
         ClusterVolumes = new VolumeMounter(plugins, records, _time, loggers.CreateLogger<VolumeMounter>());
     }
