@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.Exec;
+using SwarmOrleans.Agent.OffsiteBackups;
+using SwarmOrleans.Agent.OffsiteBackups.Pausing;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.Agent.OffsiteBackups;
+
+/// <summary>Containers that write to every volume, and their watchdog.</summary>
+internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWatchdog
+{
+    private readonly ConcurrentDictionary<string, VolumeWriter> _writers = new();
+
+    public ConcurrentQueue<string> Calls { get; } = new();
+
+    public TaskCompletionSource Unpaused { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>A pause takes effect when this completes.</summary>
+    public Task PauseDelay { get; set; } = Task.CompletedTask;
+
+    public bool RefusesUnpause { get; set; }
+
+    public IEnumerable<string> Paused =>
+        _writers.Values.Where(w => w.IsPaused).Select(w => w.Id).Order(StringComparer.Ordinal);
+
+    public void Set(string id, bool isPaused = false, bool isStarting = false) =>
+        _writers[id] = new VolumeWriter(id, id, isPaused, isStarting);
+
+    public Task<IReadOnlyList<VolumeWriter>> WritersAsync(
+        IReadOnlyList<string> volumes, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<VolumeWriter>>([.. _writers.Values]);
+
+    public async Task PauseAsync(string id, CancellationToken cancellationToken)
+    {
+        Calls.Enqueue($"pause {id}");
+        await PauseDelay;
+        Set(id, isPaused: true);
+    }
+
+    public Task UnpauseAsync(string id, CancellationToken cancellationToken)
+    {
+        if (RefusesUnpause)
+        {
+            return Task.FromException(new TaskException("the engine is down"));
+        }
+
+        Calls.Enqueue($"unpause {id}");
+        Set(id);
+        Unpaused.TrySetResult();
+        return Task.CompletedTask;
+    }
+
+    public Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken) =>
+        throw new TaskException($"task {taskId} has no running container");
+
+    public Task<IWatchdog> StartAsync(IReadOnlyList<string> ids, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        Calls.Enqueue($"watch {string.Join(' ', ids)}");
+        return Task.FromResult<IWatchdog>(this);
+    }
+
+    public void Dismiss() => Calls.Enqueue("dismiss");
+
+    public void Dispose()
+    {
+    }
+}
