@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Follows docs/tutorial.md word for word, on the test hosts of ../networks/hosts.sh without a swarm. As root.
 # Stand-ins: apt and systemctl, the images that come from a registry, and Pebble as the ACME CA. ssh and sshd are real.
+# The S3 server is SeaweedFS. At the end, all three machines are destroyed, and the site is recovered from the backup.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-tutorial}
@@ -9,6 +10,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/networks/real-stack/stand-ins.sh"
 declare -A host_of=([m1]=0 [m2]=1 [m3]=2 [laptop]=$user)
 at=$(address "$user")
+target=s3:http://$at:8333/bucket
 export CURL_CA_BUNDLE=$lab/roots.pem no_proxy='*' PATH=/run/bin:$lab/bin:$PATH
 swarm() { on 0 swarmctl "$@"; }
 
@@ -21,6 +23,7 @@ SCRIPT
   cat > "$lab/bin/systemctl" <<SCRIPT
 #!/bin/sh
 setsid $(sed -n 's|^ExecStart=/usr/bin/||p' "$root/deploy/debian/swarmd.service") >> "$lab/agent\$(hostname | tr -d h).log" 2>&1 < /dev/null &
+echo \$! > "$lab/agent\$(hostname | tr -d h).pid"
 SCRIPT
   printf '#!/bin/sh\nexec /usr/bin/ssh -F none -i %s -o BatchMode=yes -o UserKnownHostsFile=%s "$@"\n' "$lab/client.key" "$lab/known_hosts" > "$lab/bin/ssh"
   chmod +x "$lab"/bin/*
@@ -45,6 +48,44 @@ start_pebble() {
   until_true 30 "Pebble answers" on "$user" curl -fsS --cacert "$lab/pebble.pem" -o "$lab/roots.pem" "https://$at:15000/roots/0"
 }
 
+start_storage() {
+  mkdir "$lab/storage" "$lab/safe"
+  echo 'a long password' > "$lab/safe/backup.password"
+  printf '%s\n' AWS_ACCESS_KEY_ID=tutorial AWS_SECRET_ACCESS_KEY=tutorial-secret > "$lab/safe/backup.env"
+  cp "$lab"/safe/* "$lab/checkout/"
+  jq -n '{identities: [{name: "backups", credentials: [{accessKey: "tutorial", secretKey: "tutorial-secret"}],
+    actions: ["Admin", "Read", "Write", "List"]}]}' > "$lab/s3.json"
+  detach "$user" "$lab/storage.pid" "$lab/storage.log" weed server -dir="$lab/storage" -ip="$at" -s3 -s3.config="$lab/s3.json" \
+    -volume.max=100 -master.volumeSizeLimitMB=1024 -master.raftHashicorp
+}
+
+empty_disk() { on "$1" sh -c "mkdir $lab/var$1 && mount --bind $lab/var$1 /var/lib"; }
+
+# Leaves nothing of a machine. A power cut alone would leave its containers' processes.
+destroy() {
+  end "$lab/agent$1.pid" KILL
+  engine "$1" ps -aq | xargs -r docker -H "unix://$lab/engine$1/socket" rm -f > /dev/null
+  stop_host "$1"
+  rm -rf "$lab/engine$1" "${lab:?}/var$1"
+}
+
+# A new machine with the package, and the stand-ins for public images.
+replace() {
+  start_host "$1"
+  start_engine "$1"
+  empty_disk "$1"
+  engine "$1" load -q -i "$lab/public-images.tar" > /dev/null
+  on "$1" apt install swarmorleans
+}
+
+certificate() { on "$user" openssl s_client -connect "$(address 1):443" -servername counter.example.com < /dev/null 2> /dev/null | openssl x509 -noout -fingerprint; }
+web_images() {
+  local host
+  for host in 0 1 2; do
+    engine $host ps -q --filter label=com.docker.swarm.service.name=counter_web | xargs -r docker -H "unix://$lab/engine$host/socket" inspect --format '{{.Image}}'
+  done | sort -u
+}
+
 # Runs the page's next block on the hosts that its first line names. As a reader would, it pastes the join command that was printed.
 block=0 commands=0
 follow() {
@@ -54,6 +95,7 @@ follow() {
   read -ra hosts <<< "$(sed -n '1s/^# on //p' <<< "$text" | tr -d ,)"
   commands=$((commands + $(grep -vc '^#' <<< "$text")))
   text=${text/YOUR_EMAIL/ops@shop.test}
+  text=${text/s3:https:\/\/storage.example.com\/bucket/$target}
   [[ $text != *'swarmd join'* ]] || text=$(grep '^swarmd join' "$lab/terminal.log")
   for host in "${hosts[@]}"; do on "${host_of[$host]}" env -C "$lab/checkout" bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"; done
 }
@@ -62,13 +104,14 @@ trap 'leave_lab $?' EXIT
 hosts_up
 start_client_engine
 import_images 0 1 2 "$user"
-for host in 0 1 2; do on $host sh -c "mkdir $lab/var$host && mount --bind $lab/var$host /var/lib"; done
+for host in 0 1 2; do empty_disk $host; done
 name_server "$at" --host-record="m1,$(address 0)" --host-record="counter.example.com,$(address 1)"
 mkdir "$lab/checkout"
 cp -r "$root/examples" "$lab/checkout/"
 write_stand_ins
 start_sshd
 start_pebble
+start_storage
 
 follow; follow
 until_true 60 "m1 is ready" ready 1
@@ -80,5 +123,34 @@ follow; follow
 until_true 60 "the certificate is there" on "$user" curl -fsS https://counter.example.com/health
 follow
 is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
+echo hunter2 | swarm secret create token > /dev/null
+until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
+follow
 is "every block was run" "$(grep -c '^```sh$' "$root/docs/tutorial.md")" $block
-is "the page has $commands commands" $((commands <= 10)) 1
+is "the page has $commands commands" $((commands <= 11)) 1
+
+swarm backup ls
+old_certificate=$(certificate) built_image=$(web_images)
+engine "$user" save -o "$lab/public-images.tar" node:22-alpine postgres:15-alpine
+for host in 0 1 2; do destroy $host; done
+# Neither the laptop nor the CA can help.
+end "$lab/engine$user/pid"
+end "$lab/pebble.pid"
+rm -rf "$lab/checkout" "$SWARM_CONFIG"
+for host in 0 1 2; do replace $host; done
+
+began=$SECONDS
+on 0 swarmd recover "$target" --password-file "$lab/safe/backup.password" --env-file "$lab/safe/backup.env" 2>&1 | tee "$lab/recover.log"
+join=$(grep -m 1 -o 'swarmd join --token .*' "$lab/recover.log")
+for host in 1 2; do on $host bash -exc "$join"; done
+until_true 300 "the site is back" on "$user" curl -fsS -m 10 -o "$lab/visit" https://counter.example.com
+echo "  the recovery took $((SECONDS - began)) s"
+swarm backup ls
+is "the count continues" "$(cat "$lab/visit")" "visit 2"
+is "the certificate is the same" "$(certificate)" "$old_certificate"
+is "the built image runs" "$(web_images)" "$built_image"
+until_true 60 "three managers" managers 3
+is "the lost managers are gone" "$(swarm node ls -q | wc -l)" 3
+swarm service create --name reader --image node:22-alpine --secret token \
+  --command sh --args -c --args 'cat /run/secrets/token; exec busybox sleep 600' > /dev/null
+until_true 60 "a task reads the secret" prints hunter2 swarm service logs reader

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using CliWrap.Buffered;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
+using SwarmOrleans.Lab.Swarms;
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
+namespace SwarmOrleans.Tests.EndToEnd;
+
+/// <summary>A test of off-site backups. Its output has the operator's commands and what they print.</summary>
+public abstract class BackupLabTest : LabTest
+{
+    protected const string Password = "operator-password-7f3a91";
+
+    /// <summary>The target's URL.</summary>
+    protected string Target { get; set; } = "";
+
+    /// <summary>The flags that swarmctl and swarmd need for the target, besides the password.</summary>
+    protected string Credentials { get; set; } = "";
+
+    private string PasswordFile => Path.Combine(Lab.Directory, "backup.password");
+
+    private string Access => $"{Target} --password-file {PasswordFile} {Credentials}";
+
+    protected static void Report(string text) => TestContext.Current.TestOutputHelper?.WriteLine(text);
+
+    /// <summary>Runs a command line that may fail. Its output includes standard error.</summary>
+    protected static async Task<BufferedCommandResult> TryAsync(Host host, string line)
+    {
+        var watch = Stopwatch.StartNew();
+        var result = await host.TryAsync("bash", "-eo", "pipefail", "-c", $"exec 2>&1; {line}");
+        Report($"{host}$ {line}\n{result.StandardOutput}(status {result.ExitCode}, {watch.ElapsedMilliseconds} ms)");
+        return result;
+    }
+
+    protected static async Task<string> RunAsync(Host host, string line)
+    {
+        var result = await TryAsync(host, line);
+        Assert.True(result.IsSuccess, $"{line}: exit status {result.ExitCode}\n{result.StandardOutput}");
+        return result.StandardOutput;
+    }
+
+    protected static async Task<string> FailsAsync(Host host, string line)
+    {
+        var result = await TryAsync(host, line);
+        Assert.False(result.IsSuccess, $"{line} succeeded\n{result.StandardOutput}");
+        return result.StandardOutput;
+    }
+
+    protected static string DataOf(string volume) => $"/var/lib/docker/volumes/{volume}/_data";
+
+    protected static async Task<long> NumberAsync(Host host, string line) =>
+        long.Parse(await host.ShellAsync(line), CultureInfo.InvariantCulture);
+
+    protected Task<string> CtlAsync(string arguments) => RunAsync(Swarm.Contact, $"swarmctl {arguments}");
+
+    /// <summary>Deploys the project shop from the contact. Every host has its images already.</summary>
+    protected async Task DeployAsync(string project)
+    {
+        await Swarm.Contact.WriteAsync("shop/compose.yaml", project);
+        await RunAsync(Swarm.Contact, "cd shop; swarmctl compose up --no-push-local");
+    }
+
+    /// <summary>Enables backups, which waits for the trial run.</summary>
+    protected async Task<BufferedCommandResult> TryEnableAsync(string flags = "")
+    {
+        await File.WriteAllTextAsync(PasswordFile, $"{Password}\n", TestContext.Current.CancellationToken);
+        return await TryAsync(Swarm.Contact, $"swarmctl backup enable {Access} {flags}");
+    }
+
+    protected async Task EnableAsync(string flags = "")
+    {
+        var result = await TryEnableAsync(flags);
+        Assert.True(result.IsSuccess, result.StandardOutput);
+    }
+
+    protected string RecoverCommand(Host host) => $"swarmd recover {Access} --state-dir {Swarmd.StateDirectory} "
+        + $"--advertise-remote-api {host.Swarmd.Address} --node-wait 0s";
+
+    /// <summary>Recovers the swarm on an empty host, starts it, and makes it the contact.</summary>
+    protected async Task<string> RecoverAsync(Host host, string flags = "")
+    {
+        var output = await RunAsync(host, $"{RecoverCommand(host)} {flags}");
+        await host.Swarmd.StartAsync();
+        Swarm.Contact = host;
+        await Swarm.UntilReadyAsync(host);
+        return output;
+    }
+
+    protected async Task<ListBackupsResponse> ListAsync()
+    {
+        var client = new BackupControl.BackupControlClient(Swarm.Contact.Swarmd.Channel);
+        return await client.ListBackupsAsync(new ListBackupsRequest(), Swarm.Deadline);
+    }
+
+    protected async Task<BackupInfo> BackupOfAsync(string volume) =>
+        (await ListAsync()).Backups.Single(backup => backup.Volume == volume);
+
+    protected async Task<BackupResult> LastGoodAsync(string volume)
+    {
+        var status = (await BackupOfAsync(volume)).Status;
+        Assert.True(status.LastGood is not null, $"{volume} has no good backup: {status.Error}");
+        return status.LastGood;
+    }
+
+    protected Task UntilIdleAsync() => Wait.UntilAsync(
+        "no backup runs",
+        async () => (await ListAsync()).Backups.All(backup => !backup.Status.IsRunning && !backup.Status.IsRequested));
+
+    /// <summary>The start of a command line that opens a volume's repository with restic alone.</summary>
+    protected string Restic(string volume, string? target = null) =>
+        $"if [ -e {Lab.Directory}/backup.env ]; then set -a; . {Lab.Directory}/backup.env; fi; "
+        + $"restic --no-lock --password-file {PasswordFile} --repo {target ?? Target}/volumes/{volume}";
+
+    /// <summary>The IDs of a volume's complete snapshots, oldest first.</summary>
+    protected async Task<List<string>> SnapshotsAsync(string volume, string? target = null)
+    {
+        var json = await Client.RunAsync("bash", "-ec", $"{Restic(volume, target)} snapshots --json --tag complete");
+        using var snapshots = JsonDocument.Parse(json);
+        return [.. snapshots.RootElement.EnumerateArray().Select(snapshot => snapshot.GetProperty("id").GetString()!)];
+    }
+}

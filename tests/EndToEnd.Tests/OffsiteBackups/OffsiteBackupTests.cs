@@ -1,0 +1,60 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
+namespace SwarmOrleans.Tests.EndToEnd;
+
+/// <summary>One backup to a directory, and one recovery from it.</summary>
+public sealed class OffsiteBackupTests : BackupLabTest
+{
+    private const string Project = """
+        services:
+          db:
+            image: tiny
+            restart: always
+            secrets: [token]
+            volumes: ["data:/data"]
+            healthcheck: {test: "true", interval: 1s, retries: 1}
+            deploy: {placement: {constraints: [node.hostname==h0]}}
+        secrets:
+          token: {file: ./token}
+        volumes:
+          data:
+        """;
+
+    [Fact]
+    public async Task Project_IsBackedUpWithoutARestart_AndRecoveredOnAnotherMachine()
+    {
+        await StartAsync(new LabOptions { Hosts = 2, Managers = 0 }, "restic");
+        var lost = Hosts[0];
+        var spare = Hosts[1];
+        await lost.Swarmd.StartAsync();
+        await Swarm.UntilReadyAsync(lost);
+        await lost.WriteAsync("shop/token", "hunter2");
+        await DeployAsync(Project);
+        var task = Assert.Single(await Swarm.UntilRunningAsync("shop_db"));
+        await lost.InsideAsync("shop_db", "echo Ada > /data/rows");
+        var container = Assert.Single(await lost.Engine.ContainersAsync("shop_db"));
+        var startedAt = await lost.Engine.InspectAsync(container, "{{.State.StartedAt}}");
+
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await EnableAsync();
+
+        Assert.Contains("shop_data", await CtlAsync("backup ls"));
+        Assert.Equal(BackupMode.Pause, (await LastGoodAsync("shop_data")).Snapshot.Mode);
+
+        // The engine reports a container as unhealthy from its pause until its next check.
+        await lost.UntilPrintsAsync($"docker inspect --format '{{{{.State.Health.Status}}}}' {container}", "^healthy");
+        await UntilIdleAsync();
+        Assert.Equal(task.Id, Assert.Single(await Swarm.RunningAsync("shop_db")).Id);
+        Assert.Equal(startedAt, await lost.Engine.InspectAsync(container, "{{.State.StartedAt}}"));
+
+        await lost.PowerOffAsync();
+        Assert.Contains("swarmd join --token SWMTKN-", await RecoverAsync(spare));
+
+        await Wait.UntilAsync("db runs again", async () => (await spare.Engine.ContainersAsync("shop_db")).Length == 1);
+        Assert.Equal("Ada\nhunter2", await spare.InsideAsync("shop_db", "cat /data/rows /run/secrets/token"));
+        Assert.Equal(spare.Name, Assert.Single(await Swarm.NodesAsync()).Description.Hostname);
+        await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering);
+        await CtlAsync("backup ls");
+    }
+}
