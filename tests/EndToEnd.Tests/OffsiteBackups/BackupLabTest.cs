@@ -14,6 +14,8 @@ public abstract class BackupLabTest : LabTest
 {
     protected const string Password = "operator-password-7f3a91";
 
+    private readonly List<string> _failures = [];
+
     /// <summary>The target's URL.</summary>
     protected string Target { get; set; } = "";
 
@@ -55,6 +57,47 @@ public abstract class BackupLabTest : LabTest
         long.Parse(await host.ShellAsync(line), CultureInfo.InvariantCulture);
 
     protected Task<string> CtlAsync(string arguments) => RunAsync(Swarm.Contact, $"swarmctl {arguments}");
+
+    /// <summary>Runs a part of a long test. After a failure the other parts still run.</summary>
+    protected async Task StepAsync(string name, Func<Task> step)
+    {
+        Report($"== {name}");
+        if (await Record.ExceptionAsync(step) is { } error)
+        {
+            Report($"FAILED: {name}: {error}");
+            _failures.Add($"{name}: {error.Message}");
+        }
+    }
+
+    protected void AssertStepsPassed() => Assert.True(_failures.Count == 0, string.Join('\n', _failures));
+
+    /// <summary>Runs swarmctl, and returns all lines that a command line prints on the hosts meanwhile.</summary>
+    protected async Task<List<string>> SampleAsync(string arguments, string line, params Host[] hosts)
+    {
+        List<string> samples = [];
+        var command = CtlAsync(arguments);
+        while (!command.IsCompleted)
+        {
+            foreach (var host in hosts)
+            {
+                samples.AddRange((await host.ShellAsync(line)).Lines());
+            }
+
+            await Task.WhenAny(command, Task.Delay(200, TestContext.Current.CancellationToken));
+        }
+
+        await command;
+        return samples;
+    }
+
+    protected void AssertLogsLack(params string[] secrets)
+    {
+        foreach (var host in Hosts)
+        {
+            var logs = host.Swarmd.Process.Log + host.Engine.Process.Log;
+            Assert.All(secrets, secret => Assert.DoesNotContain(secret, logs));
+        }
+    }
 
     /// <summary>Deploys the project shop from the contact. Every host has its images already.</summary>
     protected async Task DeployAsync(string project)
@@ -114,11 +157,19 @@ public abstract class BackupLabTest : LabTest
         $"if [ -e {Lab.Directory}/backup.env ]; then set -a; . {Lab.Directory}/backup.env; fi; "
         + $"restic --no-lock --password-file {PasswordFile} --repo {target ?? Target}/volumes/{volume}";
 
+    /// <summary>Restores a snapshot with restic alone, in place of the last one, and returns its files' path.</summary>
+    protected async Task<string> RestoreAsync(string volume, string snapshot)
+    {
+        var directory = Path.Combine(Lab.Directory, "restored");
+        await Client.ShellAsync($"rm -rf {directory}; {Restic(volume)} restore {snapshot} --target {directory}");
+        return Path.Combine(directory, "_data");
+    }
+
     /// <summary>The IDs of a volume's complete snapshots, oldest first.</summary>
     protected async Task<List<string>> SnapshotsAsync(string volume, string? target = null)
     {
         var json = await Client.RunAsync("bash", "-ec", $"{Restic(volume, target)} snapshots --json --tag complete");
         using var snapshots = JsonDocument.Parse(json);
-        return [.. snapshots.RootElement.EnumerateArray().Select(snapshot => snapshot.GetProperty("id").GetString()!)];
+        return [.. snapshots.RootElement.EnumerateArray().Select(entry => entry.GetProperty("id").GetString()!)];
     }
 }

@@ -51,7 +51,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
         await lost.PowerOffAsync();
         Assert.Contains("swarmd join --token SWMTKN-", await RecoverAsync(spare));
 
-        await Wait.UntilAsync("db runs again", async () => (await spare.Engine.ContainersAsync("shop_db")).Length == 1);
+        await Wait.UntilAsync("db runs", async () => (await spare.Engine.ContainersAsync("shop_db")).Length == 1);
         Assert.Equal("Ada\nhunter2", await spare.InsideAsync("shop_db", "cat /data/rows /run/secrets/token"));
         Assert.Equal(spare.Name, Assert.Single(await Swarm.NodesAsync()).Description.Hostname);
         await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering);
