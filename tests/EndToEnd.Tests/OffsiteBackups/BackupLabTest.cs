@@ -157,7 +157,7 @@ public abstract class BackupLabTest : LabTest
         $"if [ -e {Lab.Directory}/backup.env ]; then set -a; . {Lab.Directory}/backup.env; fi; "
         + $"restic --no-lock --password-file {PasswordFile} --repo {target ?? Target}/volumes/{volume}";
 
-    /// <summary>Restores a snapshot with restic alone, in place of the last one, and returns its files' path.</summary>
+    /// <summary>Restores a snapshot with restic alone, over the last one, and returns the files' path.</summary>
     protected async Task<string> RestoreAsync(string volume, string snapshot)
     {
         var directory = Path.Combine(Lab.Directory, "restored");

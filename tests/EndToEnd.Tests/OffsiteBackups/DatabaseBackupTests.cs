@@ -107,7 +107,7 @@ public sealed class DatabaseBackupTests : BackupLabTest
         await FillAsync(Setting("BACKUP_SCALE", GibibyteScale));
         var containers = await ContainersAsync();
         var bench = await Client.StartAsync(
-            "pgbench", "sh", "-c", $"exec {Bin}/pgbench {Server} --no-vacuum --client 4 --rate 100 --time 86400");
+            "pgbench", "sh", "-c", $"exec {Bin}/pgbench {Server} -n --client 4 --rate 100 --time 86400 postgres");
         await Client.WriteAsync("write.sql", "insert into commits default values returning n \\watch 0.05\n");
         var writer = await Client.StartAsync("writer", "sh", "-c", $"exec {Bin}/psql {Server} -qAt -f write.sql");
         await Wait.UntilAsync("the writer commits", () => LastCommit(writer.Log) > 0);
@@ -192,7 +192,7 @@ public sealed class DatabaseBackupTests : BackupLabTest
     private async Task FillAsync(int scale)
     {
         await Client.UntilPrintsAsync($"{Bin}/pg_isready {Server}", "accepting");
-        await RunAsync(Client, $"{Bin}/pgbench {Server} --initialize --quiet --scale {scale}");
+        await RunAsync(Client, $"{Bin}/pgbench {Server} --initialize --quiet --scale {scale} postgres");
         await RunAsync(Client, $"{Bin}/psql {Server} -c 'create table commits (n serial primary key)' -c checkpoint");
         var size = await NumberAsync(Node, $"du -sm {DataOf("shop_data")} | cut -f 1");
         Report($"the volume has {size} MiB on {await Node.ShellAsync("findmnt -no FSTYPE -T /var/lib | tail -n 1")}");
