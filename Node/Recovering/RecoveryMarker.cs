@@ -4,8 +4,8 @@ using SwarmOrleans.Daemon.Migrating;
 namespace SwarmOrleans.Daemon.Recovering;
 
 /// <summary>
-/// What a recovery has staged. It is stored before the staging, and counts only if the state directory has the identity
-/// that it names. It is deleted once the operator has seen its summary.
+/// What a recovery has staged. It is stored before the staging, and counts only if the state directory has the
+/// identity that it names. It is deleted once the operator has seen its summary.
 /// </summary>
 internal sealed record RecoveryMarker
 {

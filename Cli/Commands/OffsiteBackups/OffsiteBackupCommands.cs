@@ -31,7 +31,8 @@ internal static class OffsiteBackupCommands
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private static Option<bool> DetachOption() => new("--detach", "-d") { Description = "do not wait for the backups" };
+    private static Option<bool> DetachOption() =>
+        new("--detach", "-d") { Description = "do not wait for the backups" };
 
     private static Command Enable(GlobalOptions globals)
     {

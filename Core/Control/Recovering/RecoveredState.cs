@@ -55,7 +55,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
 
     private bool IsDropped(ObjectKind kind) => kind switch
     {
-        ObjectKind.Manager or ObjectKind.SiloMember or ObjectKind.BackupStatus => true,
+        ObjectKind.Manager or ObjectKind.SiloMember or ObjectKind.BackupRecord => true,
         ObjectKind.BackupTarget or ObjectKind.VolumeRestore or ObjectKind.Recovery => true,
         ObjectKind.NotificationChannel or ObjectKind.Volume => Rehearsal is not null,
         _ => false,
@@ -135,7 +135,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
     private Recovery NewRecovery()
     {
         // Its services had no tasks while they were held, and its lost nodes are no longer in the state.
-        var earlier = backup.Find<Recovery>(Recovery.RowId) is { IsDone: false } found ? found.Clone() : new Recovery();
+        var earlier = backup.Find<Recovery>(Recovery.RowId) is { IsDone: false } row ? row.Clone() : new Recovery();
         var running = backup.All<Service>()
             .Where(service => !service.IsJob() && !service.IsStopped() && !service.PendingDelete)
             .Where(service => earlier.RunningServiceIds.Contains(service.Id) || HasActiveTask(service));
