@@ -103,7 +103,7 @@ internal sealed class BackupControlService(
         var restore = VolumeRestores.For(store.Current, operation, ids.NewId());
         var snapshots = await repositories.ListAsync(target, BackupNames.RepositoryOf(request.Volume), cancellationToken);
         restore.Snapshot = VolumeRestores.ChoiceOf(store.Current, restore).From(snapshots, request.Snapshot);
-        await store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
+        await writes.BeginRestoreAsync(restore, cancellationToken);
         return await FindRestoreAsync(restore.Id, cancellationToken);
     }
 

@@ -1,4 +1,3 @@
-using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.OffsiteBackups;
@@ -11,7 +10,12 @@ namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>Proves that the last good backup of a unit can be restored, and records the result.</summary>
 internal sealed class BackupVerifier(
-    ISwarmStore store, TargetRepositories repositories, IBackupAgents agents, BlobReplica blobs, TimeProvider time)
+    ISwarmStore store,
+    BackupWrites writes,
+    TargetRepositories repositories,
+    IBackupAgents agents,
+    BlobReplica blobs,
+    TimeProvider time)
 {
     private readonly KeyedGate _scratch = new();
 
@@ -35,20 +39,13 @@ internal sealed class BackupVerifier(
         var snapshot = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot
             ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
         var error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
-        await store.DecideAsync(store.Current, Record, cancellationToken);
+        await writes.RecordVerificationAsync(unit.Id, error, time.GetUtcNow(), cancellationToken);
         if (error.Length > 0)
         {
             throw UseCaseException.Precondition(error);
         }
 
         return snapshot;
-
-        StoreTransaction Record(StoreView current)
-        {
-            var record = current.Find<BackupRecord>(unit.Id) ?? throw UseCaseException.NotFound("backup", unit.Id);
-            var now = time.GetUtcNow().ToTimestamp();
-            return new StoreTransaction().Update(new BackupRecord(record) { VerifiedAt = now, VerifyError = error });
-        }
     }
 
     // Empty if there is none. What says nothing about the backup, such as a node that is down, is thrown.

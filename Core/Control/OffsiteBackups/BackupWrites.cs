@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 
@@ -110,6 +111,23 @@ public sealed class BackupWrites(ISwarmStore store)
             }
 
             return transaction;
+        }
+    }
+
+    /// <summary>Stores a restore for the leader to carry out.</summary>
+    public Task BeginRestoreAsync(VolumeRestore restore, CancellationToken cancellationToken) =>
+        store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
+
+    /// <summary>Stores the result of a verification; <paramref name="error"/> is empty if it has passed.</summary>
+    public Task RecordVerificationAsync(string id, string error, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        return store.DecideAsync(store.Current, Record, cancellationToken);
+
+        StoreTransaction Record(StoreView view)
+        {
+            var stored = view.Find<BackupRecord>(id) ?? throw UseCaseException.NotFound("backup", id);
+            var record = new BackupRecord(stored) { VerifiedAt = now.ToTimestamp(), VerifyError = error };
+            return new StoreTransaction().Update(record);
         }
     }
 
