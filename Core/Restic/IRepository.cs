@@ -51,7 +51,12 @@ public interface IRepository
 
     /// <summary>Reads one file. The stream fails, and does not end, if restic cannot deliver all of it.</summary>
     Task DumpAsync(
-        string snapshotId, string file, Func<Stream, CancellationToken, Task> read, CancellationToken cancellationToken);
+        string snapshotId,
+        string file,
+        Func<Stream,
+        CancellationToken,
+        Task> read,
+        CancellationToken cancellationToken);
 
     /// <summary>Removes snapshots, and the data that only they use.</summary>
     Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken);

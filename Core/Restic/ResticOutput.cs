@@ -77,7 +77,9 @@ internal static partial class ResticOutput
             Owner = element.TryGetProperty("hostname", out var host) ? host.ToString() : "",
             Lineage = ValueOf(SnapshotTags.Lineage),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
-            SizeBytes = long.TryParse(ValueOf(SnapshotTags.Size), CultureInfo.InvariantCulture, out var size) ? size : 0,
+            SizeBytes = long.TryParse(ValueOf(SnapshotTags.Size), CultureInfo.InvariantCulture, out var size)
+                ? size
+                : 0,
         };
 
         string ValueOf(string prefix) =>

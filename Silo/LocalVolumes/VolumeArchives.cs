@@ -59,7 +59,12 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
 
     /// <summary>Stops a volume's users for work that has its own time limits, and starts them again.</summary>
     public async Task RunStoppedAsync(
-        Type type, LocalVolumeRequest request, Func<VolumeOperation, CancellationToken, Task> work, CancellationToken cancellationToken)
+        Type type,
+        LocalVolumeRequest request,
+        Func<VolumeOperation,
+        CancellationToken,
+        Task> work,
+        CancellationToken cancellationToken)
     {
         var approved = await operations.CheckAsync(type, request, cancellationToken);
         await WhileStoppedAsync(approved, request, RunAsync, cancellationToken);
@@ -72,7 +77,8 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
     }
 
     /// <summary>The labels that a task would have created the volume with, such as its stack's.</summary>
-    public MapField<string, string> LabelsOf(VolumeOperation restore) => restore.ServiceIds.Select(store.Current.Find<Service>)
+    public MapField<string, string> LabelsOf(VolumeOperation restore) =>
+        restore.ServiceIds.Select(store.Current.Find<Service>)
         .SelectMany(s => s?.Spec.Task.Container?.Mounts ?? []).FirstOrDefault(m => m.Source == restore.Volumes[0])?.VolumeOptions?.Labels ?? [];
 
     private async Task<VolumeOperation> WhileStoppedAsync(
@@ -87,7 +93,8 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
         }
         catch (Exception e) when (e is NodeStreamException or UseCaseException or OperationCanceledException)
         {
-            await handle.RollBackAsync(e is OperationCanceledException ? "the client disconnected" : e.Message, CancellationToken.None);
+            await handle.RollBackAsync(
+                e is OperationCanceledException ? "the client disconnected" : e.Message, CancellationToken.None);
             throw;
         }
     }

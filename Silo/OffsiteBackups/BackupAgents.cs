@@ -34,7 +34,8 @@ internal sealed class BackupAgents(INodeStreams streams) : IBackupAgents
         return reply;
     }
 
-    public async Task<IStagedVolume> StageAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken)
+    public async Task<IStagedVolume> StageAsync(
+        string nodeId, BackupCommand command, CancellationToken cancellationToken)
     {
         var stream = await streams.OpenAsync(nodeId, BackupNames.Protocol, cancellationToken);
         try

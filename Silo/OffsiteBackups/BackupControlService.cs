@@ -22,13 +22,16 @@ internal sealed class BackupControlService(
     public override Task<RunBackupsResponse> EnableBackups(EnableBackupsRequest request, ServerCallContext context) =>
         AnswerAsync(() => EnableAsync(request, context.CancellationToken));
 
-    public override Task<DisableBackupsResponse> DisableBackups(DisableBackupsRequest request, ServerCallContext context) =>
-        AnswerAsync(async () => new DisableBackupsResponse { Url = await writes.DisableAsync(context.CancellationToken) });
+    public override Task<DisableBackupsResponse> DisableBackups(
+        DisableBackupsRequest request, ServerCallContext context) =>
+        AnswerAsync(
+            async () => new DisableBackupsResponse { Url = await writes.DisableAsync(context.CancellationToken) });
 
     public override Task<ListBackupsResponse> ListBackups(ListBackupsRequest request, ServerCallContext context) =>
         AnswerAsync(async () => BackupListing.Of(await store.ViewAsync(context.CancellationToken), time.GetUtcNow()));
 
-    public override Task<ListSnapshotsResponse> ListSnapshots(ListSnapshotsRequest request, ServerCallContext context) =>
+    public override Task<ListSnapshotsResponse> ListSnapshots(
+        ListSnapshotsRequest request, ServerCallContext context) =>
         AnswerAsync(() => ListSnapshotsAsync(request.Name, context.CancellationToken));
 
     public override Task<RunBackupsResponse> RunBackups(RunBackupsRequest request, ServerCallContext context) =>
@@ -37,7 +40,8 @@ internal sealed class BackupControlService(
     public override Task<BackupSnapshot> VerifyBackup(VerifyBackupRequest request, ServerCallContext context) =>
         AnswerAsync(() => verifier.VerifyAsync(request, context.CancellationToken));
 
-    public override Task<VolumeRestore> RestoreFromBackup(RestoreFromBackupRequest request, ServerCallContext context) =>
+    public override Task<VolumeRestore> RestoreFromBackup(
+        RestoreFromBackupRequest request, ServerCallContext context) =>
         AnswerAsync(() => RestoreAsync(request, context.CancellationToken));
 
     public override Task<VolumeRestore> GetVolumeRestore(GetVolumeRestoreRequest request, ServerCallContext context) =>
@@ -55,7 +59,8 @@ internal sealed class BackupControlService(
         }
     });
 
-    private async Task<RunBackupsResponse> EnableAsync(EnableBackupsRequest request, CancellationToken cancellationToken)
+    private async Task<RunBackupsResponse> EnableAsync(
+        EnableBackupsRequest request, CancellationToken cancellationToken)
     {
         var target = await writes.CheckAsync(request, cancellationToken);
         await repositories.AdoptAsync(target, store.Current.Cluster!.Id, cancellationToken);
@@ -78,7 +83,8 @@ internal sealed class BackupControlService(
         return response;
     }
 
-    private async Task<RunBackupsResponse> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+    private async Task<RunBackupsResponse> RequestAsync(
+        IReadOnlyList<string> names, CancellationToken cancellationToken) =>
         new() { Ids = { await writes.RequestAsync(names, cancellationToken) } };
 
     private async Task<ListSnapshotsResponse> ListSnapshotsAsync(string name, CancellationToken cancellationToken)
@@ -89,7 +95,8 @@ internal sealed class BackupControlService(
         return new ListSnapshotsResponse { Snapshots = { snapshots } };
     }
 
-    private async Task<VolumeRestore> RestoreAsync(RestoreFromBackupRequest request, CancellationToken cancellationToken)
+    private async Task<VolumeRestore> RestoreAsync(
+        RestoreFromBackupRequest request, CancellationToken cancellationToken)
     {
         var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
         var volume = new LocalVolumeRequest
@@ -101,7 +108,8 @@ internal sealed class BackupControlService(
         };
         var operation = await operations.CheckAsync(VolumeOperation.Types.Type.Restore, volume, cancellationToken);
         var restore = VolumeRestores.For(store.Current, operation, ids.NewId());
-        var snapshots = await repositories.ListAsync(target, BackupNames.RepositoryOf(request.Volume), cancellationToken);
+        var snapshots = await repositories.ListAsync(
+            target, BackupNames.RepositoryOf(request.Volume), cancellationToken);
         restore.Snapshot = VolumeRestores.ChoiceOf(store.Current, restore).From(snapshots, request.Snapshot);
         await writes.BeginRestoreAsync(restore, cancellationToken);
         return await FindRestoreAsync(restore.Id, cancellationToken);

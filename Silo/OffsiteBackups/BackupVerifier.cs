@@ -50,7 +50,11 @@ internal sealed class BackupVerifier(
 
     // Empty if there is none. What says nothing about the backup, such as a node that is down, is thrown.
     private async Task<string> FindErrorAsync(
-        BackupTarget target, BackupUnit unit, BackupSnapshot snapshot, string nodeId, CancellationToken cancellationToken)
+        BackupTarget target,
+        BackupUnit unit,
+        BackupSnapshot snapshot,
+        string nodeId,
+        CancellationToken cancellationToken)
     {
         try
         {
@@ -72,7 +76,8 @@ internal sealed class BackupVerifier(
             }
             else
             {
-                await _scratch.RunAsync("", () => VerifyImagesAsync(repository, snapshot, cancellationToken), cancellationToken);
+                await _scratch.RunAsync(
+                    "", () => VerifyImagesAsync(repository, snapshot, cancellationToken), cancellationToken);
             }
 
             return "";
@@ -91,7 +96,11 @@ internal sealed class BackupVerifier(
     }
 
     private async Task VerifyVolumeAsync(
-        BackupTarget target, BackupUnit unit, BackupSnapshot snapshot, string nodeId, CancellationToken cancellationToken)
+        BackupTarget target,
+        BackupUnit unit,
+        BackupSnapshot snapshot,
+        string nodeId,
+        CancellationToken cancellationToken)
     {
         nodeId = nodeId.Length > 0 ? nodeId : unit.NodeId;
         BackupCommands.RequireAgent(store.Current, nodeId);
@@ -112,7 +121,8 @@ internal sealed class BackupVerifier(
         blobs.Directory.RequireSpace(snapshot.SizeBytes);
         try
         {
-            await repository.RestoreAsync(snapshot.Id, Directory.CreateDirectory(ScratchPath).FullName, cancellationToken);
+            await repository.RestoreAsync(
+                snapshot.Id, Directory.CreateDirectory(ScratchPath).FullName, cancellationToken);
         }
         finally
         {

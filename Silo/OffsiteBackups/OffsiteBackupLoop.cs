@@ -23,7 +23,9 @@ internal sealed partial class OffsiteBackupLoop(
         stop => ScheduleAsync(term, stop));
 
     private static BackupTarget? TargetIn(StoreView view) =>
-        view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true } ? null : view.Find<BackupTarget>(BackupTarget.RowId);
+        view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true }
+            ? null
+            : view.Find<BackupTarget>(BackupTarget.RowId);
 
     private static List<StoreTransaction> UpkeepOf(StoreView view, List<BackupUnit> units, HashSet<string> runningIds)
     {
@@ -83,7 +85,8 @@ internal sealed partial class OffsiteBackupLoop(
         var upkeep = UpkeepOf(view, units, [.. busy.SelectMany(job => job).Select(unit => unit.Id)]);
         if (upkeep.Count > 0)
         {
-            await store.CommitAllAsync(upkeep.ConvertAll(w => w.UnderTerm(term).RequireUnchanged(target)), cancellationToken);
+            await store.CommitAllAsync(
+                upkeep.ConvertAll(w => w.UnderTerm(term).RequireUnchanged(target)), cancellationToken);
             return;
         }
 
@@ -129,7 +132,9 @@ internal sealed partial class OffsiteBackupLoop(
         foreach (var (unit, outcome) in job.Zip(outcomes))
         {
             await rows.UpdateAsync<BackupRecord>(
-                unit.Id, record => record.IsRunning ? outcome.ApplyTo(record, time.GetUtcNow()) : null, cancellationToken);
+                unit.Id, record => record.IsRunning
+                    ? outcome.ApplyTo(record, time.GetUtcNow())
+                    : null, cancellationToken);
             if (outcome.Result is { } result)
             {
                 LogBackedUp(unit.Title, BackupNames.ShortId(result.Snapshot));

@@ -36,7 +36,9 @@ internal sealed class RestoreRunner(
         catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
         {
             await rows.UpdateAsync<VolumeRestore>(
-                restore.Id, row => VolumeRestores.IsActive(row) ? VolumeRestores.Failed(row, e.Message) : null, cancellationToken);
+                restore.Id, row => VolumeRestores.IsActive(row)
+                    ? VolumeRestores.Failed(row, e.Message)
+                    : null, cancellationToken);
             return e.Message;
         }
 
@@ -61,7 +63,11 @@ internal sealed class RestoreRunner(
     }
 
     private async Task RunStageAsync(
-        VolumeRestore restore, Func<Func<VolumeRestore, VolumeRestore>, Task> update, CancellationToken cancellationToken)
+        VolumeRestore restore,
+        Func<Func<VolumeRestore,
+        VolumeRestore>,
+        Task> update,
+        CancellationToken cancellationToken)
     {
         var view = store.Current;
         var target = BackupWrites.TargetIn(view);
@@ -132,7 +138,8 @@ internal sealed class RestoreRunner(
         async Task InstallAsync(VolumeOperation operation, CancellationToken stop)
         {
             // A deposed leader fails here.
-            await update(row => new VolumeRestore(row) { Stage = Stage.Installing, OperationId = operation.Id, Note = "" });
+            await update(
+                row => new VolumeRestore(row) { Stage = Stage.Installing, OperationId = operation.Id, Note = "" });
             var identity = CopyIdentities.InstalledBy(store.Current, operation, restore.Volume)?.Clone();
             identity?.Lineage = snapshot.Lineage;
             await staged.InstallAsync(identity, stop);
@@ -142,8 +149,10 @@ internal sealed class RestoreRunner(
     private async Task<BackupSnapshot> ChooseAsync(
         BackupTarget target, VolumeRestore restore, CancellationToken cancellationToken)
     {
-        var before = store.Current.Find<Recovery>(Recovery.RowId)?.Before?.ToDateTimeOffset() ?? DateTimeOffset.MaxValue;
-        var snapshots = await repositories.ListAsync(target, BackupNames.RepositoryOf(restore.Volume), cancellationToken);
+        var before = store.Current.Find<Recovery>(Recovery.RowId)?.Before?.ToDateTimeOffset()
+            ?? DateTimeOffset.MaxValue;
+        var snapshots = await repositories.ListAsync(
+            target, BackupNames.RepositoryOf(restore.Volume), cancellationToken);
         var eligible = snapshots.Where(snapshot => snapshot.Time.ToDateTimeOffset() <= before).ToList();
         if (eligible.Count == 0)
         {

@@ -15,7 +15,8 @@ internal sealed class RowWrites(ISwarmStore store, TimeProvider time, long term)
     {
         while (store.Current.Find<T>(id) is { } row && change(row) is { } next)
         {
-            var result = await store.CommitAsync(new StoreTransaction().UnderTerm(term).Update(next), cancellationToken);
+            var result = await store.CommitAsync(
+                new StoreTransaction().UnderTerm(term).Update(next), cancellationToken);
             if (result.IsCommitted)
             {
                 return true;

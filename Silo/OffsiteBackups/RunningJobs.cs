@@ -2,7 +2,9 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
-/// <summary>The concurrent work of a leader loop. Disposing it cancels that work. Not safe for concurrent use.</summary>
+/// <summary>
+/// The concurrent work of a leader loop. Disposing it cancels that work. Not safe for concurrent use.
+/// </summary>
 /// <param name="ended">Is set whenever a job ends.</param>
 internal sealed class RunningJobs<T>(AsyncSignal ended) : IAsyncDisposable
 {
@@ -18,7 +20,9 @@ internal sealed class RunningJobs<T>(AsyncSignal ended) : IAsyncDisposable
         _running.Add((job, stop, running));
     }
 
-    /// <summary>Cancels the obsolete jobs, forgets those that have ended, and throws what they have not handled.</summary>
+    /// <summary>
+    /// Cancels the obsolete jobs, forgets those that have ended, and throws what they have not handled.
+    /// </summary>
     public async Task SweepAsync(Func<T, bool> isObsolete)
     {
         foreach (var entry in _running.ToList())

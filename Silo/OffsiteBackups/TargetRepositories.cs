@@ -22,7 +22,8 @@ internal sealed class TargetRepositories(IRepositories repositories)
     }
 
     /// <summary>Opens a repository with the operator's password.</summary>
-    public IRepository Open(BackupTarget target, string name) => repositories.Open(target.Access, name, target.Password);
+    public IRepository Open(BackupTarget target, string name) =>
+        repositories.Open(target.Access, name, target.Password);
 
     /// <summary>The complete snapshots; none if the target has no such repository.</summary>
     public async Task<IReadOnlyList<BackupSnapshot>> ListAsync(
@@ -59,7 +60,9 @@ internal sealed class TargetRepositories(IRepositories repositories)
         }
     }
 
-    /// <summary>Returns when the repository exists, has no stale lock, and <paramref name="password"/> opens it.</summary>
+    /// <summary>
+    /// Returns when the repository exists, has no stale lock, and <paramref name="password"/> opens it.
+    /// </summary>
     public async Task PrepareAsync(
         BackupTarget target, string name, string password, CancellationToken cancellationToken)
     {

@@ -46,7 +46,8 @@ public static class BackupProblems
         return symptoms;
     }
 
-    internal static bool IsRecent(Meta meta, DateTimeOffset now) => now - meta.UpdatedAt?.ToDateTimeOffset() < RecentTime;
+    internal static bool IsRecent(Meta meta, DateTimeOffset now) =>
+        now - meta.UpdatedAt?.ToDateTimeOffset() < RecentTime;
 
     private static Symptom? Of(StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
     {
@@ -55,7 +56,8 @@ public static class BackupProblems
             var remedy = $"back it up yourself, use a named volume, or set the label {BackupNames.ModeLabel}=off";
             return unit.Service is null
                 ? null
-                : SymptomOf(unit, ProblemKinds.NoBackup, Severity.Advice, $"it is not backed up: {unit.Exclusion}", remedy);
+                : SymptomOf(
+                    unit, ProblemKinds.NoBackup, Severity.Advice, $"it is not backed up: {unit.Exclusion}", remedy);
         }
 
         var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord();
@@ -65,7 +67,8 @@ public static class BackupProblems
             : "there is no good one";
         if (status.Error.Length > 0)
         {
-            return Warning(ProblemKinds.BackupFailed, $"failed, and {last}: {status.Error}", $"remove the cause, and {run}");
+            return Warning(
+                ProblemKinds.BackupFailed, $"failed, and {last}: {status.Error}", $"remove the cause, and {run}");
         }
 
         if (status.VerifyError.Length > 0)
@@ -76,7 +79,8 @@ public static class BackupProblems
 
         if (now > BackupTimes.OverdueAt(unit, status, settings, now))
         {
-            return Warning(ProblemKinds.BackupOverdue, $"is overdue, and {last}", $"see \"swarmctl backup ls\", and {run}");
+            return Warning(
+                ProblemKinds.BackupOverdue, $"is overdue, and {last}", $"see \"swarmctl backup ls\", and {run}");
         }
 
         if (status.Warning.Length > 0)

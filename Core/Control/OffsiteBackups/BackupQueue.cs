@@ -59,7 +59,8 @@ public static class BackupQueue
         return jobs;
     }
 
-    private static DateTimeOffset? DueSince(StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
+    private static DateTimeOffset? DueSince(
+        StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
     {
         var status = view.Find<BackupRecord>(unit.Id)!;
         if (status.IsRequested)

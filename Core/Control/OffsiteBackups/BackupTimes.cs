@@ -82,7 +82,11 @@ public static class BackupTimes
     private static DateTimeOffset? Next(BackupUnit unit, BackupSettings settings, DateTimeOffset after)
     {
         var own = BackupLabels.ValueOf(unit.Service?.Spec, BackupNames.ScheduleLabel);
-        var schedule = new JobSchedule { Cron = own.Length > 0 ? own : settings.Schedule, TimeZone = settings.TimeZone };
+        var schedule = new JobSchedule
+        {
+            Cron = own.Length > 0 ? own : settings.Schedule,
+            TimeZone = settings.TimeZone,
+        };
         try
         {
             return CronSchedule.Parse(schedule).Next(after);

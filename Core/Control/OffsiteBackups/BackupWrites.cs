@@ -119,7 +119,8 @@ public sealed class BackupWrites(ISwarmStore store)
         store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
 
     /// <summary>Stores the result of a verification; <paramref name="error"/> is empty if it has passed.</summary>
-    public Task RecordVerificationAsync(string id, string error, DateTimeOffset now, CancellationToken cancellationToken)
+    public Task RecordVerificationAsync(
+        string id, string error, DateTimeOffset now, CancellationToken cancellationToken)
     {
         return store.DecideAsync(store.Current, Record, cancellationToken);
 

@@ -44,7 +44,10 @@ public static class VolumeRestores
         var owners = claims.ConvertAll(BackupUnits.OwnerOf);
         if (restore.IsRecovery)
         {
-            return new SnapshotChoice(restore.Volume, owners, CopyIdentities.LineageOf(restore.Lost)) { IsStrict = true };
+            return new SnapshotChoice(restore.Volume, owners, CopyIdentities.LineageOf(restore.Lost))
+            {
+                IsStrict = true,
+            };
         }
 
         // After a start without its data, the volume's own backups may be those of an empty database.
@@ -53,7 +56,9 @@ public static class VolumeRestores
         return new SnapshotChoice(restore.Volume, owners, startedEmpty ? "" : CopyIdentities.LineageOf(copy?.Expected));
     }
 
-    /// <summary>Stores a user's restore. It takes the place of one that has failed, or that a recovery awaits.</summary>
+    /// <summary>
+    /// Stores a user's restore. It takes the place of one that has failed, or that a recovery awaits.
+    /// </summary>
     /// <exception cref="UseCaseException">Another one is at work, or nothing could load its dump.</exception>
     public static StoreTransaction Begin(StoreView view, VolumeRestore restore)
     {
@@ -181,11 +186,14 @@ public static class VolumeRestores
     {
         var restores = view.All<VolumeRestore>()
             .Where(restore => restore.Volume == request.Volume && restore.Stage != Stage.Done)
-            .Where(r => request.NodeId.Length == 0 || request.NodeId == r.SourceNodeId || request.NodeId == r.TargetNodeId)
+            .Where(
+                r => request.NodeId.Length == 0 || request.NodeId == r.SourceNodeId
+                    || request.NodeId == r.TargetNodeId)
             .ToList();
         foreach (var restore in restores)
         {
-            transaction.Update(new VolumeRestore(restore) { Stage = Stage.Done, Note = "", Error = "it was cancelled" });
+            transaction.Update(
+                new VolumeRestore(restore) { Stage = Stage.Done, Note = "", Error = "it was cancelled" });
         }
 
         return restores.FirstOrDefault();

@@ -7,7 +7,9 @@ using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Control.Recovering;
 
-/// <summary>Lets the services of a recovery start once they have their data and their dependencies (BAK-7). Pure.</summary>
+/// <summary>
+/// Lets the services of a recovery start once they have their data and their dependencies (BAK-7). Pure.
+/// </summary>
 internal sealed class HeldServices
 {
     // A dependency that does not become ready is not the recovery's to mend.
@@ -24,7 +26,8 @@ internal sealed class HeldServices
         _view = state.View;
         var unfinished = _view.All<VolumeRestore>()
             .Where(restore => restore.Stage != Stage.Done)
-            .SelectMany(restore => VolumeRestores.ClaimsOf(_view, restore), (restore, claim) => (restore, claim.Service))
+            .SelectMany(
+                restore => VolumeRestores.ClaimsOf(_view, restore), (restore, claim) => (restore, claim.Service))
             .ToList();
         _restoresByService = unfinished.ToLookup(pair => pair.Service, pair => pair.restore);
         _dumpsByStack = unfinished
@@ -76,7 +79,8 @@ internal sealed class HeldServices
 
         var name = service.Spec.Annotations.Name;
         var restores = _restoresByService[name].ToList();
-        var blocking = restores.Find(r => r.Stage != Stage.Loading || VolumeRestores.LoaderOf(_view, r)?.Service != name);
+        var blocking = restores.Find(
+            r => r.Stage != Stage.Loading || VolumeRestores.LoaderOf(_view, r)?.Service != name);
         if (blocking is not null)
         {
             return $"waiting for volume {blocking.Volume} to be restored; see \"swarmctl backup ls\"";

@@ -72,7 +72,9 @@ internal static class LostPins
         {
             foreach (var (text, former) in Of(state, service))
             {
-                var successor = state.View.IsConnected(former.SuccessorId) ? state.View.Find<Node>(former.SuccessorId) : null;
+                var successor = state.View.IsConnected(former.SuccessorId)
+                    ? state.View.Find<Node>(former.SuccessorId)
+                    : null;
                 if (successor is null && state.IsWaitOver && state.IsLost(former.Id))
                 {
                     successor = Choose(state, service, former);

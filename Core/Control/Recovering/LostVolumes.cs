@@ -73,7 +73,8 @@ internal sealed class LostVolumes(RecoveryState state)
         if (unit.Mode == BackupMode.Off || (unit.Service is null && restore.Error.Length > 0))
         {
             claims.ForEach(claim => transaction.Remove(claim));
-            return Done(restore, unit.Service is null ? restore.Error : "it has opted out of backups, and starts empty");
+            return Done(
+                restore, unit.Service is null ? restore.Error : "it has opted out of backups, and starts empty");
         }
 
         return _view.IsConnected(restore.TargetNodeId) ? restore : Place(restore);
@@ -111,7 +112,8 @@ internal sealed class LostVolumes(RecoveryState state)
         var problems = new List<string>();
         foreach (var node in candidates)
         {
-            var problem = ProblemOf(node, group) ?? services.Select(s => s.ProblemOf(node.Id)).FirstOrDefault(p => p is not null);
+            var problem = ProblemOf(node, group)
+                ?? services.Select(s => s.ProblemOf(node.Id)).FirstOrDefault(p => p is not null);
             if (problem is null)
             {
                 return On(restore, node.Id);

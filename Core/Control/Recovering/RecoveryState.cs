@@ -26,7 +26,8 @@ public sealed record RecoveryState(StoreView View, Recovery Row, TimeSpan Waited
         View.Find<Node>(nodeId) is not { } node || (IsWaitOver && TaskFacts.IsDown(node));
 
     /// <summary>The node is one of the backup, and may still return.</summary>
-    internal bool IsAwaited(string nodeId) => Former.ContainsKey(nodeId) && !IsLost(nodeId) && !View.IsConnected(nodeId);
+    internal bool IsAwaited(string nodeId) =>
+        Former.ContainsKey(nodeId) && !IsLost(nodeId) && !View.IsConnected(nodeId);
 
     internal bool IsLeftOut(Service service) => Row.IsRehearsal && !Row.ServiceIds.Contains(service.Id);
 

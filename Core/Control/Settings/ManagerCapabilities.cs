@@ -60,7 +60,8 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.Lifecycle && view.All<Service>().Any(s => s.IsStopped()) ? "a stopped service"
         : capability == NodeCapabilities.Releases && view.Count<Release>() > 0 ? "the swarm"
         : capability == NodeCapabilities.Notifications && view.Count<NotificationChannel>() > 0 ? "the swarm"
-        : capability == NodeCapabilities.OffsiteBackups && view.Count<BackupTarget>() + view.Count<VolumeRestore>() + view.Count<Recovery>() > 0
+        : capability == NodeCapabilities.OffsiteBackups
+            && view.Count<BackupTarget>() + view.Count<VolumeRestore>() + view.Count<Recovery>() > 0
             ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"

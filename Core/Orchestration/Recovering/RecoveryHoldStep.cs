@@ -2,7 +2,9 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Keeps a service from creating tasks until a recovery releases it. Those that survive keep running (BAK-7).</summary>
+/// <summary>
+/// Keeps a service from creating tasks until a recovery releases it. Those that survive keep running (BAK-7).
+/// </summary>
 internal static class RecoveryHoldStep
 {
     /// <summary>False while the service is held: no other step may create or start a task then.</summary>

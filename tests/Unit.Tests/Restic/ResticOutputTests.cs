@@ -76,7 +76,8 @@ public sealed class ResticOutputTests
 
     private static ResticErrors ErrorsOf(params string[] lines)
     {
-        var errors = new ResticErrors(new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } }, "/");
+        var errors = new ResticErrors(
+            new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } }, "/");
         Array.ForEach(lines, errors.Add);
         return errors;
     }
