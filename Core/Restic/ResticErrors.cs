@@ -16,9 +16,10 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
     private const int MaxPartLength = 500;
     private const int MaxRetryDelaySeconds = 15;
     private const string NoSuchFile = "no such file or directory";
+    private const string NoSuchBucket = "specified bucket does not exist";
 
     private static readonly string[] MissingAnswers =
-        [NoSuchFile, "file does not exist", "specified key does not exist", "specified bucket does not exist"];
+        [NoSuchFile, "file does not exist", "specified key does not exist"];
 
     private string? _reason;
     private string? _ssh;
@@ -26,14 +27,14 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
     private string? _fatal;
     private string? _retry;
     private string? _last;
-    private bool _hasFileVanished;
+    private string? _vanished;
     private volatile bool _isRetryingInVain;
     private volatile bool _isClosed;
 
     /// <summary>The target has failed for so long that restic, which would go on for 15 minutes, should end.</summary>
     public bool IsRetryingInVain => _isRetryingInVain;
 
-    public bool HaveFilesOnlyVanished => _hasFileVanished && _file is null;
+    public bool HaveFilesOnlyVanished => _vanished is not null && _file is null;
 
     /// <summary>It has left out a snapshot that it could not read, which does not change its exit status.</summary>
     public bool HasSkippedSnapshots { get; private set; }
@@ -59,7 +60,7 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
             var seconds = retry.Groups["seconds"];
             var isLong = seconds.Success &&
                 double.Parse(seconds.Value, CultureInfo.InvariantCulture) >= MaxRetryDelaySeconds;
-            _isRetryingInVain |= isLong || retry.Groups["minutes"].Success;
+            _isRetryingInVain |= isLong || retry.Groups["minutes"].Success || Has(_retry, NoSuchBucket);
         }
         else if (line.StartsWith("subprocess ssh: ", StringComparison.Ordinal))
         {
@@ -77,14 +78,15 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
         {
             HasSkippedSnapshots |= Has(line, "could not load snapshot") || Has(line, "failed to load snapshot");
             HasSkippedSnapshots |= line.StartsWith("Ignoring ", StringComparison.Ordinal);
-            _last = line;
+            _last = line.StartsWith("Warning: ", StringComparison.Ordinal) ? line["Warning: ".Length..] : line;
         }
     }
 
     public ResticException ToException(int status, string? summary = null)
     {
         var cause = _fatal ?? (_isClosed ? _retry ?? _last : _last ?? _retry);
-        string?[] parts = [summary, _reason, cause, _file, _ssh];
+        var file = status == IncompleteStatus ? _file ?? _vanished : _file;
+        string?[] parts = [summary, _reason, cause, file, _ssh];
         var message = string.Join("; ", parts.OfType<string>().Select(Clean));
         if (message.Length == 0)
         {
@@ -108,7 +110,7 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
 
         // restic asks "Is there a repository at the following location?" whatever has kept it from the config file.
         var isAboutConfig = Has(cause, "unable to open config file") && !Has(cause, "dial ");
-        var isMissing = isAboutConfig && MissingAnswers.Any(answer => Has(cause, answer));
+        var isMissing = Has(cause, NoSuchBucket) || (isAboutConfig && MissingAnswers.Any(part => Has(cause, part)));
         return isMissing || status == NoRepositoryStatus ? ResticError.NoRepository : ResticError.Other;
     }
 
@@ -163,8 +165,7 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
             ?? !Path.Exists(Path.Combine(workingDirectory, item));
         if (hasVanished)
         {
-            _hasFileVanished = true;
-            _last = $"{item} vanished while it was read";
+            _vanished ??= $"{item} has vanished";
         }
         else
         {

@@ -113,7 +113,8 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
     {
         foreach (var key in environment.Keys.ToList())
         {
-            if (key.StartsWith("RESTIC_", StringComparison.Ordinal) || key.StartsWith("AWS_", StringComparison.Ordinal))
+            if (key.StartsWith("RESTIC_", StringComparison.Ordinal) ||
+                key.StartsWith("AWS_", StringComparison.Ordinal))
             {
                 environment.Remove(key);
             }

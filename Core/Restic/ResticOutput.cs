@@ -70,6 +70,7 @@ internal static partial class ResticOutput
     private static BackupSnapshot SnapshotOf(JsonElement element, List<string> tags)
     {
         var mode = ValueOf(SnapshotTags.Mode);
+        var size = ValueOf(SnapshotTags.Size);
         return new BackupSnapshot
         {
             Id = element.GetProperty("id").ToString(),
@@ -77,7 +78,7 @@ internal static partial class ResticOutput
             Owner = element.TryGetProperty("hostname", out var host) ? host.ToString() : "",
             Lineage = ValueOf(SnapshotTags.Lineage),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
-            SizeBytes = long.TryParse(ValueOf(SnapshotTags.Size), CultureInfo.InvariantCulture, out var size) ? size : 0,
+            SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,
         };
 
         string ValueOf(string prefix) =>

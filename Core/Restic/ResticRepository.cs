@@ -16,7 +16,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     public Task AddKeyAsync(string password, CancellationToken cancellationToken) =>
         RunLockingAsync(new(["key", "add"], Quick) { NewPassword = password }, cancellationToken);
 
-    public Task UnlockAsync(CancellationToken cancellationToken) => RunAsync(new(["unlock"], Quick), cancellationToken);
+    public Task UnlockAsync(CancellationToken cancellationToken) =>
+        RunAsync(new(["unlock"], Quick), cancellationToken);
 
     public async Task<SnapshotList> ListAsync(CancellationToken cancellationToken)
     {
@@ -79,7 +80,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
 
     public async Task<string> RestoreAsync(string snapshotId, string directory, CancellationToken cancellationToken)
     {
-        List<string> arguments = ["restore", "--no-lock", "--quiet", "--verify", "--target", Path.GetFullPath(directory)];
+        var target = Path.GetFullPath(directory);
+        List<string> arguments = ["restore", "--no-lock", "--quiet", "--verify", "--target", target];
         if (ResticOutput.CanRestoreSparse(await RunAsync(new(["version"], Quick), cancellationToken)))
         {
             arguments.Add("--sparse");
@@ -97,7 +99,10 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     }
 
     public async Task DumpAsync(
-        string snapshotId, string file, Func<Stream, CancellationToken, Task> read, CancellationToken cancellationToken)
+        string snapshotId,
+        string file,
+        Func<Stream, CancellationToken, Task> read,
+        CancellationToken cancellationToken)
     {
         var command = new ResticCommand(["dump", "--no-lock", "--quiet", "--", snapshotId, $"/{file}"], Slow);
         await using var process = await launcher.StartAsync(command, cancellationToken);
@@ -113,7 +118,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     {
         if (snapshotIds.Count > 0)
         {
-            await RunLockingAsync(new(["forget", "--quiet", "--prune", "--", .. snapshotIds], Slow), cancellationToken);
+            string[] arguments = ["forget", "--quiet", "--prune", "--", .. snapshotIds];
+            await RunLockingAsync(new(arguments, Slow), cancellationToken);
         }
     }
 

@@ -30,7 +30,7 @@ public static partial class TargetRules
         return access.Url.StartsWith('/');
     }
 
-    /// <summary>The user, host and port of an SFTP target, or null for any other. User and port may be empty.</summary>
+    /// <summary>The server of an SFTP target, or null for any other. User and port may be empty.</summary>
     public static (string User, string Host, string Port)? SftpServerOf(string url)
     {
         ArgumentNullException.ThrowIfNull(url);
@@ -136,7 +136,8 @@ public static partial class TargetRules
     [GeneratedRegex(@"^(s3|sftp):(https?:)?(//)?[^/:@]*:[^/@]*@")]
     private static partial Regex UrlWithPassword();
 
-    [GeneratedRegex(@"^s3:(https?://|//)?([A-Za-z0-9_][A-Za-z0-9._-]*|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?/[^/?#][^?#]*\z")]
+    [GeneratedRegex(
+        @"^s3:(https?://|//)?([A-Za-z0-9_][A-Za-z0-9._-]*|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?/[^/?#][^?#]*\z")]
     private static partial Regex S3Url();
 
     [GeneratedRegex(@"^sftp:((?<user>[A-Za-z0-9_][A-Za-z0-9._@-]*)@)?(?<host>[A-Za-z0-9_][A-Za-z0-9._-]*):[^@]+\z")]

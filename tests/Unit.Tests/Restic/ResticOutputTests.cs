@@ -38,7 +38,7 @@ public sealed class ResticOutputTests
         Assert.Equal(expected, ResticOutput.CanRestoreSparse(version));
 
     [Theory]
-    [InlineData("Fatal: unable to open config file: stat a/config: no such file or directory", ResticError.NoRepository)]
+    [InlineData("Fatal: unable to open config file: Lstat: file does not exist", ResticError.NoRepository)]
     [InlineData("Fatal: unable to open config file: Stat: Access Denied.", ResticError.Other)]
     [InlineData("Fatal: wrong password or no key found", ResticError.WrongPassword)]
     [InlineData("unable to create lock in backend: repository is already locked by PID 7", ResticError.Locked)]
@@ -76,7 +76,8 @@ public sealed class ResticOutputTests
 
     private static ResticErrors ErrorsOf(params string[] lines)
     {
-        var errors = new ResticErrors(new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } }, "/");
+        var access = new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } };
+        var errors = new ResticErrors(access, "/");
         Array.ForEach(lines, errors.Add);
         return errors;
     }
