@@ -18,12 +18,21 @@ internal sealed class VolumeDownloader(VolumeAccess volumes, TimeProvider time)
         return _verifications.RunAsync(
             key, () => volumes.StageAsync(key, RestoreAsync, cancellationToken), cancellationToken);
 
-        Task RestoreAsync(string directory, CancellationToken stop)
+        async Task RestoreAsync(string directory, CancellationToken stop)
         {
             const string Advice = "free some, or verify the backup on another node";
             var reserve = new DiskReserve(directory, DiskReserve.ScratchPercent, Advice, isTransient: true);
             reserve.Require(item.Snapshot.SizeBytes);
-            return reserve.WatchAsync(token => repository.RestoreAsync(item.Snapshot.Id, directory, token), time, stop);
+            var id = item.Snapshot.Id;
+            try
+            {
+                await reserve.WatchAsync(token => repository.RestoreAsync(id, directory, token), time, stop);
+            }
+            catch (ResticException e)
+            {
+                // The manager records only a failure that is not transient against the backup.
+                throw new BackupException(e.Message);
+            }
         }
     }
 

@@ -145,6 +145,7 @@ internal sealed class RecoveryStaging(
             Password = options.Password,
             NodeWait = options.NodeWait,
             Before = options.Before,
+            Snapshot = snapshot,
             Rehearsal = options.Rehearsed is null ? null : RehearsalScope.Of(view, options.Rehearsed),
         };
         var managers = view.All<Manager>().Select(manager => manager.Addr).Order(StringComparer.Ordinal).ToList();

@@ -36,7 +36,8 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
         return CertificateSchedule.Issued(row, new LocalCa(config.LocalCaCertificate, config.LocalCaKey).Issue(row.Id, key, now), key, now);
     }
 
-    private static IEnumerable<HostCertificate> LocalIssues(List<HostCertificate> wanted, IngressConfig config, DateTimeOffset now) => wanted
+    private static IEnumerable<HostCertificate> LocalIssues(
+        List<HostCertificate> wanted, IngressConfig config, DateTimeOffset now) => wanted
         .Where(row => row.Directory.Length == 0 && CertificateSchedule.DueAt(row, config, now) <= now)
         .Select(row => IssueLocally(row, config, now));
 

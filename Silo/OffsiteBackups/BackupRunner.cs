@@ -121,7 +121,8 @@ internal sealed class BackupRunner(
             var answer = reply.Items.FirstOrDefault(answer => answer.Volume == item.Volume);
             if (answer is not { Error.Length: 0 })
             {
-                outcomes.Add(new BackupOutcome(null, answer?.Error ?? "its node has sent no result"));
+                outcomes.Add(
+                    new BackupOutcome(null, answer?.Error ?? "its node has sent no result", reply.IsTransient));
                 continue;
             }
 
@@ -146,7 +147,7 @@ internal sealed class BackupRunner(
         var first = await agents.RunAsync(nodeId, provisional, cancellationToken);
         if (first.Items.FirstOrDefault(item => item.Error.Length > 0) is { } failed)
         {
-            throw new NodeStreamException(failed.Error, isTransient: true);
+            throw new NodeStreamException(failed.Error, first.IsTransient);
         }
 
         var reply = new BackupReply();

@@ -56,14 +56,15 @@ internal sealed partial class RestoreLoop(
                 writes.AddRange(RecoverySteps.Next(state));
             }
 
-            var active = view.All<VolumeRestore>().Where(VolumeRestores.IsActive).ToList();
             if (writes.Count > 0)
             {
                 await store.CommitAllAsync(writes.ConvertAll(write => write.UnderTerm(term)), cancellationToken);
                 await time.DelayAsync(MinInterval, cancellationToken);
-                continue;
+                _changed.Set();
+                view = store.Current;
             }
 
+            var active = view.All<VolumeRestore>().Where(VolumeRestores.IsActive).ToList();
             foreach (var restore in active.Where(restore => RestoreRunner.HasWork(view, restore)))
             {
                 var isResting = restore is { Stage: VolumeRestore.Types.Stage.Waiting, Error.Length: > 0 }

@@ -44,7 +44,9 @@ internal sealed class RestoreRunner(
 
         async Task UpdateAsync(Func<VolumeRestore, VolumeRestore> change)
         {
-            if (!await rows.UpdateAsync<VolumeRestore>(restore.Id, row => IsCurrent(row) ? change(row) : null, cancellationToken))
+            var isStored = await rows.UpdateAsync<VolumeRestore>(
+                restore.Id, row => IsCurrent(row) ? change(row) : null, cancellationToken);
+            if (!isStored)
             {
                 throw UseCaseException.Precondition("the restore was cancelled or changed");
             }

@@ -69,7 +69,7 @@ public static class BackupQueue
         }
 
         var due = BackupTimes.DueAt(unit, status, settings, now);
-        return due <= now ? due : null;
+        return due <= now && VolumeRestores.Unfinished(view, unit.Claims) is null ? due : null;
     }
 
     private static bool IsStateBehind(StoreView view, List<BackupUnit> volumes)

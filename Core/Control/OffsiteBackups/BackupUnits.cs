@@ -127,7 +127,10 @@ public static class BackupUnits
         var mount = service.Spec.Task.Container?.Mounts
             .FirstOrDefault(m => LocalMounts.IsLocal(m) && LocalMounts.SourceOf(m, sample, null) == claim.Volume);
         var mode = mount is null ? BackupMode.Pause : BackupLabels.ModeOf(service.Spec, mount);
-        return new VolumeUser(claim, service, mount, mode);
+
+        // Without a task nothing can run the command, and nothing writes to the files.
+        var isAtRest = service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
+        return new VolumeUser(claim, service, mount, isAtRest && mode == BackupMode.Command ? BackupMode.Pause : mode);
     }
 
     private static IEnumerable<BackupUnit> OfGlobalServices(StoreView view)

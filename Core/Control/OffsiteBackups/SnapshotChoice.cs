@@ -62,7 +62,8 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         if (matches.Count != 1 || prefix.Length == 0)
         {
             throw UseCaseException.Invalid(
-                $"--from-backup: \"{prefix}\" must be latest, or the ID of one backup in \"swarmctl backup ls {Volume}\"");
+                $"--from-backup: \"{prefix}\" must be latest, "
+                + $"or the ID of one backup in \"swarmctl backup ls {Volume}\"");
         }
 
         return matches[0];

@@ -77,7 +77,8 @@ public static class VolumeRestores
             if (other is not ({ Stage: Stage.Failed } or { Stage: Stage.Waiting, IsRecovery: true }))
             {
                 throw UseCaseException.Precondition(
-                    $"volume {restore.Volume} is being restored; wait, or run \"swarmctl volume cancel {restore.Volume}\"");
+                    $"volume {restore.Volume} is being restored; "
+                    + $"wait, or run \"swarmctl volume cancel {restore.Volume}\"");
             }
 
             // If the new one fails too, the volume must still not count as whole.

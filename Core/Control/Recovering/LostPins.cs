@@ -25,7 +25,8 @@ internal static class LostPins
             var constraint = PlacementConstraint.Parse(text);
             var canPin = constraint.IsEqual
                 && PinningKeys.Any(key => constraint.Key.StartsWith(key, StringComparison.OrdinalIgnoreCase));
-            if (!canPin || state.View.All<Node>().Any(node => state.View.IsConnected(node.Id) && constraint.Matches(node)))
+            var connected = state.View.All<Node>().Where(node => state.View.IsConnected(node.Id));
+            if (!canPin || connected.Any(constraint.Matches))
             {
                 continue;
             }
@@ -55,9 +56,9 @@ internal static class LostPins
 
             var heir = node.Clone();
             heir.Spec.Annotations ??= new Annotations();
-            foreach (var (key, value) in former.Labels.Where(label => !heir.Spec.Annotations.Labels.ContainsKey(label.Key)))
+            foreach (var (key, value) in former.Labels)
             {
-                heir.Spec.Annotations.Labels[key] = value;
+                heir.Spec.Annotations.Labels.TryAdd(key, value);
             }
 
             return new StoreTransaction().Update(WithSuccessor(state.Row, former, node.Id)).Update(heir);

@@ -52,7 +52,8 @@ internal sealed class LostVolumes(RecoveryState state)
             return Done(restore, "its claims have been released or moved");
         }
 
-        if (state.IsAwaited(restore.SourceNodeId) || (_view.Cluster?.VolumeCensus > 0 && !state.IsLost(restore.SourceNodeId)))
+        var mayNotHaveReported = _view.Cluster?.VolumeCensus > 0 && !state.IsLost(restore.SourceNodeId);
+        if (state.IsAwaited(restore.SourceNodeId) || mayNotHaveReported)
         {
             return Waiting(restore, $"waiting for {state.NameOf(restore.SourceNodeId)} to return");
         }

@@ -28,6 +28,9 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
     /// <summary>No later snapshot is restored; null for the latest.</summary>
     public Timestamp? Before { get; init; }
 
+    /// <summary>The snapshot that the state is from. The state itself knows only the one before.</summary>
+    public BackupSnapshot? Snapshot { get; init; }
+
     /// <summary>Null for a real recovery.</summary>
     public RehearsalScope? Rehearsal { get; init; }
 
@@ -55,7 +58,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
 
     private bool IsDropped(ObjectKind kind) => kind switch
     {
-        ObjectKind.Manager or ObjectKind.SiloMember or ObjectKind.BackupRecord => true,
+        ObjectKind.Manager or ObjectKind.SiloMember => true,
         ObjectKind.BackupTarget or ObjectKind.VolumeRestore or ObjectKind.Recovery => true,
         ObjectKind.NotificationChannel or ObjectKind.Volume => Rehearsal is not null,
         _ => false,
@@ -76,6 +79,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         Node node => IsRetired(node) ? null : RecoverNode(node),
         NodeSession session => Survives(session.Id) ? session.Clone() : null,
         SwarmTask task => RecoverTask(task),
+        BackupRecord record => RecoverRecord(record),
         Service { PendingDelete: false } service => new Service(service) { RecoveryHold = FirstHold },
         VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation => new VolumeOperation(operation)
         {
@@ -85,6 +89,20 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         },
         _ => item,
     };
+
+    private BackupRecord RecoverRecord(BackupRecord stored)
+    {
+        var record = new BackupRecord(stored) { IsRequested = false, IsRunning = false };
+        if (record.Id == BackupNames.State && Snapshot is not null)
+        {
+            record.LastGood = new BackupResult { Snapshot = Snapshot };
+            record.Error = "";
+        }
+
+        // They were being backed up with this state, which does not know the result.
+        record.IsRequested = stored.IsRunning && record.Id != BackupNames.State && Rehearsal is null;
+        return record;
+    }
 
     private Cluster RecoverCluster(Cluster stored)
     {

@@ -12,7 +12,11 @@ namespace SwarmOrleans.Control;
 internal static class ServiceSettings
 {
     private static readonly string[] Keys =
-        [.. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key), DockerSocketMount.Label, .. BackupNames.Labels];
+    [
+        .. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key),
+        DockerSocketMount.Label,
+        .. BackupNames.Labels,
+    ];
 
     /// <summary>Returns the spec to store. The arguments are not modified.</summary>
     /// <param name="view">The cluster state.</param>

@@ -1,0 +1,222 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Recovering;
+using SwarmOrleans.Store;
+using SwarmOrleans.Store.Backups;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+
+namespace SwarmOrleans.Tests.Unit.Silo.OffsiteBackups;
+
+/// <summary>The leader's part of a recovery, with the real reconciler and scheduler. Node a was the manager.</summary>
+public sealed class RecoveryTests
+{
+    private static readonly TimeSpan NodeWait = TimeSpan.FromMinutes(1);
+
+    private readonly ClaimWorld _world = new();
+    private readonly Node _template;
+
+    public RecoveryTests() => _template = _world.View.Find<Node>("a")!;
+
+    [Fact]
+    public async Task PinnedService_StartsWithBothVolumesOnASuccessor_EvenWithoutARestartPolicy()
+    {
+        var spec = Pinned("db", "data wal", "a");
+        spec.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        await RecoverAsync(spec);
+
+        await StepAsync(TimeSpan.Zero);
+        Assert.Equal("", RestoreOf("data").TargetNodeId);
+
+        await StepAsync(NodeWait);
+        var node = RestoreOf("data").TargetNodeId;
+        Assert.Equal(node, RestoreOf("wal").TargetNodeId);
+        Assert.Equal([$"node.hostname=={node}"], _world.Service("db").Spec.Task.Placement.Constraints);
+
+        await InstallAsync("data");
+        Assert.Equal("", RunningOn("db"));
+        await InstallAsync("wal");
+        Assert.Equal(node, RunningOn("db"));
+        Assert.True(_world.View.Find<Recovery>(Recovery.RowId)!.IsDone);
+    }
+
+    [Fact]
+    public async Task NewNodeWithALostHostName_TakesItsLabelsAndVolumes_AtOnce()
+    {
+        await _world.ChangeNodeAsync("a", node => node.Spec.Annotations = new() { Labels = { ["disk"] = "ssd" } });
+        var spec = ClaimWorld.Spec("db", "data");
+        spec.Task.Placement.Constraints.Add("node.labels.disk==ssd");
+        await RecoverAsync(spec);
+
+        Join("n", hostname: "a");
+        await StepAsync(TimeSpan.Zero);
+        await InstallAsync("data");
+
+        Assert.Equal("n", RunningOn("db"));
+        Assert.Equal(["node.labels.disk==ssd"], _world.Service("db").Spec.Task.Placement.Constraints);
+    }
+
+    [Fact]
+    public async Task VolumeOfASurvivingWorker_IsKept_AndItsTaskGoesOn()
+    {
+        await RecoverAsync(Pinned("db", "data", "b"));
+        var task = _world.Tasks("db")[0].Id;
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Unknown);
+        await StepAsync(NodeWait);
+        Assert.Equal("waiting for b to return", RestoreOf("data").Note);
+
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Ready);
+        await StepAsync(NodeWait);
+
+        Assert.Contains("has survived", RestoreOf("data").Note);
+        Assert.Equal(task, Assert.Single(_world.Tasks("db")).Id);
+    }
+
+    [Fact]
+    public async Task WorkerThatReturnsAfterTheRestore_IsAProblem()
+    {
+        await RecoverAsync(Pinned("db", "data", "b"));
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Down);
+        await StepAsync(NodeWait);
+        await InstallAsync("data");
+        Assert.Equal("c", RunningOn("db"));
+
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Ready);
+
+        var problem = Assert.Single(BackupProblems.Of(_world.View, default), symptom => symptom.Kind == "restore");
+        Assert.Contains("volume claim data --node b", problem.Remedy);
+    }
+
+    [Fact]
+    public async Task DiskOfALostManager_IsUsedWhenItJoinsAgain()
+    {
+        await RecoverAsync(Pinned("db", "data", "a"));
+
+        Join("n", hostname: "a");
+        await ReportAsync("n", "data");
+        await StepAsync(TimeSpan.Zero);
+
+        Assert.Contains("has survived", RestoreOf("data").Note);
+        Assert.Equal("n", RunningOn("db"));
+    }
+
+    [Fact]
+    public async Task VolumeThatHasOptedOut_StartsEmpty()
+    {
+        var spec = Pinned("cache", "data", "a");
+        spec.Annotations.Labels[BackupNames.ModeLabel] = "off";
+        await RecoverAsync(spec);
+
+        await StepAsync(NodeWait);
+
+        Assert.Contains("starts empty", RestoreOf("data").Note);
+        Assert.NotEqual("", RunningOn("cache"));
+    }
+
+    [Fact]
+    public async Task Stack_WaitsUntilItsDumpIsLoaded()
+    {
+        var database = Pinned("db", "data", "a");
+        database.Annotations.Labels[BackupNames.ModeLabel] = "command";
+        database.Annotations.Labels[BackupNames.CommandLabel] = "pg_dump";
+        database.Annotations.Labels[BackupNames.RestoreCommandLabel] = "psql";
+        var web = Pinned("web", "", "a");
+        database.Annotations.Labels["com.docker.stack.namespace"] = "shop";
+        web.Annotations.Labels["com.docker.stack.namespace"] = "shop";
+        await RecoverAsync(database, web);
+        await StepAsync(NodeWait);
+
+        await InstallAsync("data", BackupMode.Command);
+        Assert.Equal("psql", VolumeRestores.LoadOf(_world.View, RestoreOf("data"))!.Command);
+        Assert.Equal("", RunningOn("web"));
+
+        _world.Commit(new StoreTransaction().Update(new VolumeRestore(RestoreOf("data")) { Stage = Stage.Done }));
+        await StepAsync(NodeWait);
+        Assert.Equal(RunningOn("db"), RunningOn("web"));
+    }
+
+    private static ServiceSpec Pinned(string name, string mounts, string node)
+    {
+        var spec = ClaimWorld.Spec(name, mounts, affinity: VolumeAffinity.Require);
+        spec.Task.Placement.Constraints.Add($"node.hostname=={node}");
+        return spec;
+    }
+
+    private VolumeRestore RestoreOf(string volume) => _world.View.All<VolumeRestore>().Single(r => r.Volume == volume);
+
+    private string RunningOn(string service) => string.Concat(
+        _world.Tasks(service).Where(task => task.Status.State == TaskState.Running).Select(task => task.NodeId));
+
+    private void Join(string id, string hostname)
+    {
+        var node = new Node(_template) { Id = id, Meta = null };
+        node.Description.Hostname = hostname;
+        _world.Commit(new StoreTransaction().Create(node));
+    }
+
+    private Task<LocalVolumeResponse> ReportAsync(string node, params string[] volumes)
+    {
+        var inventory = new VolumeInventory { Local = { volumes }, HasIdentities = true };
+        foreach (var volume in volumes)
+        {
+            inventory.Identities[volume] = new CopyIdentity { Id = volume, Generation = 1, ClusterId = "cluster" };
+        }
+
+        return _world.Catalog.ReportAsync(node, inventory, TestContext.Current.CancellationToken);
+    }
+
+    private async Task RecoverAsync(params ServiceSpec[] specs)
+    {
+        await _world.DeployAsync(specs);
+        foreach (var claims in _world.View.All<VolumeClaim>().GroupBy(claim => claim.NodeId))
+        {
+            await ReportAsync(claims.Key, [.. claims.Select(claim => claim.Volume)]);
+        }
+
+        var target = new BackupTarget { Id = BackupTarget.RowId, Settings = new BackupSettings() };
+        _world.Commit(new StoreTransaction().Create(target).Create(new Manager { Id = "a" }));
+        var state = new RecoveredState(_world.View, DateTimeOffset.UnixEpoch)
+        {
+            Access = new TargetAccess(),
+            Password = "",
+            NodeWait = NodeWait.ToDuration(),
+        };
+        await using var seeded = SeededStore.Create(state.Objects(), _world.View.Version);
+        _world.Restore(seeded.Current);
+        _world.Commit(new StoreTransaction().Update(new Cluster(_world.View.Cluster) { VolumeCensus = 0 }));
+    }
+
+    private async Task StepAsync(TimeSpan waited)
+    {
+        for (var round = 0; ; round++)
+        {
+            Assert.True(round < 50, "the recovery does not settle");
+            await _world.SettleAsync();
+            var row = _world.View.Find<Recovery>(Recovery.RowId)!;
+            var state = new RecoveryState(_world.View, row, waited, TimeSpan.Zero, DateTimeOffset.UnixEpoch);
+            var writes = row.IsDone ? [] : RecoverySteps.Next(state);
+            if (writes.Count == 0)
+            {
+                return;
+            }
+
+            writes.ForEach(_world.Commit);
+        }
+    }
+
+    private async Task InstallAsync(string volume, BackupMode mode = BackupMode.Pause)
+    {
+        var restore = RestoreOf(volume).Clone();
+        restore.Snapshot = new BackupSnapshot { Mode = mode, Time = new Timestamp() };
+        var transaction = new StoreTransaction().Update(VolumeRestores.Installed(restore));
+        foreach (var claim in VolumeRestores.ClaimsOf(_world.View, restore))
+        {
+            transaction.Update(new VolumeClaim(claim) { NodeId = restore.TargetNodeId, TaskId = "" });
+        }
+
+        _world.Commit(transaction);
+        await StepAsync(NodeWait);
+    }
+}
