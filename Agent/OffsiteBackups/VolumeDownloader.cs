@@ -23,7 +23,8 @@ internal sealed class VolumeDownloader(VolumeAccess volumes, TimeProvider time)
             const string Advice = "free some, or verify the backup on another node";
             var reserve = new DiskReserve(directory, DiskReserve.ScratchPercent, Advice, isTransient: true);
             reserve.Require(item.Snapshot.SizeBytes);
-            return reserve.WatchAsync(token => repository.RestoreAsync(item.Snapshot.Id, directory, token), time, stop);
+            return reserve.WatchAsync(
+                token => repository.RestoreAsync(item.Snapshot.Id, directory, token), time, stop);
         }
     }
 

@@ -6,7 +6,7 @@ using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
-/// <summary>Backs up volumes, one command at a time. A snapshot is completed only if it is known to be whole.</summary>
+/// <summary>Backs up volumes, one command at a time. A snapshot is completed only if it is whole.</summary>
 internal sealed class VolumeUploader(
     VolumeAccess volumes, IRepositories repositories, PausedCopy pausedCopy, TaskCommands commands, TimeProvider time)
 {
@@ -105,7 +105,8 @@ internal sealed class VolumeUploader(
         }
     }
 
-    private static async Task<Upload> UploadCopyAsync(Job job, StagedVolume staged, CancellationToken cancellationToken)
+    private static async Task<Upload> UploadCopyAsync(
+        Job job, StagedVolume staged, CancellationToken cancellationToken)
     {
         var upload = await job.Repository.UploadAsync(staged.Copy, job.Snapshot, isLive: false, cancellationToken);
         if (upload.Files != staged.Files)

@@ -91,7 +91,8 @@ internal sealed class ContentCopier(Action<long> requireSpace)
     }
 
     private void CopyRange(
-        SafeFileHandle from, SafeFileHandle to, long start, long end, long oldSize, CancellationToken cancellationToken)
+        SafeFileHandle from, SafeFileHandle to, long start, long end, long oldSize,
+        CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         for (var offset = start; offset < end; offset += ChunkBytes)

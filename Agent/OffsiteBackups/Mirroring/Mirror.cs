@@ -151,8 +151,9 @@ internal sealed class Mirror
     }
 
     // Names that were links to one file in an earlier pass may be different files now. Only one of them keeps it.
-    private bool TryReuse(Entry source, Entry copy) => source.Status.Kind == copy.Status.Kind && copy.Status.Kind switch
+    private bool TryReuse(Entry source, Entry copy) => copy.Status.Kind switch
     {
+        var kind when kind != source.Status.Kind => false,
         FileKind.Regular => copy.Status.Links == 1 || _takenCopies.Add(copy.Status.Inode),
         FileKind.SymbolicLink => source.LinkTarget().AsSpan().SequenceEqual(copy.LinkTarget()),
         _ => source.Status.Device == copy.Status.Device,
