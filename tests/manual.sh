@@ -96,7 +96,7 @@ close_page
 
 case $1 in
   backup)
-    open_page backup.md
+    open_page state-backups.md
     follow; await 'a backup on each manager' prints 3 '\.backup$' on m1 swarmctl cluster status
     follow; follow; follow
     destroy m1 m2 m3
