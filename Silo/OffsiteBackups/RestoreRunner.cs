@@ -123,8 +123,7 @@ internal sealed class RestoreRunner(
             throw UseCaseException.Precondition($"the claims on volume {restore.Volume} have changed");
         }
 
-        var note = $"downloading backup {BackupNames.ShortId(snapshot)} of {snapshot.Time.ToDateTimeOffset():u}";
-        await update(row => new VolumeRestore(row) { Stage = Stage.Downloading, Snapshot = snapshot, Note = note });
+        await update(row => new VolumeRestore(row) { Stage = Stage.Downloading, Snapshot = snapshot, Note = "" });
         var command = new BackupCommand
         {
             Verb = BackupCommand.Types.Verb.Restore,

@@ -31,7 +31,7 @@ public static class BackupListing
                 Id = unit.Id,
                 Repository = unit.Repository,
                 Volume = unit.Volume,
-                NodeName = view.NodeName(unit.NodeId),
+                NodeName = NameOf(view, recovery, unit.NodeId),
                 Mode = unit.Mode,
                 Status = status,
                 NextDue = isScheduled ? BackupTimes.DueAt(unit, status, target!.Settings, now)?.ToTimestamp() : null,
@@ -57,5 +57,11 @@ public static class BackupListing
         }
 
         return response;
+    }
+
+    private static string NameOf(StoreView view, Recovery? recovery, string nodeId)
+    {
+        var former = view.Find<Node>(nodeId) is null ? recovery?.Nodes.FirstOrDefault(node => node.Id == nodeId) : null;
+        return former is null ? view.NodeName(nodeId) : $"{former.Hostname} (lost)";
     }
 }

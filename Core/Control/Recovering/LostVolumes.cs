@@ -74,6 +74,7 @@ internal sealed class LostVolumes(RecoveryState state)
         if (unit.Mode == BackupMode.Off || (unit.Service is null && restore.Error.Length > 0))
         {
             claims.ForEach(claim => transaction.Remove(claim));
+            transaction.SetMark(_view, restore.SourceNodeId, restore.Volume, Mark.Stale, "left behind in a recovery");
             return Done(
                 restore, unit.Service is null ? restore.Error : "it has opted out of backups, and starts empty");
         }

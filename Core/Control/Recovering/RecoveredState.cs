@@ -79,6 +79,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         Node node => IsRetired(node) ? null : RecoverNode(node),
         NodeSession session => Survives(session.Id) ? session.Clone() : null,
         SwarmTask task => RecoverTask(task),
+        VolumeCopy copy => Survives(copy.NodeId) ? copy : null,
         BackupRecord record => RecoverRecord(record),
         Service { PendingDelete: false } service => new Service(service) { RecoveryHold = FirstHold },
         VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation => new VolumeOperation(operation)

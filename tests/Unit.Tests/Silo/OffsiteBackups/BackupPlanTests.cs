@@ -65,12 +65,13 @@ public sealed class BackupPlanTests
         await EnableAsync(Spec("db", "data wal /srv/logs"));
         await new BackupWrites(_world.Store).RequestAsync([], TestContext.Current.CancellationToken);
 
-        var job = Assert.Single(Next(Noon, running: []));
+        var now = _world.View.Find<BackupRecord>(BackupNames.State)!.Meta.UpdatedAt.ToDateTimeOffset();
+        var job = Assert.Single(Next(now, running: []));
 
         Assert.Equal(["data", "wal"], job.Select(unit => unit.Volume));
-        job.ForEach(unit => End(unit, Noon, Good(Noon)));
-        Assert.Equal(BackupNames.State, Assert.Single(Assert.Single(Next(Noon, running: []))).Id);
-        Assert.Contains("it is a bind mount", Assert.Single(Problems(Noon), p => p.Contains("no-backup")));
+        job.ForEach(unit => End(unit, now, Good(now)));
+        Assert.Equal(BackupNames.State, Assert.Single(Assert.Single(Next(now, running: []))).Id);
+        Assert.Contains("it is a bind mount", Assert.Single(Problems(now), p => p.Contains("no-backup")));
     }
 
     [Fact]

@@ -102,12 +102,15 @@ public sealed class RecoveryTests
         Assert.Equal("n", RunningOn("db"));
     }
 
-    [Fact]
-    public async Task VolumeThatHasOptedOut_StartsEmpty()
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task VolumeThatHasOptedOut_StartsEmpty(string node)
     {
-        var spec = Pinned("cache", "data", "a");
+        var spec = Pinned("cache", "data", node);
         spec.Annotations.Labels[BackupNames.ModeLabel] = "off";
         await RecoverAsync(spec);
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Down);
 
         await StepAsync(NodeWait);
 
