@@ -65,7 +65,8 @@ internal sealed partial class RestoreLoop(
             }
 
             var active = view.All<VolumeRestore>().Where(VolumeRestores.IsActive).ToList();
-            foreach (var restore in active.Where(restore => RestoreRunner.HasWork(view, restore)))
+            var ready = active.Where(restore => RestoreRunner.HasWork(view, restore));
+            foreach (var restore in ready.OrderBy(restore => startedAt.GetValueOrDefault(restore.Id)))
             {
                 var isResting = restore is { Stage: VolumeRestore.Types.Stage.Waiting, Error.Length: > 0 }
                     && startedAt.TryGetValue(restore.Id, out var last)

@@ -142,7 +142,9 @@ internal sealed class RestoreRunner(
             await update(
                 row => new VolumeRestore(row) { Stage = Stage.Installing, OperationId = operation.Id, Note = "" });
             var identity = CopyIdentities.InstalledBy(store.Current, operation, restore.Volume)?.Clone();
-            identity?.Lineage = snapshot.Lineage;
+
+            // A dump may be loaded only in part, and the backups of that must not push it out of the retention.
+            identity?.Lineage = snapshot.Mode == BackupMode.Command ? operation.Id : snapshot.Lineage;
             await staged.InstallAsync(identity, stop);
         }
     }
@@ -158,7 +160,7 @@ internal sealed class RestoreRunner(
         if (eligible.Count == 0)
         {
             throw UseCaseException.Precondition(
-                $"it has no backup; to start empty, run \"swarmctl volume release {restore.Volume}\"");
+                $"{VolumeRestores.NoBackup}; to start empty, run \"swarmctl volume release {restore.Volume}\"");
         }
 
         return VolumeRestores.ChoiceOf(store.Current, restore).From(eligible, SnapshotChoice.Latest);

@@ -50,8 +50,9 @@ public static class BackupQueue
         var cluster = known.FindAll(unit => !unit.IsVolume);
         var hasVolumeWork = due.Count > 0 || busyUnits.Exists(unit => unit.IsVolume);
         var since = cluster.Min(unit => DueSince(view, unit, settings, now));
-        var isDue = hasVolumeWork ? since < now - StateDelay : since is not null || IsStateBehind(view, volumes);
-        if (isDue && cluster.Count > 0 && !busy.Contains(BackupNames.State))
+        var isBehind = cluster.Count > 0 && !IsBeingRestored(view, cluster[0]) && IsStateBehind(view, volumes);
+        var isDue = hasVolumeWork ? since < now - StateDelay : since is not null || isBehind;
+        if (isDue && !busy.Contains(BackupNames.State))
         {
             jobs.Add(cluster);
         }
@@ -69,8 +70,13 @@ public static class BackupQueue
         }
 
         var due = BackupTimes.DueAt(unit, status, settings, now);
-        return due <= now && VolumeRestores.Unfinished(view, unit.Claims) is null ? due : null;
+        return due <= now && !IsBeingRestored(view, unit) ? due : null;
     }
+
+    // A half-recovered state must not become the latest one.
+    private static bool IsBeingRestored(StoreView view, BackupUnit unit) => unit.IsVolume
+        ? VolumeRestores.Unfinished(view, unit.Claims) is not null
+        : view.Find<Recovery>(Recovery.RowId) is { IsDone: false };
 
     private static bool IsStateBehind(StoreView view, List<BackupUnit> volumes)
     {

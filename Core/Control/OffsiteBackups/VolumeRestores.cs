@@ -7,6 +7,9 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>The decisions about restores from the backup target (BAK-5, BAK-6). Pure.</summary>
 public static class VolumeRestores
 {
+    /// <summary>How the error begins if a recovery finds no snapshot of a volume.</summary>
+    public const string NoBackup = "it has no backup";
+
     /// <summary>Whether the leader still has work to do for it.</summary>
     public static bool IsActive(VolumeRestore restore) => restore is { Stage: < Stage.Failed };
 

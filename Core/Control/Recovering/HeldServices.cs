@@ -31,7 +31,7 @@ internal sealed class HeldServices
             .ToList();
         _restoresByService = unfinished.ToLookup(pair => pair.Service, pair => pair.restore);
         _dumpsByStack = unfinished
-            .Where(pair => IsDump(pair.restore))
+            .Where(pair => IsDump(pair.restore) && _view.FindByName<Service>(pair.Service)?.IsStopped() != true)
             .ToLookup(pair => ProblemObjects.StackOf(_view.FindByName<Service>(pair.Service)), pair => pair.restore);
     }
 

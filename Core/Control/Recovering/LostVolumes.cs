@@ -71,12 +71,13 @@ internal sealed class LostVolumes(RecoveryState state)
         }
 
         var unit = BackupUnits.OfClaims(_view, claims);
-        if (unit.Mode == BackupMode.Off || (unit.Service is null && restore.Error.Length > 0))
+        var hasNoBackup = restore.Error.StartsWith(VolumeRestores.NoBackup, StringComparison.Ordinal);
+        if (unit.Mode == BackupMode.Off || (unit.Service is null && hasNoBackup))
         {
             claims.ForEach(claim => transaction.Remove(claim));
             transaction.SetMark(_view, restore.SourceNodeId, restore.Volume, Mark.Stale, "left behind in a recovery");
             return Done(
-                restore, unit.Service is null ? restore.Error : "it has opted out of backups, and starts empty");
+                restore, hasNoBackup ? VolumeRestores.NoBackup : "it has opted out of backups, and starts empty");
         }
 
         return _view.IsConnected(restore.TargetNodeId) ? restore : Place(restore);

@@ -99,9 +99,12 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
             record.LastGood = new BackupResult { Snapshot = Snapshot };
             record.Error = "";
         }
+        else if (stored.IsRunning)
+        {
+            // The state does not know the result, so it is due again.
+            record.AttemptedAt = null;
+        }
 
-        // They were being backed up with this state, which does not know the result.
-        record.IsRequested = stored.IsRunning && record.Id != BackupNames.State && Rehearsal is null;
         return record;
     }
 
@@ -122,9 +125,23 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         return cluster;
     }
 
-    // The socket of a member engine's tasks was a retired manager's.
-    private static Node RecoverNode(Node node) =>
-        node.FormerManager?.ApiSocket.Length > 0 ? new Node(node) { FormerManager = new FormerManager() } : node;
+    private static Node RecoverNode(Node stored)
+    {
+        var node = stored.Clone();
+        if (node.FormerManager?.ApiSocket.Length > 0)
+        {
+            // The socket of a member engine's tasks was a retired manager's.
+            node.FormerManager = new FormerManager();
+        }
+
+        if (node.Status?.State == NodeStatus.Types.State.Ready)
+        {
+            // It has yet to show that it has survived.
+            node.Status.State = NodeStatus.Types.State.Unknown;
+        }
+
+        return node;
+    }
 
     private SwarmTask? RecoverTask(SwarmTask task)
     {

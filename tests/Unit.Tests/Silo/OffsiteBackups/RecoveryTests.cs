@@ -63,7 +63,6 @@ public sealed class RecoveryTests
     {
         await RecoverAsync(Pinned("db", "data", "b"));
         var task = _world.Tasks("db")[0].Id;
-        await _world.SetNodeAsync("b", NodeStatus.Types.State.Unknown);
         await StepAsync(NodeWait);
         Assert.Equal("waiting for b to return", RestoreOf("data").Note);
 
@@ -140,6 +139,33 @@ public sealed class RecoveryTests
         Assert.Equal(RunningOn("db"), RunningOn("web"));
     }
 
+    [Fact]
+    public async Task ServiceWithoutAVolume_IsMovedOffAWorkerThatNeverReturns()
+    {
+        await RecoverAsync(Pinned("web", "", "b"));
+        await StepAsync(NodeWait);
+
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Down);
+        await StepAsync(NodeWait);
+
+        Assert.Equal("c", RunningOn("web"));
+    }
+
+    [Theory]
+    [InlineData("restic: connection refused", Stage.Waiting)]
+    [InlineData(VolumeRestores.NoBackup, Stage.Done)]
+    public async Task VolumeOfARemovedService_IsGivenUpOnlyIfItHasNoBackup(string error, Stage expected)
+    {
+        await RecoverAsync(Pinned("db", "data", "a"));
+        _world.Commit(new StoreTransaction().Remove(_world.Service("db")));
+        await StepAsync(NodeWait);
+
+        _world.Commit(new StoreTransaction().Update(VolumeRestores.Failed(RestoreOf("data"), error)));
+        await StepAsync(NodeWait);
+
+        Assert.Equal(expected, RestoreOf("data").Stage);
+    }
+
     private static ServiceSpec Pinned(string name, string mounts, string node)
     {
         var spec = ClaimWorld.Spec(name, mounts, affinity: VolumeAffinity.Require);
@@ -189,6 +215,7 @@ public sealed class RecoveryTests
         await using var seeded = SeededStore.Create(state.Objects(), _world.View.Version);
         _world.Restore(seeded.Current);
         _world.Commit(new StoreTransaction().Update(new Cluster(_world.View.Cluster) { VolumeCensus = 0 }));
+        await _world.SetNodeAsync("c", NodeStatus.Types.State.Ready);
     }
 
     private async Task StepAsync(TimeSpan waited)
