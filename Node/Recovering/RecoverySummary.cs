@@ -47,7 +47,8 @@ internal static class RecoverySummary
 
         if (recovery.BindMounts.Count > 0)
         {
-            yield return $"Warning: the data of bind mounts is not in the backup: {Join(recovery.BindMounts)}.";
+            yield return $"Warning: the data of bind mounts is not in the backup: {Join(recovery.BindMounts)}. "
+                + "A service that requires it waits for \"swarmctl volume release PATH\".";
         }
 
         foreach (var image in recovery.IncompleteImages)
