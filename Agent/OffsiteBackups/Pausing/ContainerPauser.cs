@@ -66,7 +66,7 @@ internal sealed partial class ContainerPauser(
         var begin = time.GetTimestamp();
 
         // The requests are not cancelled, because the engine could still carry them out after the unpause.
-        var pausing = Task.WhenAll(ids.Select(PauseAsync));
+        var pausing = Task.WhenAll(ids.Select(id => PauseAsync(id, ending.Token)));
         var copying = CopyAsync(pausing, ending.Token);
         await Task.WhenAny(Task.WhenAny(copying).WithinAsync(limit, time, cancellationToken));
         var isInTime = copying.IsCompleted;
@@ -160,17 +160,29 @@ internal sealed partial class ContainerPauser(
         }
     }
 
-    private async Task PauseAsync(string id)
+    private async Task PauseAsync(string id, CancellationToken retries)
     {
-        try
+        while (true)
         {
-            await containers.PauseAsync(id, CancellationToken.None);
-        }
-        catch (TaskException e)
-        {
-            throw new BackupException($"cannot pause a container: {e.Message}", isTransient: true);
+            try
+            {
+                await containers.PauseAsync(id, CancellationToken.None);
+                return;
+            }
+            catch (TaskException e) when (IsFreezeTimeout(e) && !retries.IsCancellationRequested)
+            {
+                // A process was waiting for the disk, as in an fsync. The runtime has thawed the others.
+            }
+            catch (TaskException e)
+            {
+                throw new BackupException($"cannot pause a container: {e.Message}", isTransient: true);
+            }
         }
     }
+
+    // What runc says with cgroup v1, where it gives up within a second. With v2 it waits for ten.
+    private static bool IsFreezeTimeout(TaskException error) =>
+        error.Message.Contains("unable to freeze", StringComparison.Ordinal);
 
     private async Task UnpauseAsync(IReadOnlyList<string> ids, Task pausing)
     {

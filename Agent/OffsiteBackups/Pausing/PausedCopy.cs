@@ -31,6 +31,13 @@ internal sealed class PausedCopy(
 
         var names = volumes.Select(v => v.Name).ToList();
         await PassAsync(volumes, isFinal: false, reserve, cancellationToken);
+
+        // While the copy is being written back, a database's fsync takes long, and cannot be paused.
+        using (var disk = VolumeFiles.OpenDirectory(directory))
+        {
+            await VolumeFiles.SyncAsync(disk);
+        }
+
         var catchUp = time.GetTimestamp();
         await PassAsync(volumes, isFinal: false, reserve, cancellationToken);
         var estimate = time.GetElapsedTime(catchUp);

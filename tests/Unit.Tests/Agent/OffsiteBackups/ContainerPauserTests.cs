@@ -55,6 +55,16 @@ public sealed class ContainerPauserTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task PauseThatMeetsAnFsync_IsTriedAgain()
+    {
+        _containers.FreezeTimeouts = 1;
+
+        await RunAsync(_ => Task.CompletedTask);
+
+        Assert.Equal(["watch db", "pause db", "pause db", "unpause db", "dismiss"], _containers.Calls);
+    }
+
+    [Fact]
     public async Task PastTheLimit_UnpausesThoughTheCopyIsBlocked()
     {
         var run = RunAsync(_ => _containers.Unpaused.Task);

@@ -21,6 +21,8 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
 
     public bool RefusesUnpause { get; set; }
 
+    public int FreezeTimeouts { get; set; }
+
     public IEnumerable<string> Paused =>
         _writers.Values.Where(w => w.IsPaused).Select(w => w.Id).Order(StringComparer.Ordinal);
 
@@ -35,6 +37,11 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
     {
         Calls.Enqueue($"pause {id}");
         await PauseDelay;
+        if (FreezeTimeouts-- > 0)
+        {
+            throw new TaskException("OCI runtime pause failed: unable to freeze");
+        }
+
         Set(id, isPaused: true);
     }
 
