@@ -161,7 +161,8 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
     public async Task<NodeVolume?> FindCopyableAsync(string name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) is var volume && volume is { Problem.Length: > 0 } ? throw new NodeStreamException(volume.Problem) : volume;
 
-    public async Task<NodeVolume?> FindReplaceableAsync(string name, bool overwrite, CancellationToken cancellationToken) =>
+    public async Task<NodeVolume?> FindReplaceableAsync(
+        string name, bool overwrite, CancellationToken cancellationToken) =>
         await FindCopyableAsync(name, cancellationToken) is var volume && volume is { HasData: true } && !overwrite
             ? throw new NodeStreamException($"volume {name} is not empty; use --force to replace its data")
             : volume;

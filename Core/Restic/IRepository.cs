@@ -53,9 +53,7 @@ public interface IRepository
     Task DumpAsync(
         string snapshotId,
         string file,
-        Func<Stream,
-        CancellationToken,
-        Task> read,
+        Func<Stream, CancellationToken, Task> read,
         CancellationToken cancellationToken);
 
     /// <summary>Removes snapshots, and the data that only they use.</summary>

@@ -88,7 +88,8 @@ internal static class JoinCommand
     }
 
     // The first session adds the managers' ids to the file. A manager is among them once it has caught up.
-    public static async Task WaitUntilConnectedAsync(string directory, PeerIdentity self, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task WaitUntilConnectedAsync(
+        string directory, PeerIdentity self, TimeProvider time, CancellationToken cancellationToken)
     {
         var begin = time.GetTimestamp();
         while (!RemoteManagers.Load(StateDirectory.ManagersFileOf(directory)).Any(m => self.Role == NodeRole.Manager ? m.NodeId == self.NodeId : m.NodeId.Length > 0))

@@ -35,7 +35,11 @@ internal static class Redaction
             case HostCertificate certificate:
                 return new HostCertificate(certificate) { Key = "", OrderKey = "" };
             case BackupTarget target:
-                return new BackupTarget(target) { Access = new TargetAccess { Url = target.Access.Url }, Password = "" };
+                return new BackupTarget(target)
+                {
+                    Access = new TargetAccess { Url = target.Access.Url },
+                    Password = "",
+                };
             case NotificationChannel channel:
                 var withoutUrl = new NotificationChannel(channel) { Url = "" };
 

@@ -61,9 +61,7 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
     public async Task RunStoppedAsync(
         Type type,
         LocalVolumeRequest request,
-        Func<VolumeOperation,
-        CancellationToken,
-        Task> work,
+        Func<VolumeOperation, CancellationToken, Task> work,
         CancellationToken cancellationToken)
     {
         var approved = await operations.CheckAsync(type, request, cancellationToken);

@@ -132,9 +132,9 @@ internal sealed partial class OffsiteBackupLoop(
         foreach (var (unit, outcome) in job.Zip(outcomes))
         {
             await rows.UpdateAsync<BackupRecord>(
-                unit.Id, record => record.IsRunning
-                    ? outcome.ApplyTo(record, time.GetUtcNow())
-                    : null, cancellationToken);
+                unit.Id,
+                record => record.IsRunning ? outcome.ApplyTo(record, time.GetUtcNow()) : null,
+                cancellationToken);
             if (outcome.Result is { } result)
             {
                 LogBackedUp(unit.Title, BackupNames.ShortId(result.Snapshot));

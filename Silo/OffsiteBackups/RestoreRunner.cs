@@ -66,9 +66,7 @@ internal sealed class RestoreRunner(
 
     private async Task RunStageAsync(
         VolumeRestore restore,
-        Func<Func<VolumeRestore,
-        VolumeRestore>,
-        Task> update,
+        Func<Func<VolumeRestore, VolumeRestore>, Task> update,
         CancellationToken cancellationToken)
     {
         var view = store.Current;
