@@ -115,7 +115,10 @@ internal sealed class JournalReader
 
         // A leader has replaced what was here before.
         _entries.RemoveRange((int)(entry.Index - _snapshotIndex - 1), (int)(_last - entry.Index + 1));
-        _entries.Add(entry);
+
+        // A slice would keep the whole file in memory.
+        var payload = entry.Payload.ToArray();
+        _entries.Add(new JournalEntry(entry.Index, entry.Term, entry.CommandId, entry.IsConfiguration, payload));
         _last = entry.Index;
     }
 

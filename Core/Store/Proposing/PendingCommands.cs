@@ -19,6 +19,17 @@ internal sealed class PendingCommands(SwarmStoreOptions options)
     // Number of the oldest; the next one's when there is none.
     private ulong _oldest = 1;
 
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _commands.Count == 0;
+            }
+        }
+    }
+
     /// <summary>
     /// Numbers and encodes <paramref name="command"/>. Waits while one old command holds the floor far below: every replica keeps the
     /// verdicts above the floor.

@@ -20,6 +20,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     private readonly Channel<Outgoing> _queue = Channel.CreateBounded<Outgoing>(new BoundedChannelOptions(MaxForwarded) { SingleReader = true });
     private readonly BurstDetector _bursts = new(options.TimeProvider);
     private readonly CancellationTokenSource _stop = new();
+    private readonly RetryTimer _retries = new(RetryPeriod, options.TimeProvider);
     private Task _running = Task.CompletedTask;
 
     public void Start() => _running = RunAsync();
@@ -29,6 +30,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     {
         command.SentAt = options.TimeProvider.GetTimestamp();
         command.IsQueued = true;
+        _retries.Start();
         if (!_queue.Writer.TryWrite(new Outgoing(command.Bytes, command)))
         {
             command.IsQueued = false;
@@ -66,6 +68,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
             // Asked for above.
         }
 
+        _retries.Dispose();
         _stop.Dispose();
     }
 
@@ -188,12 +191,14 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     {
         while (true)
         {
-            await Task.Delay(RetryPeriod, options.TimeProvider, cancellationToken);
+            await _retries.WaitAsync(cancellationToken);
             GiveUpLate();
             if (log.Leadership is { LeaderAddress: not null } or { IsLeader: true })
             {
                 Resend(all: false);
             }
+
+            _retries.StopIf(() => pending.IsEmpty);
         }
     }
 

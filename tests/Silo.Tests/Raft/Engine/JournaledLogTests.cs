@@ -104,16 +104,24 @@ public sealed class JournaledLogTests : IAsyncDisposable
     public async Task LeaderWhoseDiskTakesNothing_IsNotHeldUp_AndCommitsNothing()
     {
         await using var log = Open("slow-", TimeSpan.FromMilliseconds(20));
-        var second = Path.Combine(_directory.Path, "slow-journal", "0000000002.journal");
-        await using var taken = new FileStream(second, FileMode.Create, FileAccess.Write, FileShare.None);
         IAuditTrail<IRaftLogEntry> trail = log;
         await trail.AppendAsync(new LogEntryProducer<BinaryLogEntry>([Entry(1)]), 1, skipCommitted: true, Stop);
-        var index = await trail.AppendAsync(new BinaryLogEntry { Term = 1, Content = new byte[JournalFile.DefaultLength] }, Stop);
-        await trail.CommitAsync(index, Stop);
-        var first = log.DiskDelay;
-        await trail.CommitAsync(index, Stop);
-        Assert.Equal(0, trail.LastCommittedEntryIndex);
-        Assert.True(first > TimeSpan.Zero && log.DiskDelay > first);
+        using var diskWorks = new ManualResetEventSlim();
+        var hang = log.RunOnDiskThreadAsync(diskWorks.Wait);
+        try
+        {
+            var index = await trail.AppendAsync(Entry(1), Stop);
+            await trail.CommitAsync(index, Stop);
+            var first = log.DiskDelay;
+            await trail.CommitAsync(index, Stop);
+            Assert.Equal(0, trail.LastCommittedEntryIndex);
+            Assert.True(first > TimeSpan.Zero && log.DiskDelay > first);
+        }
+        finally
+        {
+            diskWorks.Set();
+            await hang;
+        }
     }
 
     // No payload: nothing is applied to the store, which could not read it.

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using SwarmOrleans.Raft.Journaling;
 
 namespace SwarmOrleans.Tests.Unit.Journaling;
@@ -40,6 +41,17 @@ public sealed class JournalRestartTests : IDisposable
 
         Assert.Equal(2, JournalFile.List(_directory).Count);
         await RestartAndWriteAsync(3);
+    }
+
+    [Fact]
+    public async Task EntryReadAtStart_DoesNotKeepItsSegmentInMemory()
+    {
+        await RestartAndWriteAsync(1);
+
+        await using var journal = Journal.Open(_directory, 0, 0, 0, out var entries);
+
+        Assert.True(MemoryMarshal.TryGetArray(Assert.Single(entries).Payload, out var bytes));
+        Assert.Equal("entry"u8.ToArray(), bytes.Array);
     }
 
     private async Task RestartAndWriteAsync(int index)
