@@ -7,6 +7,7 @@ using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon;
+using SwarmOrleans.Daemon.Footprint;
 using SwarmOrleans.Proxy;
 using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
@@ -14,11 +15,17 @@ using SwarmOrleans.Store.Log;
 
 // The network daemon runs on every node all the time: started the usual way, it does not load the command line parser.
 return await (args is [NetworkDaemon.Command, NetworkDaemon.StateOption, var directory, .. ([] or [NetworkDaemon.ExitOption]) and var rest]
-    ? NetworkDaemon.RunAsync(directory, exitsWithState: rest.Length > 0, TimeProvider.System)
+    ? RunNetworkDaemonAsync(directory, exitsWithState: rest.Length > 0)
     : args is [ProxyProtocol.Command, var state, .. var ids] ? RunProxyAsync(state, ids)
     : args is [PauseWatchdog.Command, var socket, var limit, .. var containers]
         ? PauseWatchdog.RunAsync(socket, limit, containers, TimeProvider.System)
     : ParseAsync(args));
+
+static async Task<int> RunNetworkDaemonAsync(string stateDirectory, bool exitsWithState)
+{
+    using var trimmer = new MemoryTrimmer(TimeProvider.System);
+    return await NetworkDaemon.RunAsync(stateDirectory, exitsWithState, TimeProvider.System);
+}
 
 // Apart, so that no other process loads the proxy's assemblies.
 [MethodImpl(MethodImplOptions.NoInlining)]

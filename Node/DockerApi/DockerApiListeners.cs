@@ -23,14 +23,20 @@ internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var api = options.DockerApi;
-        if (api.Sockets.Count + api.Addresses.Count > 0)
+        if (api is { Sockets: [var only], Addresses.Count: 0 })
+        {
+            ListenOnDemand(api, () => only.Protect(api.Group));
+        }
+        else if (api.Sockets.Count + api.Addresses.Count > 0)
         {
             await ListenAsync(api, socket => socket.Protect(api.Group), cancellationToken);
         }
 
         if (api.LocalSocket is { } local && !IsListening(local.Path))
         {
-            ListenOnDemand(local);
+            var engine = api.EngineSocket ?? ExecutorSocket();
+            var localApi = api with { Sockets = [local], Addresses = [], EngineSocket = engine };
+            ListenOnDemand(localApi, local.RestrictToOwner);
         }
 
         foreach (var address in _running.SelectMany(r => r.Sockets).Select(s => $"unix://{s.Path}").Concat(api.Addresses.Select(a => $"tcp://{a}")))
@@ -86,11 +92,19 @@ internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode 
     }
 
     // A manager starts the server at once, because it records the history that "docker events --since" reads.
-    private void ListenOnDemand(ApiSocket local)
+    private void ListenOnDemand(DockerApiOptions api, Action setPermissions)
     {
-        var api = options.DockerApi with { Sockets = [local], Addresses = [], EngineSocket = options.DockerApi.EngineSocket ?? ExecutorSocket() };
-        var bound = local.Bind();
-        local.RestrictToOwner();
+        var bound = api.Sockets.Single().Bind();
+        try
+        {
+            setPermissions();
+        }
+        catch
+        {
+            bound.Dispose();
+            throw;
+        }
+
         _running.Enqueue((new OnDemandListener(bound, self.WaitForManagerAsync, StartServerAsync, _logger), api.Sockets));
 
         async Task<IAsyncDisposable> StartServerAsync() =>

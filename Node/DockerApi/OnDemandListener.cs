@@ -45,7 +45,9 @@ internal sealed partial class OnDemandListener : IAsyncDisposable
         {
             return _ending.IsCancellationRequested ? null : await start();
         }
-        catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException)
+#pragma warning disable CA1031 // Nobody awaits this task before the node stops, so any failure must be logged here.
+        catch (Exception e)
+#pragma warning restore CA1031
         {
             // Clients are refused instead of waiting.
             LogNotStarted(logger, e.Message);
@@ -62,6 +64,6 @@ internal sealed partial class OnDemandListener : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(7021, LogLevel.Error, "cannot start the local Docker API: {Reason}")]
+    [LoggerMessage(7021, LogLevel.Error, "cannot start the Docker API: {Reason}")]
     private static partial void LogNotStarted(ILogger logger, string reason);
 }

@@ -26,7 +26,7 @@ internal static class TrimPolicy
     // The pause grows with the heap, and must stay well below the shortest failure detection timeout.
     private const long MaxCompactedHeap = 96 << 20;
     private const long MaxIdleAllocation = 32 << 20;
-    private const long MinGrowth = 4 << 20;
+    private const long MinGrowth = 3 << 20;
 
     /// <param name="previous">The sample one <see cref="Interval"/> ago.</param>
     /// <param name="now">The current sample.</param>
@@ -34,10 +34,19 @@ internal static class TrimPolicy
     /// <param name="last">The last trim.</param>
     public static Trim Decide(MemorySample previous, MemorySample now, long trimmed, Trim last)
     {
-        var hasGrown = now.Resident - trimmed > Math.Max(MinGrowth, trimmed / 10);
-        return now.Allocated - previous.Allocated > MaxIdleAllocation ? Trim.None
-            : now.Heap <= MaxCompactedHeap && (hasGrown || last == Trim.Background) ? Trim.Compact
-            : hasGrown ? Trim.Background
-            : Trim.None;
+        if (now.Allocated - previous.Allocated > MaxIdleAllocation)
+        {
+            return Trim.None;
+        }
+
+        // The cost of a collection grows with the heap, so the gain must too.
+        var growth = now.Resident - trimmed;
+        if (now.Heap > MaxCompactedHeap)
+        {
+            return growth > trimmed / 10 ? Trim.Background : Trim.None;
+        }
+
+        var hasGrown = growth > Math.Max(MinGrowth, now.Heap / 4);
+        return hasGrown || last == Trim.Background ? Trim.Compact : Trim.None;
     }
 }

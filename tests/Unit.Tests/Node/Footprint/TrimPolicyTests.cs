@@ -6,7 +6,9 @@ public sealed class TrimPolicyTests
 {
     [Theory]
     [InlineData(1, 10, 100, 0, "None", "Compact")]
-    [InlineData(1, 10, 105, 100, "Compact", "None")]
+    [InlineData(1, 10, 102, 100, "Compact", "None")]
+    [InlineData(1, 10, 105, 100, "Compact", "Compact")]
+    [InlineData(1, 80, 315, 300, "Compact", "None")]
     [InlineData(500, 50, 300, 100, "Compact", "None")]
     [InlineData(1, 50, 300, 100, "Compact", "Compact")]
     [InlineData(1, 900, 1200, 100, "Compact", "Background")]
