@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Compares the ingress proxy with Traefik, Caddy and nginx over TLS, in a private network namespace. As root; needs those three, wrk, curl and openssl.
 #   benchmarks/routes.sh [ROUNDS [SECONDS]]
+# Every proxy is warmed up for the length of one round. The defaults take four minutes.
 # The row log-off is the process of routes-5 with its access log turned off. With ONLY_LOG=1, only these two run.
 # The proxy under test has CPU 0. The client and the backend, an nginx that returns 1 KB, share CPU 1.
 set -euo pipefail
 # shellcheck source=tests/lib.sh
 . "$(dirname "$0")/../tests/lib.sh"
 isolate "$@"
-rounds=${1:-3} seconds=${2:-4} bin=${BUILT:-$(cd "$(dirname "$0")/../artifacts/bin" && pwd)} host=r1-1.bench.internal
+rounds=${1:-3} seconds=${2:-9} bin=${BUILT:-$(cd "$(dirname "$0")/../artifacts/bin" && pwd)} host=r1-1.bench.internal
 export PATH=$bin/Node/release:$bin/Cli/release:$PATH HOME=$work
 cd "$work"
 declare -A pids ports
@@ -22,7 +23,10 @@ start() { # NAME PORT COMMAND...
 }
 
 nginx_config() { # NAME DIRECTIVES
-  echo "daemon off; master_process off; pid $1.pid; error_log stderr; events {} http { access_log off; keepalive_requests 100000000; $2 }" > "$1.conf"
+  local paths
+  paths=$(printf '%s_temp_path temp; ' client_body proxy fastcgi uwsgi scgi)
+  echo "daemon off; master_process off; pid $1.pid; error_log stderr; events {}
+    http { $paths access_log off; keepalive_requests 100000000; $2 }" > "$1.conf"
 }
 
 # The measured service's task only stands for the backend, which all proxies share.
@@ -45,6 +49,8 @@ start_swarm() { # NAME PORT SERVICES ROUTES-EACH
 } > /dev/null
 
 ticks() { awk '{ print $14 + $15 }' "/proc/${pids[$1]}/stat"; }
+
+stolen_ticks() { awk '$1 == "cpu0" { print $9 }' /proc/stat; }
 
 # Prints requests per second, p99 in milliseconds, and CPU per request in microseconds.
 measure() { # NAME SECONDS
@@ -85,7 +91,21 @@ check_log() { # NAME
   fi
 }
 
-median() { cut -d' ' -f"$2" "$1.results" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
+# Prints the median of the rounds, and their range.
+summary() { # NAME COLUMN
+  cut -d' ' -f"$2" "$1.results" | sort -n |
+    awk '{ all[NR] = $1 } END { printf "%s (%s-%s)", all[int((NR + 1) / 2)], all[1], all[NR] }'
+}
+
+compare() { # NAME OTHER
+  paste -d' ' "$1.results" "$2.results" |
+    awk '{ printf "%.2f %.2f %.2f\n", $1 / $4, $2 / $5, $3 / $6 }' > ratios.results
+  table_row "$1 / $2" ratios ''
+}
+
+table_row() { # TITLE NAME RSS
+  printf '%-22s %21s %19s %19s %8s\n' "$1" "$(summary "$2" 1)" "$(summary "$2" 2)" "$(summary "$2" 3)" "$3"
+}
 
 echo 'done = function(all, latency) print(all.requests, all.duration, latency:percentile(99)) end' > report.lua
 nginx_config backend "server { listen 9000; return 200 $(printf '%01024d' 0); }"
@@ -118,9 +138,9 @@ fi
 
 for name in routes-5 "${others[@]}"; do
   await "$name" curl -fsS --noproxy '*' --cacert cert.pem "https://$host:${ports[$name]}/"
-  # The JIT compiler needs the longer warm-up.
-  measure "$name" "$([[ $name == routes-* ]] && echo 20 || echo 2)" > /dev/null
+  measure "$name" "$seconds" > /dev/null
 done
+stolen=$(stolen_ticks) began=$SECONDS
 for round in $(seq "$rounds"); do
   # Neither setting always runs first.
   pair=(routes-5 log-off)
@@ -132,16 +152,17 @@ for round in $(seq "$rounds"); do
   done
   for name in "${others[@]}"; do measure "$name" "$seconds" >> "$name.results"; done
 done
-names=(routes-5 log-off "${others[@]}")
 
-row='%-12s %10s %7s %14s %8s  %s\n'
-# shellcheck disable=SC2059
-{
-  printf "$row" proxy requests/s 'p99 ms' 'CPU us/request' 'RSS MiB' 'requests/s by round'
-  for name in "${names[@]}"; do
-    printf "$row" "$name" "$(median "$name" 1)" "$(median "$name" 2)" "$(median "$name" 3)" $(($(ps -o rss= -p "${pids[$name]}") / 1024)) "$(cut -d' ' -f1 "$name.results" | xargs)"
-  done
-}
+printf '%-22s %21s %19s %19s %8s\n' 'median (range)' requests/s 'p99 ms' 'CPU us/request' 'RSS MiB'
+for name in routes-5 log-off "${others[@]}"; do
+  table_row "$name" "$name" $(($(ps -o rss= -p "${pids[$name]}") / 1024))
+done
+compare routes-5 log-off
+if [ -z "${ONLY_LOG:-}" ]; then
+  compare routes-5 traefik
+  compare routes-5 caddy
+fi
 
-paste -d' ' routes-5.results log-off.results | awk '{ printf "%.3f %.3f\n", $1 / $4, $3 / $6 }' > ratios.results
-echo "access log on / off, medians of the rounds' ratios: requests/s $(median ratios 1), CPU per request $(median ratios 2)"
+# Rounds do not agree while a virtual machine waits for its host.
+stolen=$((($(stolen_ticks) - stolen) * 100 / $(getconf CLK_TCK) / (SECONDS - began)))
+echo "steal time of the proxies' CPU: $stolen%"

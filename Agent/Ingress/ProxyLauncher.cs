@@ -23,6 +23,9 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
         ["DOTNET_gcConcurrent"] = "0",
         ["DOTNET_TieredPGO"] = "1",
         ["DOTNET_EnableDiagnostics"] = "0",
+
+        // By default, the runtime optimizes nothing while new methods keep being called: under load, for 20 seconds.
+        ["DOTNET_TC_CallCountingDelayMs"] = "0",
     };
 
     private readonly string[] _program = DaemonLauncher.ProgramLine();

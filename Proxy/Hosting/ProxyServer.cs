@@ -47,11 +47,13 @@ internal static class ProxyServer
             kestrel.Listen(listeners.Https.LocalEndPoint!, options =>
             {
                 options.Use(listeners.CountAsync);
+                options.Use(HandshakeReader.BeginAsync);
                 options.UseHttps(new TlsHandshakeCallbackOptions
                 {
                     HandshakeTimeout = ProxyLimits.HeaderTimeout,
                     OnConnection = tls => ValueTask.FromResult(TlsOptionsOf(state, tls.ClientHelloInfo.ServerName)),
                 });
+                options.Use(HandshakeReader.EndAsync);
                 options.Use(RequestLineReader.UseAsync);
             });
         });
