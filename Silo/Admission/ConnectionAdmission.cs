@@ -1,5 +1,8 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 
@@ -12,7 +15,10 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
     private const int MaxWaiting = 8192;
     private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly HandshakeGate _gate = new(SlotsPerCore * Environment.ProcessorCount, MaxWaiting, time);
+    private readonly HandshakeGate _gate = new(Slots, MaxWaiting, time, IsIdle);
+
+    // Even if each is held for its whole second, enough agents return to extend the grace period of the rest.
+    private static int Slots => SlotsPerCore * Math.Max(2, Environment.ProcessorCount);
 
     internal ConnectionDelegate BeforeTls(ConnectionDelegate next) => async connection =>
     {
@@ -24,26 +30,55 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
         {
             using (slot)
             {
-                connection.Items[this] = slot;
-                await next(connection);
+                // The hello of a client that has given up is still in the buffer.
+                if (!connection.ConnectionClosed.IsCancellationRequested)
+                {
+                    connection.Features.Set(slot);
+                    await next(connection);
+                }
             }
         }
     };
 
-    internal ConnectionDelegate AfterTls(ConnectionDelegate next) => connection =>
+    // A gRPC connection keeps its slot until its first response: else registrations would queue up behind the gate,
+    // and their agents would time out after the manager has paid for their handshakes.
+    internal static ConnectionDelegate AfterTls(ConnectionDelegate next) => connection =>
     {
-        if (connection.Items.Remove(this, out var slot))
+        if (!IsGrpcOfNode(connection))
         {
-            ((IDisposable)slot!).Dispose();
+            connection.Features.Get<HandshakeSlot>()?.Dispose();
         }
 
         return next(connection);
     };
 
+    /// <summary>Releases the slot of the call's connection, if it still has one, when the response starts.</summary>
+    internal static void ReleaseOnResponse(HttpContext context)
+    {
+        if (context.Features.Get<HandshakeSlot>() is { IsHeld: true } slot)
+        {
+            context.Response.OnStarting(() =>
+            {
+                slot.Dispose();
+                return Task.CompletedTask;
+            });
+        }
+    }
+
     /// <summary>Whether a connection comes from a manager's address. Loopback says nothing about the caller.</summary>
     internal static bool IsManager(IEnumerable<Manager> managers, EndPoint? remote) =>
         remote is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
         && managers.Any(m => IPEndPoint.TryParse(m.Addr, out var known) && known.Address.MapToIPv6().Equals(address.MapToIPv6()));
+
+    // Docker engines may dial without ALPN.
+    private static bool IsGrpcOfNode(ConnectionContext connection)
+    {
+        var protocol = connection.Features.Get<ITlsApplicationProtocolFeature>()?.ApplicationProtocol ?? default;
+        var isHttp2 = protocol.IsEmpty || protocol.Span.SequenceEqual("h2"u8);
+        return isHttp2 && connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is not null;
+    }
+
+    private static bool IsIdle() => ThreadPool.PendingWorkItemCount == 0;
 
     // Port scanners and TCP health checks take no slot.
     private async Task<bool> HasSpokenAsync(ConnectionContext connection)

@@ -10,7 +10,8 @@ namespace SwarmOrleans.Silo.Admission;
 /// <param name="slots">Concurrent handshakes.</param>
 /// <param name="maxWaiting">Beyond this many waiters, the oldest is refused.</param>
 /// <param name="time">Clock.</param>
-internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time)
+/// <param name="isIdle">Whether the manager has processor time to spare; null for never.</param>
+internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time, Func<bool>? isIdle = null)
 {
     /// <summary>Agents give up after five seconds, and need the rest to register.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
@@ -18,10 +19,15 @@ internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time
     /// <summary>A handshake that takes longer is waiting for its client, and continues without a slot. Less would admit more than a busy manager can finish.</summary>
     public static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// The same while the manager is idle, so that waiting for clients or for a leader does not keep it so.
+    /// </summary>
+    public static readonly TimeSpan MaxIdleHold = TimeSpan.FromMilliseconds(100);
+
     private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = slots, QueueLimit = maxWaiting, QueueProcessingOrder = QueueProcessingOrder.NewestFirst });
 
     /// <summary>Waits for a slot, which disposing releases. Null if the connection is refused.</summary>
-    public async Task<IDisposable?> EnterAsync()
+    public async Task<HandshakeSlot?> EnterAsync()
     {
         using var timeout = new CancellationTokenSource(MaxWait, time);
         var acquiring = _limiter.AcquireAsync(cancellationToken: timeout.Token).AsTask();
@@ -30,30 +36,10 @@ internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time
         await ((Task)acquiring).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (acquiring.IsCompletedSuccessfully && await acquiring is { IsAcquired: true } lease)
         {
-            return new Slot(lease, time);
+            return new HandshakeSlot(lease, time, isIdle);
         }
 
         ManagerInstruments.ConnectionsRefused.Add(1);
         return null;
-    }
-
-    private sealed class Slot : IDisposable
-    {
-        private readonly ITimer _expiry;
-        private RateLimitLease? _lease;
-
-        public Slot(RateLimitLease lease, TimeProvider time)
-        {
-            _lease = lease;
-            _expiry = time.CreateTimer(_ => Release(), null, MaxHold, Timeout.InfiniteTimeSpan);
-        }
-
-        public void Dispose()
-        {
-            _expiry.Dispose();
-            Release();
-        }
-
-        private void Release() => Interlocked.Exchange(ref _lease, null)?.Dispose();
     }
 }

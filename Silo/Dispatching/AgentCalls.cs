@@ -6,7 +6,11 @@ namespace SwarmOrleans.Silo.Dispatching;
 internal static class AgentCalls
 {
     /// <summary>Sends the messages until they end or the caller has gone.</summary>
-    public static Task<bool> StreamAsync<T>(IAsyncEnumerable<T> messages, IServerStreamWriter<T> stream, ServerCallContext context) =>
+    public static Task<bool> StreamAsync<T>(
+        IAsyncEnumerable<T> messages,
+        IServerStreamWriter<T> stream,
+        ServerCallContext context,
+        Action<T>? sent = null) =>
         AnswerAsync(async () =>
         {
             try
@@ -14,6 +18,7 @@ internal static class AgentCalls
                 await foreach (var message in messages)
                 {
                     await stream.WriteAsync(message, context.CancellationToken);
+                    sent?.Invoke(message);
                 }
             }
             catch (OperationCanceledException) when (context.CancellationToken.IsCancellationRequested)

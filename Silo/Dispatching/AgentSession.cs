@@ -14,6 +14,7 @@ internal sealed class AgentSession(string nodeId, string sessionId)
     private SessionProbe? _probe;
     private SessionReader _messages = new();
     private SessionReader _tasks = new();
+    private bool _hasBeenSilent;
 
     public string NodeId => nodeId;
 
@@ -51,6 +52,9 @@ internal sealed class AgentSession(string nodeId, string sessionId)
 
     /// <summary>The deadline under which it waits in the dispatcher's queue.</summary>
     public long QueuedFor { get; set; }
+
+    /// <summary>Notes whether a heartbeat is overdue. Until one has been, the session's row cannot say so.</summary>
+    public bool HasEverBeenSilent(bool isSilent) => _hasBeenSilent |= isSilent;
 
     /// <summary>Begins a stream of session messages, which ends the one before.</summary>
     public SessionReader ReadMessages() => Read(ref _messages);

@@ -6,9 +6,10 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>The routes, backends and certificates sent to one agent. A node that runs no proxy gets none of them.</summary>
-internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscriptions, SessionReader reader) : IDisposable
+internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscriptions, SessionReader reader)
+    : IDisposable
 {
-    /// <summary>The topic that proxy nodes subscribe to.</summary>
+    /// <summary>The network key with this ID stands for all routes.</summary>
     public const string Topic = "_routes";
 
     // Null while the node runs no proxy.
@@ -37,7 +38,7 @@ internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscri
         if (_sent is null)
         {
             (_sent, keys) = ([], null);
-            subscriptions.Join(reader, Topic);
+            subscriptions.Join(reader);
         }
 
         foreach (var key in (keys ?? [new NetworkKey(ObjectKind.Network, Topic)]).SelectMany(k => Expand(view, k)).Distinct().ToList())
@@ -52,7 +53,7 @@ internal sealed class AssignedRoutes(string nodeId, NetworkSubscriptions subscri
         if (_sent is not null)
         {
             _sent = null;
-            subscriptions.Leave(reader, Topic);
+            subscriptions.Leave(reader);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Google.Protobuf.Collections;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
@@ -18,14 +19,14 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
     /// <summary>The first message: everything.</summary>
     public AssignmentsMessage Complete(StoreView view)
     {
-        var message = Next(AssignmentsMessage.Types.Type.Complete);
+        var message = Numbered(new AssignmentsMessage { Type = AssignmentsMessage.Types.Type.Complete });
         foreach (var task in view.Tasks.OfNode(nodeId).Where(IsAssigned))
         {
             Send(view, message.Changes, task);
         }
 
         Volumes.AddChanges(view, null, message.Changes);
-        networks?.AddChanges(view, null, message.Changes);
+        networks?.AddChanges(view, haveTasksChanged: true, message);
         routes?.AddChanges(view, null, message.Changes);
         return message;
     }
@@ -33,12 +34,15 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
     /// <summary>What is new; null when nothing is.</summary>
     /// <param name="view">The state.</param>
     /// <param name="taskIds">The node's tasks that may have changed; null for all.</param>
-    /// <param name="networkKeys">What may have changed of the networks that the agent carries; null for everything.</param>
+    /// <param name="networkKeys">
+    /// What may have changed of the routes that the agent serves; null for everything.
+    /// </param>
     /// <param name="volumeIds">The cluster volumes whose entry for the node has changed; null for all.</param>
     public AssignmentsMessage? Change(StoreView view, IEnumerable<string>? taskIds, IEnumerable<NetworkKey>? networkKeys = null, IEnumerable<string>? volumeIds = null)
     {
         // What a task that ends gives back may be what one that begins needs: releases come last.
-        var changes = new List<AssignmentChange>();
+        var message = new AssignmentsMessage { Type = AssignmentsMessage.Types.Type.Incremental };
+        var changes = message.Changes;
         var ended = new List<string>();
         foreach (var id in taskIds ?? _sent.Keys.Union(view.Tasks.OfNode(nodeId).Select(t => t.Id)).ToList())
         {
@@ -66,17 +70,10 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         }
 
         ended.AddRange(Volumes.AddChanges(view, volumeIds, changes));
-        networks?.AddChanges(view, networkKeys, changes);
+        networks?.AddChanges(view, haveTasksChanged: taskIds?.Any() != false, message);
         routes?.AddChanges(view, networkKeys, changes);
         ended.ForEach(id => _dependencies.Release(id, changes));
-        if (changes.Count == 0)
-        {
-            return null;
-        }
-
-        var message = Next(AssignmentsMessage.Types.Type.Incremental);
-        message.Changes.AddRange(changes);
-        return message;
+        return changes.Count == 0 && message.PackedChanges.IsEmpty ? null : Numbered(message);
     }
 
     private static bool IsAssigned(SwarmTask task) => task.Status.State >= TaskState.Assigned;
@@ -99,7 +96,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         || !sent.Volumes.Equals(task.Volumes)
         || !sent.AssignedGenericResources.Equals(task.AssignedGenericResources);
 
-    private void Send(StoreView view, ICollection<AssignmentChange> changes, SwarmTask task)
+    private void Send(StoreView view, RepeatedField<AssignmentChange> changes, SwarmTask task)
     {
         if (!_sent.ContainsKey(task.Id) && !HasEnded(task))
         {
@@ -112,10 +109,11 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
 
     private static AssignmentChange Change(Action action, SwarmTask task) => new() { Action = action, Assignment = new Assignment { Task = task } };
 
-    private AssignmentsMessage Next(AssignmentsMessage.Types.Type type) => new()
+    private AssignmentsMessage Numbered(AssignmentsMessage message)
     {
-        Type = type,
-        AppliesTo = _sequence == 0 || type == AssignmentsMessage.Types.Type.Complete ? "" : _sequence.ToString(CultureInfo.InvariantCulture),
-        ResultsIn = (++_sequence).ToString(CultureInfo.InvariantCulture),
-    };
+        var isComplete = message.Type == AssignmentsMessage.Types.Type.Complete;
+        message.AppliesTo = _sequence == 0 || isComplete ? "" : _sequence.ToString(CultureInfo.InvariantCulture);
+        message.ResultsIn = (++_sequence).ToString(CultureInfo.InvariantCulture);
+        return message;
+    }
 }

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Dispatching.Clones;
+using SwarmOrleans.Silo.Dispatching.NetworkFeeds;
 using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
@@ -18,8 +19,10 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     private readonly SessionTable _sessions = new(options);
     private readonly ConditionWriter _conditions = new(store, options.TimeProvider);
     private readonly SessionMessages _messages = new();
-    private readonly NetworkSubscriptions _networks = new();
+    private readonly NetworkFeedHub _networks = new(store, options.TimeProvider);
+    private readonly RouteSubscriptions _routes = new();
     private readonly AgentDiagnostics _diagnostics = new(ids, options.TimeProvider);
+    private readonly long _startedAt = options.TimeProvider.GetTimestamp();
     private CloneDetector? _clones;
 
     private CloneDetector Clones =>
@@ -29,10 +32,20 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         ? period
         : DefaultPeriod;
 
+    /// <summary>The longest backoff for agents; null for their default.</summary>
+    internal Duration? MaxBackoff
+    {
+        get
+        {
+            var maxBackoff = Reconnects.MaxBackoffOf(store.Current.Count<Node>());
+            return maxBackoff == Reconnects.DefaultMaxBackoff ? null : Duration.FromTimeSpan(maxBackoff);
+        }
+    }
+
     /// <summary>Routes changes to sessions and watches heartbeats and leadership until cancelled; then ends all sessions.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken,
-        new SessionMonitor(store, _sessions, _messages, _networks, options).RunAsync,
+        new SessionMonitor(store, _sessions, _messages, _networks, _routes, options).RunAsync,
         Clones.Duplicates.RunAsync);
 
     /// <summary>Finds out whether the agent of a session that this manager serves is alive (DSP-9).</summary>
@@ -82,11 +95,16 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     /// <summary>The node lives (DSP-3).</summary>
     /// <returns>When to call again.</returns>
     /// <exception cref="DispatcherException">The session is not the node's.</exception>
-    public TimeSpan Heartbeat(string nodeId, string sessionId)
+    public TimeSpan Heartbeat(string nodeId, string sessionId) => Heartbeat(nodeId, sessionId, addsJitter: true);
+
+    // An agent takes its usage samples just before its heartbeats, so jitter would make the samples uneven.
+    internal TimeSpan Heartbeat(string nodeId, string sessionId, bool addsJitter)
     {
         var session = _sessions.Find(nodeId, sessionId);
-        var spread = (options.Random.NextDouble() * 2 - 1) * PeriodSpread;
+        var spread = addsJitter ? (options.Random.NextDouble() * 2 - 1) * PeriodSpread : TimeSpan.Zero;
         var period = Period + spread > TimeSpan.Zero ? Period + spread : Period;
+        var now = options.TimeProvider.GetElapsedTime(_startedAt);
+        period = HeartbeatSlots.Align(period, now, _sessions.Count, options.Random);
         _sessions.Extend(session, period);
         session.Probe.NoteHeartbeat();
         return period;
@@ -101,28 +119,41 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
 
     /// <summary>The tasks that the node should run: all of them first, then changes (DSP-6).</summary>
     /// <exception cref="DispatcherException">The session is not the node's, or has ended.</exception>
-    public async IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
-        string nodeId, string sessionId, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var session = _sessions.Find(nodeId, sessionId);
-        var reader = session.ReadTasks();
-        using var networks = new AssignedNetworks(store.Current.Find<Node>(nodeId), _networks, reader);
-        using var routes = new AssignedRoutes(nodeId, _networks, reader);
-        var assignments = new AssignmentSet(nodeId, networks, routes);
-        var all = assignments.Complete(store.Current);
-        using (TaskSpans.Assign(store, nodeId, all, options.TimeProvider.GetUtcNow()))
-        {
-            yield return all;
-        }
+    public IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
+        string nodeId, string sessionId, CancellationToken cancellationToken) =>
+        AssignmentsAsync(nodeId, new AssignmentsRequest { SessionId = sessionId }, cancellationToken);
 
+    /// <summary>The same, without the network items that the agent has from an earlier stream (DSP-10).</summary>
+    /// <exception cref="DispatcherException">The session is not the node's, or has ended.</exception>
+    public async IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
+        string nodeId,
+        AssignmentsRequest request,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var session = _sessions.Find(nodeId, request.SessionId);
+        var reader = session.ReadTasks();
         while (true)
         {
-            await WaitAsync(session, reader, cancellationToken);
-            var (tasks, items, volumes, isResync) = reader.TakeDirty();
-            if (assignments.Change(store.Current, isResync ? null : tasks, isResync ? null : items, isResync ? null : volumes) is { } message)
+            await WaitForTurnAsync(cancellationToken);
+            using var networks = new AssignedNetworks(store.Current.Find<Node>(nodeId), _networks, reader, request);
+            using var routes = new AssignedRoutes(nodeId, _routes, reader);
+            var assignments = new AssignmentSet(nodeId, networks, routes);
+            var message = assignments.Complete(store.Current);
+            while (!networks.HasFallenBehind)
             {
-                using var spans = TaskSpans.Assign(store, nodeId, message, options.TimeProvider.GetUtcNow());
-                yield return message;
+                if (message is not null)
+                {
+                    using var spans = TaskSpans.Assign(store, nodeId, message, options.TimeProvider.GetUtcNow());
+                    yield return message;
+                }
+
+                await WaitAsync(session, reader, cancellationToken);
+                await WaitForTurnAsync(cancellationToken);
+                var (tasks, items, volumes, isResync) = reader.TakeDirty();
+                message = isResync
+                    ? assignments.Change(store.Current, null)
+                    : assignments.Change(store.Current, tasks, items, volumes);
             }
         }
     }
@@ -297,8 +328,12 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         var row = stored?.Clone() ?? new NodeSession { Id = node.Id };
         (row.SessionId, row.ManagerId, row.ManagerBootId) = (sessionId, store.ManagerId, store.BootId);
         row.AgentId = request.AgentId;
+        row.SilentSessionId = "";
         return stored is null ? transaction.Create(row) : transaction.Update(row);
     }
+
+    private Task WaitForTurnAsync(CancellationToken cancellationToken) =>
+        options.WaitForTurn?.Invoke(cancellationToken) ?? Task.CompletedTask;
 
     private static async Task WaitAsync(AgentSession session, SessionReader reader, CancellationToken cancellationToken)
     {

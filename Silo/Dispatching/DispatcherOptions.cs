@@ -15,6 +15,9 @@ public sealed class DispatcherOptions
     /// <summary>Probes an agent through the manager at host:port; null where managers cannot call each other.</summary>
     public Func<string, ProbeAgentRequest, CancellationToken, Task<AgentLiveness>>? ProbeRemoteAgent { get; init; }
 
+    /// <summary>Awaited before each message of assignments is made, to pace them; null for no pacing.</summary>
+    public Func<CancellationToken, Task>? WaitForTurn { get; init; }
+
     /// <summary>Spreads heartbeats.</summary>
     public required Random Random { get; init; }
 

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
@@ -30,7 +31,11 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
     public override Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context) => AgentCalls.AnswerAsync(() =>
     {
         var nodeId = CallerContext.NodeIdOf(context, security);
-        if (request.Usage is not null)
+        if (request.UsageReport is not null)
+        {
+            collector.Add(nodeId, request.UsageReport);
+        }
+        else if (request.Usage is not null)
         {
             collector.Add(nodeId, new UsageReport { Host = request.Usage });
         }
@@ -40,9 +45,12 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
             core.NoteConditions(nodeId, request.SessionId, request.Conditions);
         }
 
+        var period = core.Heartbeat(nodeId, request.SessionId, addsJitter: request.UsageReport is null);
         return Task.FromResult(new HeartbeatResponse
         {
-            Period = Duration.FromTimeSpan(core.Heartbeat(nodeId, request.SessionId)),
+            Period = Duration.FromTimeSpan(period),
+            AcceptsUsageReport = true,
+            MaxBackoff = core.MaxBackoff,
             ReportUsage = usages.Note(nodeId, request.Usage),
         });
     });
@@ -67,9 +75,20 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
     /// <inheritdoc />
     public override Task Assignments(AssignmentsRequest request, IServerStreamWriter<AssignmentsMessage> responseStream, ServerCallContext context) =>
         AgentCalls.StreamAsync(
-            core.AssignmentsAsync(CallerContext.NodeIdOf(context, security), request.SessionId, context.CancellationToken), responseStream, context);
+            core.AssignmentsAsync(CallerContext.NodeIdOf(context, security), request, context.CancellationToken),
+            responseStream,
+            context,
+            Release);
 
     /// <inheritdoc />
     public override Task Tasks(TasksRequest request, IServerStreamWriter<TasksMessage> responseStream, ServerCallContext context) =>
         AgentCalls.StreamAsync(core.TasksAsync(CallerContext.NodeIdOf(context, security), request.SessionId, context.CancellationToken), responseStream, context);
+
+    // An idle stream holds on to its last message, which may list every node of the swarm.
+    private static void Release(AssignmentsMessage sent)
+    {
+        sent.PackedChanges = ByteString.Empty;
+        sent.Changes.Clear();
+        sent.Changes.Capacity = 0;
+    }
 }

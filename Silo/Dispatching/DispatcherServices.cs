@@ -28,6 +28,7 @@ internal static class DispatcherServices
         TimeProvider = s.Time(),
         Logger = s.Logger<DispatcherCore>(),
         ProbeRemoteAgent = new CloneProbeClient(s.Get<PeerChannels>(), s.Time()).ProbeAgentAsync,
+        WaitForTurn = new Turnstile().PassAsync,
         Random = new Random(s.Replica().ManagerId.GetHashCode(StringComparison.Ordinal)),
     });
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Templates;
@@ -15,10 +14,6 @@ namespace SwarmOrleans.Silo.Dispatching;
 internal static class NetworkItems
 {
     private const int ShortId = 12;
-
-    // Most agents receive the same data for a task.
-    private static readonly ConditionalWeakTable<SwarmTask, NetworkItem> PublicItems = [];
-    private static readonly ConditionalWeakTable<SwarmTask, string[]> Names = [];
 
     /// <summary>Null for a node without overlay networking or without a number.</summary>
     public static NetworkItem? Of(Node? node, uint clusterPort = 0) => node is { NetworkNumber: > 0, Description.NetworkOffer: { } offer }
@@ -81,7 +76,7 @@ internal static class NetworkItems
 
         if (!task.Networks.Any(n => networks.Contains(n.Network.Id)))
         {
-            return task.Networks.Any(n => n.Network.IsIngress()) ? PublicItems.GetValue(task, t => Create(t, networks)) : null;
+            return task.Networks.Any(n => n.Network.IsIngress()) ? Create(task, networks) : null;
         }
 
         var item = Create(task, networks);
@@ -91,7 +86,7 @@ internal static class NetworkItems
         }
         else if (task.Status.State >= TaskState.Starting)
         {
-            item.Task.Names.AddRange(Names.GetValue(task, t => NamesOf(t, view.Find<Node>(t.NodeId)?.Description)));
+            item.Task.Names.AddRange(NamesOf(task, view.Find<Node>(task.NodeId)?.Description));
             item.Task.IsStarting = task.Status.State == TaskState.Starting && task.IsWanted();
             item.Task.IsFallback = IsFallback(task);
         }

@@ -21,6 +21,11 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
             var view = store.Current;
             var returned = suspects.Values.Count(s => view.Find<NodeSession>(s.Session.Id)?.SessionId != s.Session.SessionId);
             var elapsed = returned < NodeStates.StormRate ? Period : TimeSpan.Zero;
+            if (returned >= NodeStates.StormRate)
+            {
+                suspects.Clear();
+            }
+
             suspects = Orphans(view).ToDictionary(s => s.Session.Id, s => s.After(suspects.GetValueOrDefault(s.Session.Id), elapsed));
             var writes =
                 from suspect in suspects.Values

@@ -7,11 +7,19 @@ namespace SwarmOrleans.Silo.Dispatching;
 /// <summary>Transactions that change a node's observed status.</summary>
 internal static class NodeStates
 {
-    /// <summary>While at least this many agents reconnect each second, the grace period of the others stands still: they may be waiting for admission.</summary>
+    /// <summary>
+    /// When this many agents reconnect in a second, the grace period of the others starts again: they may just have
+    /// been refused admission, and have a whole backoff ahead.
+    /// </summary>
     public const int StormRate = 10;
 
     /// <summary>How long agents have to reconnect after their manager was unavailable: six heartbeat periods, as in SwarmKit.</summary>
-    public static TimeSpan ReconnectGrace(StoreView view) => 6 * (view.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() ?? TimeSpan.FromSeconds(5));
+    /// <remarks>In a large swarm they get as much more as their backoff is longer.</remarks>
+    public static TimeSpan ReconnectGrace(StoreView view)
+    {
+        var period = view.Cluster?.Spec?.Dispatcher?.HeartbeatPeriod?.ToTimeSpan() ?? TimeSpan.FromSeconds(5);
+        return (6 * period) + Reconnects.MaxBackoffOf(view.Count<Node>()) - Reconnects.DefaultMaxBackoff;
+    }
 
     /// <summary>The node exists and is not DOWN.</summary>
     public static bool IsAwaited(StoreView view, string nodeId) => view.Find<Node>(nodeId) is { } node && node.Status?.State != NodeStatus.Types.State.Down;

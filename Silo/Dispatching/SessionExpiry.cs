@@ -51,13 +51,14 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
             var (view, now) = (store.Current, _time.GetTimestamp());
             if (IsRecovering(view) && sessions.All().Count(s => _time.GetElapsedTime(s.OpenedAt, now) <= Interval) >= NodeStates.StormRate)
             {
-                Interlocked.Add(ref _unavailableAt, (long)(Interval.TotalSeconds * _time.TimestampFrequency));
+                NoteUnavailable();
             }
 
             var writes =
                 from session in view.Count<NodeSession>() >= ReschedulingHold.MinNodes ? sessions.All() : []
-                let row = view.Find<NodeSession>(session.NodeId)
                 let isSilent = _time.GetElapsedTime(session.HeardAt, now) > 1.5 * session.Period
+                where session.HasEverBeenSilent(isSilent)
+                let row = view.Find<NodeSession>(session.NodeId)
                 where row?.SessionId == session.SessionId && isSilent != (row.SilentSessionId == row.SessionId)
                 select new StoreTransaction().WaitForOthers().Update(new NodeSession(row) { SilentSessionId = isSilent ? row.SessionId : "" });
             await store.CommitAllAsync([.. writes], cancellationToken);

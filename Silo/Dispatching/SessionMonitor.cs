@@ -1,12 +1,19 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Dispatching.NetworkFeeds;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
 namespace SwarmOrleans.Silo.Dispatching;
 
 /// <summary>Wakes sessions on relevant changes, and closes those whose node missed its heartbeats, was removed or moved to another manager.</summary>
-internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, SessionMessages messages, NetworkSubscriptions networks, DispatcherOptions options)
+internal sealed class SessionMonitor(
+    ISwarmStore store,
+    SessionTable sessions,
+    SessionMessages messages,
+    NetworkFeedHub networks,
+    RouteSubscriptions routes,
+    DispatcherOptions options)
 {
     private readonly SessionExpiry _expiry = new(store, sessions, options);
 
@@ -21,7 +28,7 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
             var balancer = new SessionBalancer(store, sessions, options);
             await LoopGroup.RunAsync(
                 cancellationToken, RouteAsync, _expiry.ExpireAsync, _expiry.ReportSilenceAsync, WatchLeaderAsync,
-                    balancer.RunAsync, RecordOutagesAsync);
+                    balancer.RunAsync, RecordOutagesAsync, networks.RunAsync);
         }
         finally
         {
@@ -34,13 +41,23 @@ internal sealed class SessionMonitor(ISwarmStore store, SessionTable sessions, S
 
     // Everything is compared with the view that it begins with or a later one, and what comes after it is routed: no change falls between the two.
     private Task RouteAsync(CancellationToken cancellationToken) => store.FollowAsync(
-        _ => sessions.All().ForEach(s => s.MarkAll()),
+        _ =>
+        {
+            networks.Resync();
+            sessions.All().ForEach(s => s.MarkAll());
+        },
         batch =>
         {
+            // First the feeds: a stream that is woken for its own task finds that task's network items.
+            foreach (var change in batch.Changes)
+            {
+                networks.Apply(change);
+            }
+
             foreach (var change in batch.Changes)
             {
                 Route(change);
-                networks.Route(change);
+                routes.Route(change);
             }
         },
         cancellationToken);

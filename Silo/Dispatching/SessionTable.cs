@@ -13,6 +13,18 @@ internal sealed class SessionTable(DispatcherOptions options)
     /// <summary>Set when a session has been opened.</summary>
     public AsyncSignal Opened { get; } = new();
 
+    /// <summary>How many sessions it has, with those that have just ended.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _sessions.Count;
+            }
+        }
+    }
+
     /// <summary>The node's session with that id, or a new one, which ends what the node had before.</summary>
     public AgentSession Open(string nodeId, string sessionId, TimeSpan period)
     {
@@ -150,6 +162,12 @@ internal sealed class SessionTable(DispatcherOptions options)
                 {
                     _deadlines.Dequeue();
                 }
+                else if (session.Deadline > deadline)
+                {
+                    // Waiting for a deadline that a heartbeat has moved would wake the manager once for each session.
+                    _deadlines.Dequeue();
+                    Enqueue(session);
+                }
                 else if (deadline > now)
                 {
                     if (session.Ended.IsCancellationRequested)
@@ -158,11 +176,6 @@ internal sealed class SessionTable(DispatcherOptions options)
                     }
 
                     return TimeSpan.FromSeconds((double)(deadline - now) / options.TimeProvider.TimestampFrequency);
-                }
-                else if (session.Deadline > now)
-                {
-                    _deadlines.Dequeue();
-                    Enqueue(session);
                 }
                 else
                 {

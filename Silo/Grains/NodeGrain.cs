@@ -1,23 +1,26 @@
 using Orleans;
 using Orleans.Placement;
-using SwarmOrleans.Contracts;
 using SwarmOrleans.GrainInterfaces;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Silo.Stats;
-using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Grains;
 
 [PreferLocalPlacement]
-internal sealed class NodeGrain(NodeRunner runner, ISwarmStore store) : SamplingGrain<NodeSamples>, INodeGrain, INodeUsageGrain
+internal sealed class NodeGrain(NodeRunner runner) : Grain, INodeGrain, INodeUsageGrain
 {
+    private string NodeId => this.GetPrimaryKeyString();
+
+    private INodeUsageShardGrain Shard => GrainFactory.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf(NodeId));
+
     public Task<ReconcileResult> ReconcileAsync() => runner.ReconcileAsync(this.GetPrimaryKeyString(), CancellationToken.None);
 
-    public Task AddAsync(UsagePoint? host, TaskSample[] tasks) => Samples.UpdateAsync(samples => samples.Add(host, tasks, Now, id => store.Current.Find<SwarmTask>(id) is not null));
+    public Task AddAsync(UsagePoint? host, TaskSample[] tasks) =>
+        Shard.AddAsync([new NodeSample(NodeId, host, tasks)]);
 
-    public async Task<UsageHistory> GetUsageAsync() => (await Samples.GetAsync()).History();
+    public Task<UsageHistory> GetUsageAsync() => Shard.GetUsageAsync(NodeId);
 
-    public async Task<UsageHistory> GetTaskUsageAsync(string taskId) => (await Samples.GetAsync()).HistoryOf(taskId);
+    public Task<UsageHistory> GetTaskUsageAsync(string taskId) => Shard.GetTaskUsageAsync(NodeId, taskId);
 
-    public async Task<CurrentUsage> GetCurrentAsync() => (await Samples.GetAsync()).Current(Now);
+    public Task<CurrentUsage> GetCurrentAsync() => Shard.GetCurrentAsync(NodeId);
 }

@@ -49,6 +49,7 @@ internal static class ManagerApi
         {
             // Nothing lives as long as a call: no scope of services need be made for each.
             context.RequestServices = app.Services;
+            ConnectionAdmission.ReleaseOnResponse(context);
             return next(context);
         });
         foreach (var service in app.Services.GetServices<RpcRegistration>())

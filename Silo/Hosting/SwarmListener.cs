@@ -57,7 +57,7 @@ public static class SwarmListener
                 ? logins.HandshakeAsync(hello.Connection, hello.CancellationToken)
                 : new(security.ServerOptions(protocols)),
         });
-        options.Use(next => admission?.AfterTls(next) ?? next);
+        options.Use(ConnectionAdmission.AfterTls);
         options.Use(next =>
         {
             var nodes = ConnectionTrust.Guard(next, security);

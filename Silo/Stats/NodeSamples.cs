@@ -3,7 +3,7 @@ using SwarmOrleans.GrainInterfaces;
 
 namespace SwarmOrleans.Silo.Stats;
 
-/// <summary>The state of a <c>NodeGrain</c>.</summary>
+/// <summary>The recent samples of a node and of its tasks.</summary>
 [GenerateSerializer]
 internal sealed class NodeSamples
 {
@@ -13,8 +13,13 @@ internal sealed class NodeSamples
     [Id(1)]
     private readonly Dictionary<string, UsageSeries> _tasks = [];
 
+    /// <summary>The Unix time of the last report.</summary>
+    [Id(2)]
+    public long ReportedAt { get; private set; }
+
     public void Add(UsagePoint? host, TaskSample[] tasks, long now, Func<string, bool> taskExists)
     {
+        ReportedAt = now;
         foreach (var sample in tasks)
         {
             var series = _tasks[sample.TaskId] = _tasks.GetValueOrDefault(sample.TaskId) ?? new UsageSeries();

@@ -67,7 +67,7 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
             time));
     }
 
-    private static IEnumerable<Func<IGrainFactory, Task>> CallsFor(List<Report> reports)
+    private IEnumerable<Func<IGrainFactory, Task>> CallsFor(List<Report> reports)
     {
         var tasks = reports.SelectMany(r => r.Tasks).ToLookup(t => t.ServiceId, t => t.Sample);
         var requests = reports.SelectMany(r => r.Requests).ToLookup(r => r.ServiceId, r => r.Sample);
@@ -76,9 +76,21 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
             yield return factory => factory.GetGrain<IServiceUsageGrain>(id).AddAsync([.. tasks[id]], [.. requests[id]]);
         }
 
-        foreach (var report in reports)
+        var nodes = reports.Select(r => new NodeSample(r.NodeId, r.Host, Array.ConvertAll(r.Tasks, t => t.Sample)));
+        if (ManagerCapabilities.AllSupport(store.Current, NodeCapabilities.UsageShards))
         {
-            yield return factory => factory.GetGrain<INodeUsageGrain>(report.NodeId).AddAsync(report.Host, Array.ConvertAll(report.Tasks, t => t.Sample));
+            foreach (var shard in nodes.GroupBy(node => NodeUsageShard.KeyOf(node.NodeId)))
+            {
+                yield return factory => factory.GetGrain<INodeUsageShardGrain>(shard.Key).AddAsync([.. shard]);
+            }
+
+            yield break;
+        }
+
+        // A node's grain holds the samples itself where a manager of an earlier release hosts it.
+        foreach (var node in nodes)
+        {
+            yield return factory => factory.GetGrain<INodeUsageGrain>(node.NodeId).AddAsync(node.Host, node.Tasks);
         }
     }
 

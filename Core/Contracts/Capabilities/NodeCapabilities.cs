@@ -27,6 +27,9 @@ public static class NodeCapabilities
     /// <summary>Agents report the resource usage of tasks, and the managers' grains hold it.</summary>
     public static NodeCapability Usage { get; } = new("task-usage", "usage statistics");
 
+    /// <summary>The manager's silo can host the grains that take the usage of many nodes in one call.</summary>
+    public static NodeCapability UsageShards { get; } = new("usage-shards", "batched usage statistics");
+
     /// <summary>Managers store routes and certificates, and the agent runs the ingress proxy.</summary>
     public static NodeCapability Routes { get; } = new("routes", "HTTP routes")
     {
@@ -146,6 +149,7 @@ public static class NodeCapabilities
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
         Usage,
+        UsageShards,
         new("autoscale", "autoscaling") { IsUsedByService = spec => spec.Autoscale is not null },
         new("canary", "canary updates") { IsUsedByService = spec => spec.Update?.Canary is not null },
         new("depends-on", "service dependencies") { IsUsedByService = spec => spec.DependsOn.Count > 0 },

@@ -43,9 +43,19 @@ public sealed class UsageGrainTests(OneSilo silo) : IClassFixture<OneSilo>
         }
 
         await grain.Cast<IGrainManagementExtension>().DeactivateOnIdle(TestContext.Current.CancellationToken);
-        await Grains.GetGrain<INodeUsageGrain>("n3").Cast<IGrainManagementExtension>().DeactivateOnIdle(TestContext.Current.CancellationToken);
+        var shard = Grains.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf("n3"));
+        await shard.Cast<IGrainManagementExtension>().DeactivateOnIdle(TestContext.Current.CancellationToken);
         var (service, task) = ((await grain.GetUsageAsync()).Points, (await Grains.GetGrain<ITaskUsageGrain>("c").GetUsageAsync()).Points);
         Assert.Equal((180, 960L, 60, 960L), (service.Length, service[^1].NanoCpus, task.Length, task[^1].NanoCpus));
+    }
+
+    [Fact]
+    public async Task ReportFromAManagerOfAnEarlierRelease_ReachesTheNodesShard()
+    {
+        await Grains.GetGrain<INodeUsageGrain>("n5").AddAsync(new UsagePoint(0, 700, 0), []);
+
+        var shard = Grains.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf("n5"));
+        Assert.Equal(700, (await shard.GetCurrentAsync("n5")).Total?.NanoCpus);
     }
 
     [Fact]

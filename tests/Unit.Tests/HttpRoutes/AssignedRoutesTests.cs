@@ -80,7 +80,7 @@ public sealed class AssignedRoutesTests
         _config.Apply(new AssignmentsMessage { Changes = { new AssignmentChange { Assignment = new Assignment { ProxyItem = item } } } });
         Assert.False(_config.SetOpen(new HashSet<string> { "t" }));
         Assert.True(Assert.Single(_config.TakeRequest(isComplete: true).Items).Backend is { Address: "241.239.0.5", IsOpen: true });
-        Assert.True(_config.SetOpen(new HashSet<string>()));
+        Assert.True(_config.SetOpen(new HashSet<string>(), ["t", "unrouted"]));
         Assert.False(Assert.Single(_config.TakeRequest(isComplete: false).Items).Backend.IsOpen);
     }
 }

@@ -37,6 +37,19 @@ public sealed class AdmissionTests
         Assert.NotNull(await next);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task WaitingConnection_LosesItsSlotEarly_OnlyOnAnIdleManager(bool isIdle)
+    {
+        var gate = new HandshakeGate(slots: 1, maxWaiting: 2, _time, () => isIdle);
+        using var slow = (await gate.EnterAsync())!;
+
+        _time.Advance(HandshakeGate.MaxIdleHold);
+
+        Assert.Equal(!isIdle, slow.IsHeld);
+    }
+
     [Fact]
     public async Task Waiter_IsRefusedBeforeItsAgentTimesOut()
     {

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Silo.Dispatching.NetworkFeeds;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
@@ -13,8 +14,9 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
     private static readonly Network Shop = NetworkOf("shop");
 
     private readonly TestStore _test = TestStore.Create();
-    private readonly NetworkSubscriptions _subscriptions = new();
     private readonly SessionReader _reader = new();
+
+    private NetworkFeedHub Hub => field ??= new NetworkFeedHub(_test.Store, TimeProvider.System);
 
     public ValueTask DisposeAsync() => _test.DisposeAsync();
 
@@ -23,7 +25,8 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
     {
         await WorldAsync(TaskOf("t2", "n2", (Ingress, "10.0.0.5/16"), (Shop, "10.1.0.5/24")));
         var told = Tell("n1");
-        Assert.Equal([(1u, "10.9.0.1"), (2u, "10.9.0.2")], told.Select(i => i.Node).OfType<NetworkNode>().Select(n => (n.Number, n.Address)));
+        var nodes = told.Select(i => i.Node).OfType<NetworkNode>();
+        Assert.Equal([(1u, "10.9.0.1"), (2u, "10.9.0.2")], nodes.Select(n => (n.Number, n.Address)).Order());
         var service = Assert.Single(told.Select(i => i.Service).OfType<NetworkService>());
         Assert.Equal(("", 0, 8080u), (service.Name, service.Addresses.Count, Assert.Single(service.Ports).PublishedPort));
         var task = Assert.Single(told.Select(i => i.Task).OfType<NetworkTask>());
@@ -74,41 +77,41 @@ public sealed class AssignedNetworksTests : IAsyncDisposable
     public async Task Changes_AreToldOnce_AndOnlyThose()
     {
         await WorldAsync(TaskOf("t2", "n2", (Ingress, "10.0.0.5/16"), (Shop, "10.1.0.5/24")), TaskOf("t1", "n1", (Shop, "10.1.0.6/24")));
-        using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>("n1"), _subscriptions, _reader);
-        networks.AddChanges(_test.Store.Current, null, []);
-        var (_, marked, _, _) = _reader.TakeDirty();
-        Assert.Contains(new NetworkKey(ObjectKind.Network, "shop"), marked);
-        Assert.Empty(Changes(networks, marked));
+        using var networks = StreamOf("n1");
+        Assert.NotEmpty(Changes(networks));
+        Assert.Empty(Changes(networks));
 
         var stopping = _test.Store.Current.Find<SwarmTask>("t2")!.Clone();
         stopping.DesiredState = TaskState.Shutdown;
         await _test.Store.CommitAsync(new StoreTransaction().Update(stopping), CancellationToken.None);
-        var closed = Assert.Single(Changes(networks, [new NetworkKey(ObjectKind.Task, "t2")]));
+        var closed = Assert.Single(Changes(networks));
         Assert.False(closed.Assignment.NetworkItem.Task.IsOpen);
 
         // With its own last task on the network, the agent forgets who else is there.
         var ended = _test.Store.Current.Find<SwarmTask>("t1")!.Clone();
         ended.Status.State = TaskState.Complete;
         await _test.Store.CommitAsync(new StoreTransaction().Update(ended), CancellationToken.None);
-        var told = Changes(networks, []);
+        var told = Changes(networks);
         Assert.Equal("t1", Assert.Single(told, c => c.Action == AssignmentChange.Types.AssignmentAction.Remove).Assignment.NetworkItem.Task.Id);
         Assert.Equal("ingress 10.0.0.5", Spell(told.Select(c => c.Assignment.NetworkItem.Task).OfType<NetworkTask>().Single(t => t.Id == "t2").Addresses));
         Assert.Equal("", told.Select(c => c.Assignment.NetworkItem.Service).OfType<NetworkService>().Single().Name);
     }
 
-    private List<AssignmentChange> Changes(AssignedNetworks networks, IEnumerable<NetworkKey> keys)
+    private AssignedNetworks StreamOf(string nodeId) =>
+        new(_test.Store.Current.Find<Node>(nodeId), Hub, _reader, new AssignmentsRequest());
+
+    private List<AssignmentChange> Changes(AssignedNetworks networks)
     {
-        var changes = new List<AssignmentChange>();
-        networks.AddChanges(_test.Store.Current, keys, changes);
-        return changes;
+        var message = new AssignmentsMessage();
+        Hub.Resync();
+        networks.AddChanges(_test.Store.Current, haveTasksChanged: true, message);
+        return [.. message.Changes];
     }
 
     private List<NetworkItem> Tell(string nodeId)
     {
-        using var networks = new AssignedNetworks(_test.Store.Current.Find<Node>(nodeId), _subscriptions, _reader);
-        var changes = new List<AssignmentChange>();
-        networks.AddChanges(_test.Store.Current, null, changes);
-        return changes.ConvertAll(c => c.Assignment.NetworkItem);
+        using var networks = StreamOf(nodeId);
+        return Changes(networks).ConvertAll(c => c.Assignment.NetworkItem);
     }
 
     private Task<StoreView> WorldAsync(params SwarmTask[] tasks) => _test.CreateAsync(
