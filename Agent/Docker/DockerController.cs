@@ -140,11 +140,12 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
     private async Task WaitForExitAsync(CancellationToken cancellationToken)
     {
-        overlay?.SetRunning((await InspectAsync(cancellationToken))?.State?.Pid ?? 0);
+        var container = overlay is null ? null : await InspectAsync(cancellationToken);
+        overlay?.SetRunning(container?.State?.Pid ?? 0);
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);
         var end = Errors.TranslateAsync(() => _containers.WaitContainerAsync(id, watching.Token));
-        var unhealthy = WaitUntilUnhealthyAsync(watching.Token);
+        var unhealthy = WaitUntilUnhealthyAsync(container, watching.Token);
         try
         {
             if (await Task.WhenAny(end, unhealthy) == unhealthy)
@@ -346,9 +347,9 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     }
 
     // Never returns for a container without a health check.
-    private async Task WaitUntilUnhealthyAsync(CancellationToken cancellationToken)
+    private async Task WaitUntilUnhealthyAsync(ContainerInspectResponse? known, CancellationToken cancellationToken)
     {
-        if (await InspectAsync(cancellationToken) is not { } first || !ContainerHealth.IsChecked(first))
+        if ((known ?? await InspectAsync(cancellationToken)) is not { } first || !ContainerHealth.IsChecked(first))
         {
             await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
             return;

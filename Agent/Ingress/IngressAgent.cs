@@ -46,8 +46,12 @@ public sealed partial class IngressAgent : IAsyncDisposable
     }
 
     /// <summary>Waits until the proxy sends requests to no overlay task but these, or until a timeout.</summary>
-    public Task SetOpenTasksAsync(IReadOnlySet<string> open, CancellationToken cancellationToken) =>
-        _config.SetOpen(open) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
+    /// <param name="open">Their ids. The set must not change.</param>
+    /// <param name="changed">The ids that have entered or left it since the last call; null if any may have.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task SetOpenTasksAsync(
+        IReadOnlySet<string> open, IReadOnlyCollection<string>? changed, CancellationToken cancellationToken) =>
+        _config.SetOpen(open, changed) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
 
     /// <summary>Whether the proxy may have requests in flight to a task that was dropped.</summary>
     public bool HasRequests(string taskId) => _proxy is not null && _config.HasRequests(taskId);

@@ -9,9 +9,10 @@ internal sealed class ProxyConfig
     private readonly Dictionary<string, ProxyItem> _items = [];
     private readonly HashSet<string> _unsent = [];
     private readonly Lock _lock = new();
-    private HashSet<string> _open = [];
     private HashSet<string> _busy = [];
-    private bool _hasRouter;
+
+    // Null on a node without a router.
+    private IReadOnlySet<string>? _open;
 
     /// <summary>False until a manager has sent the state. A running proxy keeps its own until then.</summary>
     public bool IsReceived { get; private set; }
@@ -55,12 +56,19 @@ internal sealed class ProxyConfig
     }
 
     /// <summary>Overlay backends enter and leave with those of the node's router. True if that changes one.</summary>
-    public bool SetOpen(IReadOnlySet<string> open)
+    /// <param name="open">The router's open tasks. The set must not change.</param>
+    /// <param name="ids">The only ones that differ from the last call; null if any may.</param>
+    public bool SetOpen(IReadOnlySet<string> open, IReadOnlyCollection<string>? ids = null)
     {
         lock (_lock)
         {
-            var changed = _items.Values.Where(i => i.Backend is { IsOverlay: true } && IsOpen(i) != open.Contains(i.Id)).Select(i => i.Id).ToList();
-            (_open, _hasRouter) = ([.. open], true);
+            var items = ids is not null && _open is not null
+                ? ids.Select(_items.GetValueOrDefault).OfType<ProxyItem>()
+                : _items.Values;
+            var changed = items.Where(i => i.Backend is { IsOverlay: true } && IsOpen(i) != open.Contains(i.Id))
+                .Select(i => i.Id)
+                .ToList();
+            _open = open;
             _unsent.UnionWith(changed);
             return changed.Count > 0;
         }
@@ -96,7 +104,7 @@ internal sealed class ProxyConfig
         }
     }
 
-    private bool IsOpen(ProxyItem item) => _hasRouter ? _open.Contains(item.Id) : item.Backend.IsOpen;
+    private bool IsOpen(ProxyItem item) => _open?.Contains(item.Id) ?? item.Backend.IsOpen;
 
     private ProxyItem Resolve(string id) => _items.GetValueOrDefault(id) switch
     {

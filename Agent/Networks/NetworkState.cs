@@ -1,29 +1,49 @@
 using SwarmOrleans.Contracts;
+using AssignmentAction = SwarmOrleans.Contracts.AssignmentChange.Types.AssignmentAction;
 
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>The managers' view of the overlay networks, corrected by what this node knows sooner. Not thread-safe.</summary>
 internal sealed class NetworkState
 {
+    // A plan is computed whole once the changes outnumber the items by this much.
+    private const int MaxExtraChanges = 1024;
+
+    private readonly Dictionary<string, NetworkNode> _nodes = [];
+    private readonly Dictionary<string, NetworkService> _services = [];
+    private readonly Dictionary<string, NetworkTask> _tasks = [];
+    private readonly IdGroups _tasksByNode = new();
+    private readonly IdGroups _tasksByService = new();
+
+    // By service, the number of open tasks on reachable nodes.
+    private readonly Dictionary<string, int> _serving = [];
+
     // As the managers list them.
     private readonly Dictionary<string, NetworkTask> _withdrawn = [];
     private readonly Dictionary<string, StandaloneContainers> _standalone = [];
 
-    public Dictionary<string, NetworkNode> Nodes { get; } = [];
+    // Null if anything may have changed.
+    private ChangedIds? _changed;
 
-    public Dictionary<string, NetworkService> Services { get; } = [];
+    public IReadOnlyDictionary<string, NetworkNode> Nodes => _nodes;
 
-    public Dictionary<string, NetworkTask> Tasks { get; } = [];
+    public IReadOnlyDictionary<string, NetworkService> Services => _services;
+
+    public IReadOnlyDictionary<string, NetworkTask> Tasks => _tasks;
 
     /// <summary>Applies one message of the assignment stream. True if anything may have changed.</summary>
     public bool Apply(AssignmentsMessage message)
     {
-        var isComplete = message.Type == AssignmentsMessage.Types.Type.Complete;
+        var isComplete = message is { Type: AssignmentsMessage.Types.Type.Complete, ResumesNetworkItems: false };
         if (isComplete)
         {
-            Nodes.Clear();
-            Services.Clear();
-            Tasks.Clear();
+            _nodes.Clear();
+            _services.Clear();
+            _tasks.Clear();
+            _tasksByNode.Clear();
+            _tasksByService.Clear();
+            _serving.Clear();
+            _changed = null;
         }
 
         var count = 0;
@@ -44,8 +64,28 @@ internal sealed class NetworkState
             }
         }
 
+        if (_changed?.Count > _nodes.Count + _services.Count + _tasks.Count + MaxExtraChanges)
+        {
+            _changed = null;
+        }
+
         return isComplete || count > 0;
     }
+
+    /// <summary>The items that have changed since the last call; null if any may have.</summary>
+    public ChangedIds? TakeChanges()
+    {
+        var changed = _changed;
+        _changed = new ChangedIds();
+        return changed;
+    }
+
+    public IEnumerable<string> TasksOfNode(string nodeId) => _tasksByNode.Of(nodeId);
+
+    public IEnumerable<string> TasksOfService(string serviceId) => _tasksByService.Of(serviceId);
+
+    /// <summary>True if the service has an open task on a reachable node.</summary>
+    public bool IsServed(string serviceId) => _serving.ContainsKey(serviceId);
 
     /// <summary>True if the task's node is known and not down.</summary>
     public bool IsReachable(NetworkTask task) => Nodes.GetValueOrDefault(task.NodeId) is { IsDown: false };
@@ -68,7 +108,7 @@ internal sealed class NetworkState
         // Only a container that restarts in place comes back without an update from the managers.
         if (listed.Starts > 0)
         {
-            Tasks[taskId] = listed;
+            SetTask(taskId, listed);
         }
 
         return true;
@@ -94,6 +134,37 @@ internal sealed class NetworkState
         };
     }
 
+    /// <summary>The changes that bring those items to their present state.</summary>
+    public List<AssignmentChange> ToChanges(ChangedIds changed)
+    {
+        var changes = new List<AssignmentChange>(changed.Count);
+        foreach (var id in changed.Nodes)
+        {
+            var isListed = _nodes.TryGetValue(id, out var node);
+            changes.Add(ToChange(new NetworkItem { Node = node ?? new NetworkNode { Id = id } }, isListed));
+        }
+
+        foreach (var id in changed.Services)
+        {
+            var isListed = _services.TryGetValue(id, out var service);
+            changes.Add(ToChange(new NetworkItem { Service = service ?? new NetworkService { Id = id } }, isListed));
+        }
+
+        foreach (var id in changed.Tasks)
+        {
+            var isListed = _tasks.TryGetValue(id, out var task);
+            changes.Add(ToChange(new NetworkItem { Task = task ?? new NetworkTask { Id = id } }, isListed));
+        }
+
+        return changes;
+    }
+
+    private static AssignmentChange ToChange(NetworkItem item, bool isListed) => new()
+    {
+        Assignment = new Assignment { NetworkItem = item },
+        Action = isListed ? AssignmentAction.Update : AssignmentAction.Remove,
+    };
+
     private bool Correct(string taskId)
     {
         if (!Tasks.TryGetValue(taskId, out var task))
@@ -104,11 +175,13 @@ internal sealed class NetworkState
 
         if (_withdrawn.ContainsKey(taskId))
         {
-            Tasks[taskId] = new NetworkTask { Id = task.Id, ServiceId = task.ServiceId, NodeId = task.NodeId, Addresses = { task.Addresses } };
+            var closed = new NetworkTask { Id = task.Id, ServiceId = task.ServiceId, NodeId = task.NodeId };
+            closed.Addresses.AddRange(task.Addresses);
+            SetTask(taskId, closed);
         }
         else if (_standalone.TryGetValue(taskId, out var containers))
         {
-            Tasks[taskId] = new NetworkTask(task) { Standalone = containers };
+            SetTask(taskId, new NetworkTask(task) { Standalone = containers });
         }
 
         return true;
@@ -121,13 +194,13 @@ internal sealed class NetworkState
             case NetworkItem.ItemOneofCase.Node:
                 // A node reports its own address, and the address goes into scripts.
                 var isKnown = !isGone && Subnet.TryParseAddress(item.Node.Address) is { } address && Subnet.Format(address) == item.Node.Address;
-                Set(Nodes, item.Node.Id, isKnown ? item.Node : null);
+                SetNode(item.Node.Id, isKnown ? item.Node : null);
                 break;
             case NetworkItem.ItemOneofCase.Service:
-                Set(Services, item.Service.Id, isGone ? null : item.Service);
+                SetService(item.Service.Id, isGone ? null : item.Service);
                 break;
             case NetworkItem.ItemOneofCase.Task:
-                Set(Tasks, item.Task.Id, isGone ? null : item.Task);
+                SetTask(item.Task.Id, isGone ? null : item.Task);
                 if (_withdrawn.Remove(item.Task.Id, out var listed) && listed.Starts == item.Task.Starts)
                 {
                     _withdrawn.Add(item.Task.Id, item.Task);
@@ -135,6 +208,70 @@ internal sealed class NetworkState
 
                 Correct(item.Task.Id);
                 break;
+        }
+    }
+
+    private void SetNode(string id, NetworkNode? node)
+    {
+        if (Equals(node, _nodes.GetValueOrDefault(id)))
+        {
+            return;
+        }
+
+        CountServingTasks(id, -1);
+        Set(_nodes, id, node);
+        CountServingTasks(id, 1);
+        _changed?.Nodes.Add(id);
+    }
+
+    private void SetService(string id, NetworkService? service)
+    {
+        if (!Equals(service, _services.GetValueOrDefault(id)))
+        {
+            Set(_services, id, service);
+            _changed?.Services.Add(id);
+        }
+    }
+
+    private void SetTask(string id, NetworkTask? task)
+    {
+        var old = _tasks.GetValueOrDefault(id);
+        if (Equals(task, old))
+        {
+            return;
+        }
+
+        if (old is not null)
+        {
+            _tasksByNode.Remove(old.NodeId, id);
+            _tasksByService.Remove(old.ServiceId, id);
+            CountServing(old, -1);
+        }
+
+        if (task is not null)
+        {
+            _tasksByNode.Add(task.NodeId, id);
+            _tasksByService.Add(task.ServiceId, id);
+            CountServing(task, 1);
+        }
+
+        Set(_tasks, id, task);
+        _changed?.Tasks.Add(id);
+    }
+
+    private void CountServingTasks(string nodeId, int count)
+    {
+        foreach (var id in TasksOfNode(nodeId))
+        {
+            CountServing(_tasks[id], count);
+        }
+    }
+
+    private void CountServing(NetworkTask task, int count)
+    {
+        if (task.IsOpen && IsReachable(task))
+        {
+            _serving.AddCount(task.ServiceId, count);
         }
     }
 

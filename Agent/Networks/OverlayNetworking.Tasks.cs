@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 
@@ -95,8 +96,11 @@ public sealed partial class OverlayNetworking
 
         foreach (var (network, address) in task.Attachments.Where(a => a.Network.IsIngress))
         {
-            var script = IngressInterface.Attach(processId, address, ownAddress, network.MtuWithin(Link.Mtu - Mesh.Overhead));
-            await ReportAsync("cannot connect the container to the routing mesh", _shell.RunAsync(script, cancellationToken));
+            var link = new IngressLink(
+                IPAddress.Parse(Subnet.Format(address)),
+                ownAddress is { } own ? IPAddress.Parse(Subnet.Format(own)) : null,
+                network.MtuWithin(Link.Mtu - Mesh.Overhead));
+            await ReportAsync("cannot connect the container to the routing mesh", link.AttachAsync(processId));
         }
     }
 

@@ -24,6 +24,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     private readonly Router _router;
     private Task _running = Task.CompletedTask;
     private Attempt _last = new(0, "");
+    private uint? _checkedFirewall;
 
     /// <summary>Loads the last known state. Nothing on the host changes before <see cref="OfferAsync"/>.</summary>
     public OverlayNetworking(OverlayOptions options)
@@ -31,7 +32,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         (_options, Files) = (options, new NetworkFiles(options.StateDirectory));
         _state = new OverlayState(options.NodeId, _changed.Set);
-        _storage = new OverlayStorage(Files, options.Logger);
+        _storage = new OverlayStorage(Files, HostNames.ConfigFile, _state.ToMessage, options.Logger);
         _shell = new Shell(Files.Key);
         _router = new Router(_shell, Time, _state.Withdraw, _state.Readmit);
         Daemon = new DaemonSupervisor(new DaemonLauncher(Files, _shell), Time);
@@ -42,8 +43,11 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         }
     }
 
-    /// <summary>Gets the ids of the tasks that accept connections. Other nodes learn that this one has dropped a task only after it returns.</summary>
-    public Func<IReadOnlySet<string>, CancellationToken, Task>? OnBackends { get; set; }
+    /// <summary>
+    /// Gets the ids of the tasks that accept connections, as an immutable set, and those that have entered or left it,
+    /// or null if any may have. Other nodes learn that this one has dropped a task only after it returns.
+    /// </summary>
+    public Func<IReadOnlySet<string>, IReadOnlyCollection<string>?, CancellationToken, Task>? OnBackends { get; set; }
 
     /// <summary>Whether this node's proxy may have requests in flight to a task that it has dropped.</summary>
     public Func<string, bool>? HasRequests { get; set; }
@@ -129,6 +133,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         await _life.CancelAsync();
         await Task.WhenAny(_opening);
         await Task.WhenAny(_running);
+        _storage.CompactConfig();
         _router.Dispose();
     }
 
@@ -141,9 +146,12 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     private async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         var (backoff, lastCheck) = (MinBackoff, Time.GetTimestamp());
+        var pacer = new BatchPacer(BatchInterval);
         while (true)
         {
+            var idleSince = Time.GetTimestamp();
             var hasChanged = await _changed.WaitAsync(CheckInterval, Time, cancellationToken);
+            var pause = pacer.NextPause(Time.GetElapsedTime(idleSince));
             var version = _state.Version;
             try
             {
@@ -162,13 +170,14 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
             {
                 LogFailure(_options.Logger, e.Message);
                 _router.Invalidate();
+                _state.DiscardPlan();
                 _changed.Set();
                 Publish(new Attempt(version, e.Message));
                 await Task.Delay(backoff, Time, cancellationToken);
                 backoff = backoff < MaxBackoff ? backoff * 2 : backoff;
             }
 
-            await Task.Delay(BatchInterval, Time, cancellationToken);
+            await Task.Delay(pause, Time, cancellationToken);
         }
     }
 
@@ -188,30 +197,42 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
 
         try
         {
-            await _shell.RunAsync(RouterScript.Check(applied.Self), cancellationToken);
-            return HostNetwork.LinkOf(applied.Self.Address) != Link;
+            var firewall = await RouterProbe.ReadVersionAsync(applied.Self);
+            if (firewall is null || firewall != _checkedFirewall)
+            {
+                await _shell.RunAsync(RouterScript.Check(applied.Self), cancellationToken);
+                _checkedFirewall = firewall;
+            }
+
+            Link = HostNetwork.LinkOf(applied.Self.Address);
+            return Link != applied.Self.Link;
         }
         catch (NetworkException e)
         {
             LogFailure(_options.Logger, e.Message);
             _router.Invalidate();
+            _state.DiscardPlan();
             return true;
         }
     }
 
     private async Task ApplyAsync(CancellationToken cancellationToken)
     {
-        Link = _state.Self is { } self ? HostNetwork.LinkOf(self.Address) : Link;
+        // This reads all of the host's interfaces. While a router works, the periodic check does it instead.
+        if (_state.Self is { } self && !(_router.IsWorking && _router.Applied?.Self.Address == self.Address))
+        {
+            Link = HostNetwork.LinkOf(self.Address);
+        }
+
         if (_state.Plan(Link, Macvlan) is not { } plan)
         {
             return;
         }
 
-        await _router.ApplyAsync(plan.Router, cancellationToken);
-        plan.Daemon.RouterEpoch = _router.Epoch;
-        _storage.Save(plan);
+        await _router.ApplyAsync(plan.Router, plan.RouterChange, cancellationToken);
+        _storage.Save(plan, _router.Epoch, Daemon.IsOfThisBuild);
         Macvlan?.Save(_router.Applied);
-        await (OnBackends?.Invoke(plan.Open, cancellationToken) ?? Task.CompletedTask);
+        await (OnBackends?.Invoke(plan.Open, plan.Change?.OpenedOrClosed, cancellationToken) ?? Task.CompletedTask);
         _router.Peers?.Removal.HasRequests = HasRequests;
         _router.Peers?.Removal.Open = plan.Open;
         Publish(new Attempt(plan.Version, ""));
@@ -219,8 +240,16 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
 
     private async Task SuperviseAsync(CancellationToken cancellationToken)
     {
+        var wasOfThisBuild = false;
         while (true)
         {
+            if (wasOfThisBuild && !Daemon.IsOfThisBuild)
+            {
+                // The next daemon may not read the changes that are appended to its configuration.
+                _state.Invalidate();
+            }
+
+            wasOfThisBuild = Daemon.IsOfThisBuild;
             try
             {
                 await (Daemon.IsWanted || HasNetworks(Files) ? Daemon.EnsureAsync().WaitAsync(cancellationToken) : Task.CompletedTask);

@@ -2,14 +2,6 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>The desired state of a node's overlay networking.</summary>
-/// <param name="Router">Its router; null if the managers do not list the node.</param>
-/// <param name="Daemon">Its network daemon.</param>
-/// <param name="Open">Ids of the tasks that get new connections.</param>
-/// <param name="Snapshot">The managers' state, for the agent's next start.</param>
-/// <param name="Version">The version of <see cref="OverlayState"/> that this follows from.</param>
-internal sealed record OverlayPlan(RouterConfig? Router, DaemonConfig Daemon, IReadOnlySet<string> Open, AssignmentsMessage Snapshot, long Version);
-
 /// <summary>The inputs of a node's overlay networking: the managers' state and the local tasks. Thread-safe.</summary>
 /// <param name="nodeId">This node.</param>
 /// <param name="changed">Called after each change.</param>
@@ -18,6 +10,7 @@ internal sealed class OverlayState(string nodeId, Action changed)
     private readonly NetworkState _state = new();
     private readonly Dictionary<string, LocalTask> _tasks = [];
     private readonly Lock _lock = new();
+    private OverlayPlanner? _planner;
     private bool _isReceived;
     private long _version;
 
@@ -30,8 +23,9 @@ internal sealed class OverlayState(string nodeId, Action changed)
     /// <summary>Applies one message of the assignment stream.</summary>
     public void Apply(AssignmentsMessage message) => Change(() =>
     {
+        var isFirst = !_isReceived;
         _isReceived = true;
-        return _state.Apply(message);
+        return _state.Apply(message) || isFirst;
     });
 
     /// <summary>The task is on this node.</summary>
@@ -71,18 +65,37 @@ internal sealed class OverlayState(string nodeId, Action changed)
     /// <summary>Another input of the plan has changed.</summary>
     public void Invalidate() => Change(() => true);
 
-    /// <summary>Null while too little is known; the router then stays as it is.</summary>
+    /// <summary>The last plan may not have been applied, so the next one is computed whole.</summary>
+    public void DiscardPlan()
+    {
+        lock (_lock)
+        {
+            _planner = null;
+        }
+    }
+
+    /// <summary>The managers' state, for the agent's next start.</summary>
+    public AssignmentsMessage ToMessage() => Read((state, _) => state.ToMessage());
+
+    /// <summary>The next plan. Null while too little is known; the router then stays as it is.</summary>
     /// <param name="link">The host's link to the other nodes.</param>
     /// <param name="macvlan">The devices of an unconverted node.</param>
     public OverlayPlan? Plan(HostLink link, MacvlanDevices? macvlan = null) => Read((state, tasks) =>
     {
-        var router = RouterPlan.Of(state, tasks, nodeId, link, macvlan);
-        return !_isReceived || (tasks.Count > 0 && router is null) ? null : new OverlayPlan(
-            router,
-            router is null ? new DaemonConfig() : DaemonPlan.Of(state, tasks, router.Self),
-            state.Tasks.Values.Where(t => t.IsOpen).Select(t => t.Id).ToHashSet(),
-            state.ToMessage(),
-            _version);
+        if (!_isReceived || (tasks.Count > 0 && !state.Nodes.ContainsKey(nodeId)))
+        {
+            return null;
+        }
+
+        var ids = state.TakeChanges();
+        var previous = _planner;
+        if (ids is not null && previous is not null && previous.CanFollow(ids, tasks, link, macvlan))
+        {
+            return previous.Follow(ids, tasks, _version);
+        }
+
+        _planner = new OverlayPlanner(state, tasks, nodeId, link, macvlan);
+        return _planner.First(previous, _version);
     });
 
     /// <summary>True if the task gets new connections.</summary>
@@ -97,8 +110,11 @@ internal sealed class OverlayState(string nodeId, Action changed)
         var attachments = _tasks.GetValueOrDefault(taskId)?.Attachments ?? [];
         var networks = attachments.Select(a => a.Network.Id).ToHashSet();
         var isPublished = attachments.Any(a => a.Network.IsIngress);
-        var near = state.Tasks.Values.Where(t => t.Addresses.Any(a => networks.Contains(a.NetworkId))).Select(t => t.NodeId).ToHashSet();
-        return [.. state.Nodes.Values.Where(n => !n.IsDown && n.Id != nodeId && (isPublished || near.Contains(n.Id))).Select(n => n.Number)];
+        var others = state.Nodes.Values.Where(n => !n.IsDown && n.Id != nodeId);
+        return [.. others.Where(n => isPublished || IsNear(n)).Select(n => n.Number)];
+
+        bool IsNear(NetworkNode node) =>
+            state.TasksOfNode(node.Id).Any(id => state.Tasks[id].Addresses.Any(a => networks.Contains(a.NetworkId)));
     });
 
     /// <summary>Runs a pure function on a consistent state.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 
@@ -31,30 +32,45 @@ public sealed class GrpcDispatcherClient(CallInvoker invoker) : IDispatcherClien
     public async Task<TimeSpan> HeartbeatAsync(
         string sessionId, NodeConditionReport? conditions, CancellationToken cancellationToken)
     {
-        // Noted each time: who begins to look is told at once what was used since the last heartbeat.
-        var usage = _machine.Look();
-        var response = await BeatAsync(_isWatched ? usage : null);
-        if (response.ReportUsage && !_isWatched && usage is not null)
-        {
-            response = await BeatAsync(usage);
-        }
-
-        _isWatched = response.ReportUsage;
-        return response.Period.ToTimeSpan();
-
-        async Task<HeartbeatResponse> BeatAsync(NodeUsage? usage) =>
-            await _client.HeartbeatAsync(
-                new HeartbeatRequest { SessionId = sessionId, Usage = usage, Conditions = conditions },
-                cancellationToken: cancellationToken);
+        var request = new HeartbeatRequest { SessionId = sessionId, Conditions = conditions };
+        return (await HeartbeatAsync(request, cancellationToken)).Period.ToTimeSpan();
     }
 
     /// <inheritdoc />
-    public async IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
-        string sessionId, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async Task<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, CancellationToken cancellationToken)
     {
-        using var call = _client.Assignments(new AssignmentsRequest { SessionId = sessionId }, cancellationToken: cancellationToken);
+        ArgumentNullException.ThrowIfNull(request);
+
+        // Noted each time: who begins to look is told at once what was used since the last heartbeat.
+        var usage = _machine.Look();
+        request.Usage = _isWatched ? usage : null;
+        var response = await _client.HeartbeatAsync(request, cancellationToken: cancellationToken);
+        if (response.ReportUsage && !_isWatched && usage is not null)
+        {
+            // The counters of a usage report must not arrive twice.
+            var again = new HeartbeatRequest(request) { Usage = usage, UsageReport = null };
+            response = await _client.HeartbeatAsync(again, cancellationToken: cancellationToken);
+        }
+
+        _isWatched = response.ReportUsage;
+        return response;
+    }
+
+    /// <inheritdoc />
+    public IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
+        string sessionId, CancellationToken cancellationToken) =>
+        AssignmentsAsync(new AssignmentsRequest { SessionId = sessionId }, cancellationToken);
+
+    /// <inheritdoc />
+    public async IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
+        AssignmentsRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var packed = new AssignmentsRequest(request) { AcceptsPackedChanges = true };
+        using var call = _client.Assignments(packed, cancellationToken: cancellationToken);
         await foreach (var message in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
+            message.MergeFrom(message.PackedChanges);
+            message.PackedChanges = ByteString.Empty;
             Starts.Follow(message);
             yield return message;
         }

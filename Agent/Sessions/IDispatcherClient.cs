@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
@@ -16,8 +17,24 @@ public interface IDispatcherClient
         string sessionId, NodeConditionReport? conditions, CancellationToken cancellationToken) =>
         HeartbeatAsync(sessionId, cancellationToken);
 
+    /// <summary>The same, with all that a heartbeat can carry.</summary>
+    async Task<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var period = await HeartbeatAsync(request.SessionId, request.Conditions, cancellationToken);
+        return new HeartbeatResponse { Period = Duration.FromTimeSpan(period) };
+    }
+
     /// <summary>What the node should run: first all of it, then changes.</summary>
     IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(string sessionId, CancellationToken cancellationToken);
+
+    /// <summary>The same, without the network items that the agent has already, if the manager knows those.</summary>
+    IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
+        AssignmentsRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return AssignmentsAsync(request.SessionId, cancellationToken);
+    }
 
     /// <summary>Reports states that tasks have reached.</summary>
     Task UpdateTaskStatusAsync(UpdateTaskStatusRequest request, CancellationToken cancellationToken);

@@ -11,12 +11,8 @@ namespace SwarmOrleans.Agent;
 /// <summary>A node's agent: maintains a session with a manager, runs assigned tasks and reports their status (AGT-1). Losing a manager never stops a task.</summary>
 public sealed partial class SwarmAgent(AgentOptions options)
 {
-    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(8);
-
     // A dead manager loses thousands of sessions at once. Their handshakes must not compete with the election and the first writes.
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(750), ReconnectJitter = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RootSpread = TimeSpan.FromSeconds(10);
 
     private readonly IExecutor _executor = options.ClusterVolumes is { } volumes ? new MountingExecutor(options.Executor, volumes) : options.Executor;
@@ -25,13 +21,14 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _logger = options.Logger;
     private readonly CloneRefusals _refusals = new(options.TimeProvider, options.Logger);
-    private readonly AsyncSignal _heartbeatWanted = new();
+    private readonly Heartbeats _heartbeats = new(options.Conditions, options.Usage, options.TimeProvider);
     private string _sessionId = "";
     private Node? _node;
     private VolumeGuard? _guard;
     private bool _hasRun;
     private bool _hadSession;
     private TimeSpan _backoff;
+    private IEnumerable<NetworkPosition> _networkPositions = [];
 
     /// <summary>Completes with the first session.</summary>
     public Task Ready => _ready.Task;
@@ -68,12 +65,19 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
 
         var wasRemoved = false;
+        var lostAt = options.TimeProvider.GetTimestamp();
         try
         {
             while (true)
             {
                 await RunOnceAsync(worker, cancellationToken);
-                _backoff = FirstBackoff + (2 * _backoff) < MaxBackoff ? FirstBackoff + (2 * _backoff) : MaxBackoff;
+                if (_hadSession)
+                {
+                    lostAt = options.TimeProvider.GetTimestamp();
+                }
+
+                var outage = options.TimeProvider.GetElapsedTime(lostAt);
+                _backoff = Reconnects.NextBackoff(_backoff, _heartbeats.MaxBackoff, outage);
                 var pause = _hadSession ? ReconnectDelay + (ReconnectJitter * options.Random.NextDouble()) : _backoff * options.Random.NextDouble();
                 _hadSession = false;
                 await Task.Delay(pause, options.TimeProvider, cancellationToken);
@@ -155,7 +159,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         var first = messages.MoveNextAsync().AsTask();
         try
         {
-            if (!await first.WaitAsync(AnswerTimeout, options.TimeProvider, cancellationToken))
+            if (!await first.WaitAsync(Reconnects.TimeoutAfter(_backoff), options.TimeProvider, cancellationToken))
             {
                 throw new IOException("the manager closed the session during registration");
             }
@@ -178,7 +182,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         await EndWithFirstAsync(
             ending,
             ListenAsync(messages, link, ending.Token),
-            HeartbeatAsync(link.Dispatcher, ending.Token),
+            _heartbeats.RunAsync(link.Dispatcher, _sessionId, ending.Token),
             GuardVolumesAsync(link.Guard, ending.Token),
             AssignAsync(worker, link.Dispatcher, ending.Token),
             (options.ClusterVolumes?.Reporter ?? new UnmountReporter()).RunAsync(_sessionId, link.Dispatcher, ending.Token),
@@ -231,7 +235,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
     {
         if (message.WantsHeartbeat)
         {
-            _heartbeatWanted.Set();
+            _heartbeats.SendNow();
         }
 
         options.Managers.Observe(message.Managers);
@@ -256,34 +260,13 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
     }
 
-    private async Task HeartbeatAsync(IDispatcherClient dispatcher, CancellationToken cancellationToken)
-    {
-        var timeout = AnswerTimeout;
-        while (true)
-        {
-            TimeSpan period;
-            try
-            {
-                period = await dispatcher.HeartbeatAsync(_sessionId, options.Conditions?.Report(), cancellationToken)
-                    .WaitAsync(timeout, options.TimeProvider, cancellationToken);
-            }
-            catch (TimeoutException)
-            {
-                throw new TimeoutException("heartbeat timed out");
-            }
-
-            // A manager that is frozen or cut off closes no connection. The node counts as down after three periods: the third is for finding another.
-            timeout = TimeSpan.FromSeconds(Math.Clamp(period.TotalSeconds, 1, AnswerTimeout.TotalSeconds));
-            await _heartbeatWanted.WaitAsync(period, options.TimeProvider, cancellationToken);
-        }
-    }
-
     private async Task AssignAsync(Worker worker, IDispatcherClient dispatcher, CancellationToken cancellationToken)
     {
         while (true)
         {
             var expected = "";
-            await foreach (var message in dispatcher.AssignmentsAsync(_sessionId, cancellationToken))
+            var request = new AssignmentsRequest { SessionId = _sessionId, NetworkPositions = { _networkPositions } };
+            await foreach (var message in dispatcher.AssignmentsAsync(request, cancellationToken))
             {
                 if (message.Type == AssignmentsMessage.Types.Type.Incremental && message.AppliesTo != expected)
                 {
@@ -291,7 +274,10 @@ public sealed partial class SwarmAgent(AgentOptions options)
                     break;
                 }
 
+                // A message that fails halfway leaves network items that no position describes.
+                _networkPositions = [];
                 options.OnAssignments?.Invoke(message);
+                _networkPositions = message.NetworkPositions;
                 worker.Apply(message);
                 options.ClusterVolumes?.Apply(message);
                 expected = message.ResultsIn;
@@ -325,7 +311,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
 
     private async Task ReportUsageAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Usage is { } usage && manager is not null
-        ? usage.ReportAsync(manager, cancellationToken)
+        ? usage.ReportAsync(manager, _heartbeats.TryCarry, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
 
     // No connection outlives the certificate that it began with.

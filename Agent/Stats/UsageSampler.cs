@@ -10,6 +10,8 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
     private readonly Channel<UsageReport> _reports = Channel.CreateBounded<UsageReport>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
     private readonly Dictionary<(string ServiceId, string Route, ulong CanaryId), RequestCounts> _requests = [];
     private readonly MachineUsage _host = new(File.ReadAllText);
+    private readonly AsyncSignal _due = new();
+    private volatile ITimer? _timer;
     private volatile Dictionary<string, TaskMeasurement> _latest = [];
 
     internal IEnumerable<TaskMeasurement> Latest => _latest.Values;
@@ -42,12 +44,14 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
     internal async Task RunAsync(Func<IReadOnlyList<(SwarmTask Task, SwarmTaskStatus Status)>> tasks, CancellationToken cancellationToken)
     {
         using var meter = UsageMetrics.Create(this);
-        using var timer = new PeriodicTimer(UsageSampling.Period, time);
+        using var timer = time.CreateTimer(_ => _due.Set(), null, UsageSampling.Period, UsageSampling.Period);
+        _timer = timer;
 
         // The baseline: OOM kills of adopted tasks were reported before the restart.
         await SampleAsync(tasks(), cancellationToken);
-        while (await timer.WaitForNextTickAsync(cancellationToken))
+        while (true)
         {
+            await _due.WaitAsync(cancellationToken);
             var report = await SampleAsync(tasks(), cancellationToken);
             if (report.Tasks.Count + report.Requests.Count > 0)
             {
@@ -56,12 +60,21 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
         }
     }
 
-    /// <summary>Sends reports until the session ends.</summary>
-    internal async Task ReportAsync(CallInvoker manager, CancellationToken cancellationToken)
+    /// <summary>Moves the next sample, and the later ones with it.</summary>
+    internal void SampleIn(TimeSpan delay) => _timer?.Change(delay, UsageSampling.Period);
+
+    /// <summary>Sends reports until the session ends, with a heartbeat where that is possible.</summary>
+    internal async Task ReportAsync(
+        CallInvoker manager, Func<UsageReport, bool> trySendWithHeartbeat, CancellationToken cancellationToken)
     {
         var client = new Usages.UsagesClient(manager);
         await foreach (var report in _reports.Reader.ReadAllAsync(cancellationToken))
         {
+            if (trySendWithHeartbeat(report))
+            {
+                continue;
+            }
+
             try
             {
                 await client.ReportUsageAsync(report, cancellationToken: cancellationToken);

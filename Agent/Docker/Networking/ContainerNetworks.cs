@@ -22,7 +22,7 @@ internal static class ContainerNetworks
     private const string UnreachableDns = "192.0.2.1";
     private static readonly System.Version InternalDnsApi = new(1, 45);
 
-    /// <summary>The ingress network is not among them: <see cref="IngressInterface"/> adds it.</summary>
+    /// <summary>The ingress network is not among them: <see cref="IngressLink"/> adds it.</summary>
     /// <exception cref="TaskException">The networks cannot be combined.</exception>
     public static List<ContainerEndpoint> EndpointsOf(SwarmTask task)
     {

@@ -55,6 +55,11 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
 
             ContainerNetworks.Apply(container, endpoints, api());
             await create(container);
+            if (endpoints.Count < 2)
+            {
+                return;
+            }
+
             var connected = (await client.Containers.InspectContainerAsync(container.Name!)).NetworkSettings?.Networks;
             foreach (var endpoint in endpoints.Skip(1).Where(e => connected?.ContainsKey(e.Name) != true))
             {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Text.Json.Serialization;
 
@@ -6,6 +7,9 @@ namespace SwarmOrleans.Agent.Networks;
 /// <summary>Everything that the agent tells the network daemon. It is a file, so the daemon works while the agent is down.</summary>
 internal sealed class DaemonConfig
 {
+    /// <summary>New each time that the file is written whole. It comes first, where a reader looks for it.</summary>
+    public string Generation { get; set; } = "";
+
     /// <summary>The overlay networks of this node, in DNS search order.</summary>
     public List<DaemonNetwork> Networks { get; set; } = [];
 
@@ -14,11 +18,23 @@ internal sealed class DaemonConfig
 
     /// <summary>The containers of an unconverted node, by address.</summary>
     public Dictionary<string, MacvlanClient> MacvlanClients { get; set; } = [];
+
+    /// <summary>A changed copy.</summary>
+    public DaemonConfig With(List<DnsChange> changes)
+    {
+        var copy = (DaemonConfig)MemberwiseClone();
+        copy.Networks = Networks.ConvertAll(n => changes.Find(c => c.NetworkId == n.Id) is { } own ? n.With(own) : n);
+        return copy;
+    }
 }
 
 /// <summary>An overlay network as the network daemon needs it.</summary>
 internal sealed class DaemonNetwork
 {
+    // These hide the entries of Names and Pointers, which all copies share.
+    private ImmutableDictionary<string, ImmutableSortedSet<string>>? _changedNames;
+    private ImmutableDictionary<string, string?>? _changedPointers;
+
     public string Id { get; set; } = "";
 
     public string Name { get; set; } = "";
@@ -28,14 +44,48 @@ internal sealed class DaemonNetwork
 
     public int Mtu { get; set; }
 
-    /// <inheritdoc cref="DnsRecords.Names"/>
+    /// <summary>Addresses by lower-case name, without appended changes. <see cref="AddressesOf"/> has those.</summary>
     public Dictionary<string, string[]> Names { get; set; } = [];
 
-    /// <inheritdoc cref="DnsRecords.Pointers"/>
+    /// <summary>Container names by address, without appended changes. <see cref="NameOf"/> has those.</summary>
     public Dictionary<string, string> Pointers { get; set; } = [];
 
     /// <summary>Router addresses of the nodes that need <see cref="StandaloneNameQueries"/>.</summary>
     public string[] PolledNodes { get; set; } = [];
+
+    /// <summary>Null if the lower-case name has none.</summary>
+    public string[]? AddressesOf(string name)
+    {
+        if (_changedNames is null || !_changedNames.TryGetValue(name, out var addresses))
+        {
+            return Names.GetValueOrDefault(name);
+        }
+
+        return addresses.IsEmpty ? null : [.. addresses];
+    }
+
+    /// <summary>Null if no container has the address.</summary>
+    public string? NameOf(string address) =>
+        _changedPointers?.TryGetValue(address, out var name) == true ? name : Pointers.GetValueOrDefault(address);
+
+    /// <summary>A changed copy, for <see cref="AddressesOf"/> and <see cref="NameOf"/>.</summary>
+    public DaemonNetwork With(DnsChange change)
+    {
+        var names = _changedNames ?? [];
+        foreach (var name in change.Added.Keys.Union(change.Removed.Keys))
+        {
+            var addresses = names.GetValueOrDefault(name)
+                ?? Names.GetValueOrDefault(name, []).ToImmutableSortedSet(StringComparer.Ordinal);
+            addresses = addresses.Except(change.Removed.GetValueOrDefault(name, []));
+            names = names.SetItem(name, addresses.Union(change.Added.GetValueOrDefault(name, [])));
+        }
+
+        var copy = (DaemonNetwork)MemberwiseClone();
+        copy._changedNames = names;
+        copy._changedPointers = (_changedPointers ?? []).SetItems(change.Pointers);
+        copy.PolledNodes = change.PolledNodes ?? PolledNodes;
+        return copy;
+    }
 
     /// <summary>Null if the address is not in this network.</summary>
     public string? GatewayOf(IPAddress address)
@@ -54,6 +104,7 @@ internal sealed class DaemonNetwork
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DaemonConfig))]
+[JsonSerializable(typeof(List<DnsChange>))]
 [JsonSerializable(typeof(List<DriverEndpoint>))]
 [JsonSerializable(typeof(DriverRequest))]
 [JsonSerializable(typeof(Dictionary<string, string>))]

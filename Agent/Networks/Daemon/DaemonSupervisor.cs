@@ -19,6 +19,9 @@ internal sealed class DaemonSupervisor(IDaemonLauncher launcher, TimeProvider ti
     /// <summary>True once the daemon has been needed.</summary>
     public bool IsWanted { get; private set; }
 
+    /// <summary>True while the daemon is of this build. Another may not read appended changes.</summary>
+    public bool IsOfThisBuild { get; private set; }
+
     /// <summary>Returns when the daemon responds. Concurrent callers share one attempt.</summary>
     /// <exception cref="NetworkException">It does not start.</exception>
     public Task EnsureAsync()
@@ -47,6 +50,7 @@ internal sealed class DaemonSupervisor(IDaemonLauncher launcher, TimeProvider ti
     private async Task StartIfNeededAsync()
     {
         var status = await CallAsync(NetworkDaemon.Status);
+        IsOfThisBuild = status?.GetValueOrDefault("Build") == NetworkDaemon.Build;
         if (status?.GetValueOrDefault("Router") is { } router && router != HostNames.Router)
         {
             throw new NetworkException($"{HostNames.DriverSocket} belongs to a node in another network namespace; give each node its own /run");

@@ -30,7 +30,11 @@ public sealed class NetworkDaemon
         _time = time;
         _config = new DaemonConfigReader(HostNames.ConfigFile, files.BootConfig, Log);
         _macvlan = new MacvlanDns(_config.Read, time);
-        _driver = new OverlayDriver(_config.Read, _endpoints, e => new Sandbox(e, question => FindAsync(e.SandboxKey, question), _shell, time), _shell);
+        _driver = new OverlayDriver(
+            _config.Read,
+            _endpoints,
+            e => new Sandbox(e, question => FindAsync(e.SandboxKey, question), _shell, time),
+            new EndpointLinks(_shell, Log));
     }
 
     /// <summary>Identifies the daemon's code. The agent replaces a daemon of another build.</summary>

@@ -8,8 +8,9 @@ namespace SwarmOrleans.Agent.Networks;
 /// <param name="config">The current configuration.</param>
 /// <param name="endpoints">The endpoints, including those of the previous daemon.</param>
 /// <param name="open">Starts serving the sandbox of an endpoint.</param>
-/// <param name="shell">Runs scripts.</param>
-internal sealed class OverlayDriver(Func<DaemonConfig> config, EndpointTable endpoints, Func<DriverEndpoint, ISandbox> open, IShell shell)
+/// <param name="links">Creates and deletes their veth pairs.</param>
+internal sealed class OverlayDriver(
+    Func<DaemonConfig> config, EndpointTable endpoints, Func<DriverEndpoint, ISandbox> open, IEndpointLinks links)
 {
     /// <summary>The agent's call that waits until DNS works in a sandbox.</summary>
     public const string AwaitDns = "Swarm.AwaitDns";
@@ -86,7 +87,9 @@ internal sealed class OverlayDriver(Func<DaemonConfig> config, EndpointTable end
         var network = config().Networks.Find(n => n.GatewayOf(address) is not null)
             ?? throw new NetworkException($"no overlay network on this node contains {address}: the network was removed, or swarmd has not configured it yet");
         var endpoint = new DriverEndpoint { Id = request.EndpointID, NetworkId = network.Id, Address = address.ToString(), Mtu = network.Mtu };
-        await shell.RunAsync(EndpointScripts.Create(endpoint, network.GatewayOf(address)!), CancellationToken.None);
+        var gateway = IPAddress.Parse(network.GatewayOf(address)!);
+        var device = EndpointScripts.HostDevice(endpoint.Id);
+        await links.CreateAsync(new RouterLink(device, address, gateway, network.Mtu));
         endpoints.Add(endpoint);
         return request.Interface!.MacAddress.Length > 0
             ? "{}"
@@ -112,10 +115,13 @@ internal sealed class OverlayDriver(Func<DaemonConfig> config, EndpointTable end
         return CloseUnusedAsync();
     }
 
+    // Never deletes by the router's name, which a later container with the same address may have by now.
+    // The pair also goes with the container's namespace.
     private Task DeleteAsync(string id)
     {
         endpoints.Remove(id);
-        return Task.WhenAll(shell.RunAsync(EndpointScripts.Delete(id), CancellationToken.None), CloseUnusedAsync());
+        links.Delete(EndpointScripts.HostDevice(id));
+        return CloseUnusedAsync();
     }
 
     // Keys are read first: Join records the endpoint before it opens the sandbox.

@@ -60,7 +60,7 @@ internal sealed class Sandbox : ISandbox, IDnsSource
         using var server = _server;
         if (Ready.IsCompletedSuccessfully)
         {
-            await _shell.RunAsync(EndpointScripts.Load(space!.Path, EndpointScripts.RemoveDnsRules), CancellationToken.None);
+            await BlockingCall.RunAsync(() => NftTable.Remove(space!, DnsRedirect.Table));
         }
     }
 
@@ -84,7 +84,8 @@ internal sealed class Sandbox : ISandbox, IDnsSource
         }
 
         _server = new DnsServer(Bind(SocketType.Dgram), Bind(SocketType.Stream), this, _time);
-        await _shell.RunAsync(EndpointScripts.Load(_namespace.Path, EndpointScripts.DnsRules(_server.UdpPort, _server.TcpPort)), CancellationToken.None);
+        var rules = DnsRedirect.Content(_server.UdpPort, _server.TcpPort);
+        await BlockingCall.RunAsync(() => NftTable.Write(_namespace, DnsRedirect.Table, rules));
     }
 
     // With a fixed port, queries that are retried across a restart still arrive. A running container may have taken it.

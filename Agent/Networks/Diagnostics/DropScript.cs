@@ -6,7 +6,9 @@ namespace SwarmOrleans.Agent.Networks;
 /// </summary>
 internal static class DropScript
 {
-    private const string Table = $"ip {RouterTables.Name}_watch";
+    public const string TableName = $"{RouterTables.Name}_watch";
+
+    private const string Table = $"ip {TableName}";
 
     /// <summary>Removes the table that <see cref="Look"/> creates.</summary>
     public const string Remove = $"nft delete table {Table} 2>/dev/null || :";

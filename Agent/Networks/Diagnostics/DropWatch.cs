@@ -18,13 +18,19 @@ internal sealed partial class DropWatch(IShell shell, Func<uint> port, OverlayOp
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var interval = Interval;
+        var hasLooked = false;
         while (true)
         {
             await Task.Delay(interval, options.TimeProvider, cancellationToken);
             var trace = "";
             try
             {
-                trace = await shell.RunAsync(DropScript.Look(port()), cancellationToken);
+                // An agent that was killed may have left the trace on.
+                if (!hasLooked || MayHaveDrops())
+                {
+                    trace = await shell.RunAsync(DropScript.Look(port()), cancellationToken);
+                    hasLooked = true;
+                }
             }
             catch (NetworkException)
             {
@@ -34,6 +40,19 @@ internal sealed partial class DropWatch(IShell shell, Func<uint> port, OverlayOp
             Report(trace);
             interval = trace.Length == 0 ? Interval : TimeSpan.FromTicks(Math.Min(interval.Ticks * 2, MaxInterval.Ticks));
         }
+    }
+
+    // False when the script would neither create nor remove its table, and its counters agree.
+    private static bool MayHaveDrops()
+    {
+        var host = NetworkNamespace.Host;
+        var hasRouter = NftTable.HasChain(host, RouterTables.Name, "taken_in");
+        if (NftTable.ReadCounter(host, DropScript.TableName, "begun") is not { } begun)
+        {
+            return hasRouter;
+        }
+
+        return !hasRouter || begun != NftTable.ReadCounter(host, DropScript.TableName, "passed");
     }
 
     private void Report(string trace)

@@ -6,7 +6,8 @@ internal static class DnsLookup
     /// <returns>Addresses, or a name for type PTR; null if the query is to be forwarded.</returns>
     public static string[]? Find(DnsQuestion question, List<DaemonNetwork> networks) => question.Type switch
     {
-        DnsQuestion.A or DnsQuestion.Aaaa or DnsQuestion.Mx => First(networks, n => n.Names.GetValueOrDefault(question.Name)) ?? First(networks, n => Qualified(n, question.Name)),
+        DnsQuestion.A or DnsQuestion.Aaaa or DnsQuestion.Mx =>
+            First(networks, n => n.AddressesOf(question.Name)) ?? First(networks, n => Qualified(n, question.Name)),
         DnsQuestion.Ptr when question.Name.Split('.') is [var d, var c, var b, var a, "in-addr", "arpa"] => First(networks, n => Pointer(n, $"{a}.{b}.{c}.{d}")),
         _ => null,
     };
@@ -14,8 +15,12 @@ internal static class DnsLookup
     private static string[]? First(List<DaemonNetwork> networks, Converter<DaemonNetwork, string[]?> find) => networks.ConvertAll(find).Find(found => found is not null);
 
     private static string[]? Qualified(DaemonNetwork network, string name) =>
-        name.EndsWith($".{network.Name}", StringComparison.OrdinalIgnoreCase) ? network.Names.GetValueOrDefault(name[..^(network.Name.Length + 1)]) : null;
+        name.EndsWith($".{network.Name}", StringComparison.OrdinalIgnoreCase)
+            ? network.AddressesOf(name[..^(network.Name.Length + 1)])
+            : null;
 
     private static string[]? Pointer(DaemonNetwork network, string address) =>
-        network.Pointers.TryGetValue(address, out var name) && DnsQuestion.IsValidName($"{name}.{network.Name}") ? [$"{name}.{network.Name}"] : null;
+        network.NameOf(address) is { } name && DnsQuestion.IsValidName($"{name}.{network.Name}")
+            ? [$"{name}.{network.Name}"]
+            : null;
 }

@@ -2,94 +2,92 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>The DNS records of one overlay network (NET-14).</summary>
-internal sealed class DnsRecords
+/// <summary>The DNS records of one overlay network (NET-14). A count of 1 adds, and -1 removes.</summary>
+internal sealed class DnsRecords(LocalNetwork network)
 {
-    private readonly Dictionary<string, (Rank Rank, SortedSet<string> Addresses)> _names = [];
-
-    // Where two kinds of owner have the same name, the earlier kind hides the later.
-    private enum Rank
-    {
-        Service,
-        RunningContainer,
-        OtherContainer,
-    }
+    private readonly DnsNames _names = new();
+    private readonly Claims<string, string> _pointers = new();
+    private readonly Claims<string, string> _polled = new();
 
     /// <summary>Addresses by lower-case name.</summary>
-    public Dictionary<string, string[]> Names => _names.ToDictionary(n => n.Key, n => n.Value.Addresses.ToArray());
+    public Dictionary<string, string[]> Names => _names.ToDictionary();
 
     /// <summary>Container names by address.</summary>
-    public Dictionary<string, string> Pointers { get; } = [];
+    public Dictionary<string, string> Pointers => _pointers.Keys.ToDictionary(a => a, a => _pointers.Find(a)!);
 
-    /// <summary>The records of each network that the local tasks are on, by network id. Pure.</summary>
-    public static Dictionary<string, DnsRecords> Of(NetworkState state, IReadOnlyCollection<LocalTask> tasks)
+    /// <inheritdoc cref="DaemonNetwork.PolledNodes"/>
+    public string[] PolledNodes => [.. _polled.Keys.Order(StringComparer.Ordinal)];
+
+    public void CountVip(NetworkService service, string address, int count) =>
+        _names.Count(service.Name, address, NameRank.Service, count);
+
+    /// <summary>The records for one of the task's addresses.</summary>
+    public void CountTask(TaskView view, NetworkAddress address, int count)
     {
-        var networks = LocalTask.NetworksOf(tasks).Where(n => !n.IsIngress).ToDictionary(n => n.Id, _ => new DnsRecords());
-        foreach (var service in state.Services.Values)
+        var task = view.Task;
+        if (view.Service is { } service)
         {
-            foreach (var vip in service.Addresses)
-            {
-                networks.GetValueOrDefault(vip.NetworkId)?.Add(service.Name, vip.Address, Rank.Service);
-            }
+            var isBackend = view.IsReachable && (task.IsOpen || (task.IsFallback && !view.IsServed));
+            CountServiceNames(service, address, isBackend, count);
         }
 
-        var open = state.Tasks.Values.Where(task => task.IsOpen && state.IsReachable(task));
-        var served = open.Select(task => task.ServiceId).ToHashSet();
-        foreach (var task in state.Tasks.Values)
+        var names = task.Standalone?.Containers.FirstOrDefault(c => c.Address == address.Address)?.Names ?? task.Names;
+        if (!view.IsReachable || names.Count == 0)
         {
-            var isReachable = state.IsReachable(task);
-            var isBackend = isReachable && (task.IsOpen || (task.IsFallback && !served.Contains(task.ServiceId)));
-            foreach (var address in task.Addresses)
-            {
-                if (networks.TryGetValue(address.NetworkId, out var records))
-                {
-                    records.AddService(state.Services.GetValueOrDefault(task.ServiceId), address, isBackend);
-                    var names = task.Standalone?.Containers.FirstOrDefault(c => c.Address == address.Address)?.Names ?? task.Names;
-                    records.AddContainer(isReachable ? names : [], address.Address, task.IsOpen ? Rank.RunningContainer : Rank.OtherContainer);
-                }
-            }
+            return;
         }
 
-        return networks;
+        _pointers.Count(address.Address, names[0], count);
+        var rank = task.IsOpen ? NameRank.RunningContainer : NameRank.OtherContainer;
+        foreach (var name in names)
+        {
+            _names.Count(name, address.Address, rank, count);
+        }
     }
 
-    private void AddService(NetworkService? service, NetworkAddress address, bool isBackend)
+    public void CountPolledNode(uint number, int count) =>
+        _polled.Count(network.IsEncrypted ? Mesh.EncryptedHop(number) : Mesh.Hop(number), "", count);
+
+    /// <summary>The change since the last call; null if there is none, and at the first.</summary>
+    public DnsChange? TakeChange()
     {
-        var vip = service?.Addresses.FirstOrDefault(a => a.NetworkId == address.NetworkId)?.Address;
-        foreach (var name in service is null ? [] : address.Aliases.Prepend(service.Name))
+        var names = _names.TakeChanges();
+        var pointers = _pointers.TakeChanges();
+        var polled = _polled.TakeChanges();
+        if (names.Count + pointers.Count + polled.Count == 0)
+        {
+            return null;
+        }
+
+        return new DnsChange
+        {
+            NetworkId = network.Id,
+            Added = ByName(names, 1),
+            Removed = ByName(names, -1),
+            Pointers = pointers.ToDictionary(p => p.Key, p => p.New),
+            PolledNodes = polled.Count > 0 ? PolledNodes : null,
+        };
+    }
+
+    private static Dictionary<string, string[]> ByName(
+        Dictionary<(string Name, string Address), int> records, int count) =>
+        records.Where(r => r.Value == count).GroupBy(r => r.Key.Name, r => r.Key.Address)
+            .ToDictionary(name => name.Key, name => name.ToArray());
+
+    private void CountServiceNames(NetworkService service, NetworkAddress address, bool isBackend, int count)
+    {
+        var vip = service.Addresses.FirstOrDefault(a => a.NetworkId == address.NetworkId)?.Address;
+        foreach (var name in address.Aliases.Prepend(service.Name))
         {
             if (vip is not null || isBackend)
             {
-                Add(name, vip ?? address.Address, Rank.Service);
+                _names.Count(name, vip ?? address.Address, NameRank.Service, count);
             }
 
             if (isBackend)
             {
-                Add($"tasks.{name}", address.Address, Rank.Service);
+                _names.Count($"tasks.{name}", address.Address, NameRank.Service, count);
             }
-        }
-    }
-
-    private void AddContainer(IEnumerable<string> names, string address, Rank rank)
-    {
-        foreach (var name in names)
-        {
-            Pointers.TryAdd(address, name);
-            Add(name, address, rank);
-        }
-    }
-
-    private void Add(string name, string address, Rank rank)
-    {
-        var key = name.ToLowerInvariant();
-        if (!_names.TryGetValue(key, out var entry) || rank < entry.Rank)
-        {
-            _names[key] = entry = (rank, new SortedSet<string>(StringComparer.Ordinal));
-        }
-
-        if (rank == entry.Rank)
-        {
-            entry.Addresses.Add(address);
         }
     }
 }

@@ -61,9 +61,20 @@ internal static class HostNetwork
     {
         var advertised = IPAddress.Parse(address);
         var source = SourceFor(advertised);
-        var own = NetworkCards.MtuOf(advertised);
-        var mtu = own > 0 || source is null ? own : NetworkCards.MtuOf(source);
+        var own = MtuOf(NetworkNamespace.Host, advertised);
+        var mtu = own > 0 || source is null ? own : MtuOf(NetworkNamespace.Host, source);
         return new HostLink(mtu is > 0 and <= ushort.MaxValue ? Math.Min(mtu, MaxMtu) : HostLink.EthernetMtu, IsBehindNat: own == 0, HostRoutes.ChooseUplink(HostRoutes.Read()));
+    }
+
+    /// <summary>MTU of the device that has the IPv4 address; 0 when none has it.</summary>
+    /// <remarks><see cref="NetworkCards"/> reads files for every device, and the host has one per container.</remarks>
+    internal static int MtuOf(NetworkNamespace space, IPAddress address)
+    {
+        var own = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        using var socket = NetlinkSocket.OpenRoute(space);
+        int? device = null;
+        socket.Dump(AddressMessages.DumpAddresses(), reply => device ??= AddressMessages.DeviceOf(reply, own));
+        return device is { } index && socket.Get(LinkMessages.Get(index)) is { } link ? LinkMessages.MtuOf(link) : 0;
     }
 
     // Connecting a UDP socket looks the route up and sends nothing.

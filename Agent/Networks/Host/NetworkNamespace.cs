@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace SwarmOrleans.Agent.Networks;
@@ -9,6 +10,7 @@ namespace SwarmOrleans.Agent.Networks;
 internal sealed partial class NetworkNamespace : IDisposable
 {
     private const int CloneNewNet = 0x40000000, CloseOnExec = 0x80000, Inet = 2, FreeBind = 15;
+    private const int WriteOnly = 1;
     private const nuint GetNamespaceType = 0xb703;
 
     private readonly SafeFileHandle _handle;
@@ -20,6 +22,13 @@ internal sealed partial class NetworkNamespace : IDisposable
 
     /// <summary>A path by which child processes open the namespace, until it is disposed.</summary>
     public string Path => $"/proc/{Environment.ProcessId}/fd/{_handle.DangerousGetHandle()}";
+
+    /// <summary>Whether it is the namespace of this process. It must have been opened through <c>/proc</c>.</summary>
+    public bool IsHost => new FileInfo($"/proc/self/fd/{Descriptor}").LinkTarget
+        == new FileInfo("/proc/self/ns/net").LinkTarget;
+
+    /// <summary>Its file descriptor, until it is disposed.</summary>
+    public int Descriptor => (int)_handle.DangerousGetHandle();
 
     /// <exception cref="NetworkException">There is no network namespace at the path.</exception>
     public static NetworkNamespace Open(string path) => TryOpen(path) ?? throw new NetworkException($"cannot open the network namespace {path}");
@@ -57,24 +66,56 @@ internal sealed partial class NetworkNamespace : IDisposable
     /// <summary>A socket stays in the namespace in which it was created, so the calling thread enters this one for a single system call.</summary>
     public SafeSocketHandle CreateSocket(int family, SocketType type, int protocol)
     {
+        var (descriptor, error) = CallInside(() => OpenSocket(family, (int)type | CloseOnExec, protocol));
+        if (descriptor < 0)
+        {
+            throw new NetworkException($"cannot open a socket: {Marshal.GetPInvokeErrorMessage(error)}");
+        }
+
+        return new SafeSocketHandle(descriptor, ownsHandle: true);
+    }
+
+    /// <summary>Writes a file below <c>/proc/sys/net</c>, which belongs to the namespace it is opened in.</summary>
+    /// <param name="name">Its path there.</param>
+    /// <param name="value">Its new value.</param>
+    /// <param name="isOptional">The kernel need not have it.</param>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public void SetSysctl(string name, int value, bool isOptional = false)
+    {
+        var path = $"/proc/sys/net/{name}";
+        var (descriptor, error) = CallInside(() => OpenFile(path, WriteOnly | CloseOnExec));
+        if (descriptor >= 0)
+        {
+            using var file = new SafeFileHandle(descriptor, ownsHandle: true);
+            RandomAccess.Write(file, Encoding.ASCII.GetBytes($"{value}\n"), fileOffset: 0);
+        }
+        else if (!isOptional || error != Errno.NoEntry)
+        {
+            throw new NetworkException($"cannot open {path}: {Marshal.GetPInvokeErrorMessage(error)}");
+        }
+    }
+
+    public void Dispose() => _handle.Dispose();
+
+    private (int Result, int Error) CallInside(Func<int> systemCall)
+    {
         var home = Host._handle;
         if (SetNamespace(_handle, CloneNewNet) != 0)
         {
             throw new NetworkException($"cannot enter a network namespace: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        var (descriptor, error) = (OpenSocket(family, (int)type | CloseOnExec, protocol), Marshal.GetLastPInvokeError());
+        var result = systemCall();
+        var error = Marshal.GetLastPInvokeError();
         if (SetNamespace(home, CloneNewNet) != 0)
         {
             Environment.FailFast("a thread cannot return to the host's network namespace");
         }
 
-        return descriptor >= 0 ? new SafeSocketHandle(descriptor, ownsHandle: true) : throw new NetworkException($"cannot open a socket: {Marshal.GetPInvokeErrorMessage(error)}");
+        return (result, error);
     }
 
-    public void Dispose() => _handle.Dispose();
-
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int OpenFile(string path, int flags);
 
     [LibraryImport("libc", EntryPoint = "ioctl")]

@@ -32,8 +32,8 @@ internal sealed class MacvlanDevices(string file, char letter)
     public string Ensure(LocalNetwork network, string peer, int mtu) => Ensure($"{Add}{ParentOf(network)} mtu {mtu} type veth peer name {peer} mtu {mtu} netns $so");
 
     /// <summary>The <c>link add</c> lines of a router's devices.</summary>
-    public static IEnumerable<string> AddedBy(RouterConfig? router) => (router?.Parts.Values.AsEnumerable() ?? [])
-        .Where(p => p.Script.Contains(Add, StringComparison.Ordinal)).Select(p => p.Script[p.Script.IndexOf(Add, StringComparison.Ordinal)..].Split('\n')[0]);
+    public static IEnumerable<string> AddedBy(RouterConfig? router) => (router?.MacvlanScripts ?? [])
+        .Select(script => script[script.IndexOf(Add, StringComparison.Ordinal)..].Split('\n')[0]);
 
     public void Save(RouterConfig? router)
     {

@@ -38,7 +38,9 @@ internal sealed class MacvlanDns(Func<DaemonConfig> config, TimeProvider time) :
         {
             using var router = NetworkNamespace.Open(HostNames.RouterPath);
             _queries = new StandaloneNameQueries(
-                new PeerSocket(router, StandaloneNameQueries.Port), time, (id, name) => config().Networks.Find(n => n.Id == id)?.Names.GetValueOrDefault(name.ToLowerInvariant())?[0]);
+                new PeerSocket(router, StandaloneNameQueries.Port),
+                time,
+                (id, name) => config().Networks.Find(n => n.Id == id)?.AddressesOf(name.ToLowerInvariant())?[0]);
         }
     }
 

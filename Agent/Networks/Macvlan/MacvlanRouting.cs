@@ -52,13 +52,15 @@ internal static class MacvlanRouting
     {
         var (device, mtu) = (DeviceOf(network), network.MtuWithin(config.Self.Mtu));
         var proxy = $"cd /proc/sys/net/ipv4; echo 1 >conf/{device}/proxy_arp; echo 1 >conf/{device}/proxy_arp_pvlan; echo 0 >neigh/{device}/proxy_delay";
-        config.Parts[$"network {network.Number} {network.Gateways} {mtu}"] = new RouterPart(
+        var part = new RouterPart(
             Script: $"{devices.Ensure(network, device, mtu)}nsenter --net=/run/netns/$so sh -ec '{proxy}'\n",
             Ip: string.Join('\n', network.Gateways.Split(' ').Select(g => $"addr replace {g} dev {device}").Append($"link set {device} mtu {mtu} up")),
             Delete: $"link del {device}");
+        config.Parts.Count($"network {network.Number}", part, 1);
+        config.MacvlanScripts.Add(part.Script);
         foreach (var subnet in network.IsIngress ? [] : network.Subnets)
         {
-            config.Inside.Add("reach", $"\"{device}\" . {subnet}");
+            config.Inside.Count(("reach", $"\"{device}\" . {subnet}"), "", 1);
         }
     }
 
@@ -71,22 +73,23 @@ internal static class MacvlanRouting
             var text = Subnet.Format(address);
             foreach (var (network, own) in task.Attachments.Where(a => !isStandalone || a.Address == address))
             {
-                config.Inside.Add("macvlan_own", $"\"{DeviceOf(network)}\" . {Mesh.MacOf(own)} . {text}");
+                config.Inside.Count(("macvlan_own", $"\"{DeviceOf(network)}\" . {Mesh.MacOf(own)} . {text}"), "", 1);
             }
 
             if (isStandalone)
             {
-                config.Inside.Add("standalone", text);
+                config.Inside.Count(("standalone", text), "", 1);
             }
 
             if (task.IsInternalOnly)
             {
-                config.Inside.Add("confined", text);
+                config.Inside.Count(("confined", text), "", 1);
             }
         }
 
         // The engine takes the default route from the first network by name.
         var first = task.Attachments.MinBy(a => MacvlanContainers.NameOf(a.Network), StringComparer.Ordinal);
-        LoadBalancerPlan.Publish(config, HostPorts.Of(task.Source).Where(p => p.PublishedPort > 0), [Subnet.Format(first.Address)]);
+        var ports = HostPorts.Of(task.Source).Where(p => p.PublishedPort > 0);
+        LoadBalancerPlan.AddHostPorts(config, task.Id, ports, Subnet.Format(first.Address));
     }
 }

@@ -33,10 +33,9 @@ internal sealed class StandaloneNameQueries : IDisposable
         _ = ReceiveAsync();
     }
 
-    /// <summary>By network id, the numbers of the other nodes whose standalone containers the managers do not know. Pure.</summary>
-    public static ILookup<string, uint> NodesToPoll(NetworkState state, uint self) => state.Tasks.Values
-        .Where(t => t is { ServiceId.Length: 0, Addresses.Count: > 0, Standalone: null, IsOpen: true } && state.IsReachable(t) && state.Nodes[t.NodeId].Number != self)
-        .ToLookup(t => t.Addresses[0].NetworkId, t => state.Nodes[t.NodeId].Number);
+    /// <summary>True if the task holds addresses for standalone containers that the managers do not know.</summary>
+    public static bool NeedsPolling(TaskView view) =>
+        view.IsReachable && view.Task is { ServiceId.Length: 0, Addresses.Count: > 0, Standalone: null, IsOpen: true };
 
     /// <summary>Asks the nodes for the container of that name.</summary>
     /// <param name="networkId">The network that it is to be on.</param>

@@ -23,6 +23,12 @@ internal sealed class BackendRemoval : IDisposable
     // A node with requests in flight gets longer, so that a pause of its agent does not cut them.
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(10);
 
+    // A manager tells a thousand nodes a second of a change, and may have just begun a round without it (DSP-10).
+    private static readonly TimeSpan PropagationPerNode = TimeSpan.FromMilliseconds(2.5);
+
+    // Limits the retries for one task to 10,000 datagrams a second.
+    private static readonly TimeSpan RetryIntervalPerNode = TimeSpan.FromMilliseconds(0.1);
+
     private readonly IPeerSocket _socket;
     private readonly TimeProvider _time;
     private readonly Action<string, string> _withdraw;
@@ -69,6 +75,11 @@ internal sealed class BackendRemoval : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
+    /// <summary>How long that many nodes get to hear from their managers that a task is stopping.</summary>
+    internal static TimeSpan QueryTimeoutOf(int nodes) => Max(ResponseTimeout, PropagationPerNode * nodes);
+
+    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
+
     private async Task RepeatAsync(
         byte kind, string taskId, IEnumerable<uint> nodes, TimeSpan requestLimit, CancellationToken cancellationToken)
     {
@@ -84,14 +95,16 @@ internal sealed class BackendRemoval : IDisposable
         {
             byte[] message = [kind, .. Encoding.ASCII.GetBytes(taskId)];
             var begin = _time.GetTimestamp();
-            while (Awaited(exchange, _time.GetElapsedTime(begin), requestLimit) is { Count: > 0 } awaited)
+            var timeout = kind == Query ? QueryTimeoutOf(exchange.Waiting.Count) : ResponseTimeout;
+            while (Awaited(exchange, _time.GetElapsedTime(begin), timeout, requestLimit) is { Count: > 0 } awaited)
             {
                 foreach (var node in awaited)
                 {
                     await _socket.SendAsync(message, node);
                 }
 
-                await exchange.Done.Task.WithinAsync(RetryInterval, _time, cancellationToken);
+                var pause = Max(RetryInterval, RetryIntervalPerNode * awaited.Count);
+                await exchange.Done.Task.WithinAsync(pause, _time, cancellationToken);
             }
         }
         finally
@@ -100,13 +113,13 @@ internal sealed class BackendRemoval : IDisposable
         }
     }
 
-    private List<string> Awaited(Exchange exchange, TimeSpan waited, TimeSpan requestLimit)
+    private List<string> Awaited(Exchange exchange, TimeSpan waited, TimeSpan timeout, TimeSpan requestLimit)
     {
         return [.. exchange.Waiting.Keys.Where(IsAwaited)];
 
         bool IsAwaited(string node) => exchange.BusyAt.TryGetValue(node, out var heard)
             ? waited < requestLimit && _time.GetElapsedTime(heard) < BusyTimeout
-            : waited < ResponseTimeout;
+            : waited < timeout;
     }
 
     private async Task ReceiveAsync()

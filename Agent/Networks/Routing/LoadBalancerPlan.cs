@@ -2,98 +2,108 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>The rules that balance virtual IPs and published ports over the backends of each service. Pure.</summary>
+/// <summary>The backends of each service, and the virtual IPs and published ports that lead to them. Pure.</summary>
 internal static class LoadBalancerPlan
 {
-    /// <param name="config">Receives the rules.</param>
-    /// <param name="state">The managers' state.</param>
-    /// <param name="encrypted">Ids of the node's encrypted networks.</param>
-    public static void Add(RouterConfig config, NetworkState state, IReadOnlySet<string> encrypted)
+    /// <summary>The task's places in the pools of its service.</summary>
+    public static void CountTask(RouterConfig config, TaskView view, int count)
     {
-        var tasksOf = state.Tasks.Values.Where(state.IsReachable).OrderBy(t => t.Id, StringComparer.Ordinal).ToLookup(t => t.ServiceId);
-        foreach (var service in state.Services.Values)
+        if (view is not { IsReachable: true, Service: { } service, Task: var task })
         {
-            var open = tasksOf[service.Id].Where(t => t.IsOpen).ToList();
-            var backends = open.Count > 0 ? open
-                : tasksOf[service.Id].Where(t => t.IsFallback || (t.IsStarting && IsNamedLike(service, t)));
-            foreach (var vip in service.Addresses)
-            {
-                AddVip(config, vip.Address, [.. backends.SelectMany(t => t.Addresses).Where(a => a.NetworkId == vip.NetworkId).Select(a => a.Address)]);
-            }
-
-            // The ingress address comes first. A task that is about to be replaced may have none.
-            Publish(config, service.Ports.Concat(service.BoundPorts), [.. open.Where(t => t.Addresses.Count > 0 && !encrypted.Contains(t.Addresses[0].NetworkId)).Select(t => t.Addresses[0].Address)]);
+            return;
         }
-    }
 
-    /// <summary>All ports of one protocol share a chain, so a change of backends costs the same for one port as for thousands.</summary>
-    public static void Publish(RouterConfig config, IEnumerable<PortConfig> ports, List<string> backends)
-    {
-        foreach (var group in ports.Where(_ => backends.Count > 0).GroupBy(p => p.Protocol.ToString().ToLowerInvariant()))
+        var standsIn = !view.IsServed && (task.IsFallback || (task.IsStarting && IsNamedLike(service, task)));
+        foreach (var address in task.Addresses)
         {
-            var (protocol, chain) = (group.Key, "");
-
-            // A port that is taken already would make nft refuse the whole change.
-            foreach (var bindings in group.GroupBy(p => p.PublishedPort).Where(g => config.Published.Add((protocol, g.Key))))
+            if ((task.IsOpen || standsIn) && service.Addresses.Any(vip => vip.NetworkId == address.NetworkId))
             {
-                var port = bindings.First();
-                Listen(config, protocol, bindings);
-                if (chain.Length == 0)
-                {
-                    chain = $"p_{protocol}_{port.PublishedPort}";
-                    config.Inside.Chains[chain] = $"meta l4proto {protocol} {Balance(config, backends)} : {protocol} dport map @{protocol}_targets";
-                }
+                config.CountBackend(VipPool(service, address.NetworkId), address.Address, count);
+            }
+        }
 
-                config.Inside.Add("published", $"{protocol} . {port.PublishedPort} : jump {chain}");
-                config.Inside.Add($"{protocol}_targets", $"{port.PublishedPort} : {port.TargetPort}");
-                config.IsNeeded = true;
-                if (port.Protocol == PortConfig.Types.Protocol.Udp)
-                {
-                    config.UdpPorts.Add(port.PublishedPort);
-                }
+        // The ingress address comes first. A task that is about to be replaced may have none.
+        if (task.IsOpen && task.Addresses is [var ingress, ..] && !config.Encrypted.Contains(ingress.NetworkId))
+        {
+            foreach (var pool in PortPools(service))
+            {
+                config.CountBackend(pool, ingress.Address, count);
             }
         }
     }
 
-    private static void Listen(RouterConfig config, string protocol, IEnumerable<PortConfig> bindings)
-    {
-        foreach (var port in bindings)
-        {
-            var key = $"{protocol} . {port.PublishedPort}";
-            config.Outside.Add(port.HostIp.Length == 0 ? "ports" : "bound_ports", key);
-            if (Subnet.TryParseAddress(port.HostIp) is not { } address)
-            {
-                continue;
-            }
+    /// <summary>The service's pools that have a backend.</summary>
+    public static List<BackendPool> Filled(RouterConfig config, NetworkService service) =>
+    [
+        .. service.Addresses.Select(vip => VipPool(service, vip.NetworkId)).Concat(PortPools(service))
+            .Where(config.HasBackends),
+    ];
 
-            config.Outside.Add("bound", $"{Subnet.Format(address)} . {key}");
-            if (port.Protocol == PortConfig.Types.Protocol.Udp)
+    /// <summary>The service's virtual IPs, and its ports if they have a backend.</summary>
+    public static void CountService(RouterConfig config, NetworkService service, List<BackendPool> filled, int count)
+    {
+        foreach (var vip in service.Addresses)
+        {
+            var pool = VipPool(service, vip.NetworkId);
+            if (filled.Contains(pool))
             {
-                config.UdpAddresses[port.PublishedPort] = [.. config.UdpAddresses.GetValueOrDefault(port.PublishedPort, []), address];
+                config.VirtualIps.Count(vip.Address, pool, count);
+            }
+            else
+            {
+                config.Inside.Count(("idle", vip.Address), "", count);
+            }
+        }
+
+        foreach (var ports in service.Ports.Concat(service.BoundPorts).GroupBy(p => p.Protocol))
+        {
+            var pool = PortPool(service, ports.Key);
+            if (filled.Contains(pool))
+            {
+                CountPorts(config, pool, ports, count);
             }
         }
     }
+
+    /// <summary>Publishes ports of a local task on this node only.</summary>
+    public static void AddHostPorts(RouterConfig config, string taskId, IEnumerable<PortConfig> ports, string backend)
+    {
+        foreach (var group in ports.GroupBy(p => p.Protocol))
+        {
+            var pool = new BackendPool(IsHostMode: true, taskId, NameOf(group.Key), NetworkId: "");
+            config.CountBackend(pool, backend, 1);
+            CountPorts(config, pool, group, 1);
+        }
+    }
+
+    private static void CountPorts(RouterConfig config, BackendPool pool, IEnumerable<PortConfig> ports, int count)
+    {
+        foreach (var bindings in ports.GroupBy(p => p.PublishedPort))
+        {
+            var addresses = bindings.Select(p => Subnet.TryParseAddress(p.HostIp)).OfType<uint>().Distinct();
+            var port = new PublishedPort(
+                pool,
+                bindings.First().TargetPort,
+                IsOnAllAddresses: bindings.Any(p => p.HostIp.Length == 0),
+                IsBound: bindings.Any(p => p.HostIp.Length > 0),
+                string.Join(' ', addresses.Select(Subnet.Format)));
+            config.Ports.Count((pool.Protocol, bindings.Key), port, count);
+        }
+    }
+
+    private static BackendPool VipPool(NetworkService service, string networkId) =>
+        new(IsHostMode: false, service.Id, Protocol: "", networkId);
+
+    // All ports of one protocol share a pool, so a change of backends is the same for one port as for thousands.
+    private static BackendPool PortPool(NetworkService service, PortConfig.Types.Protocol protocol) =>
+        new(IsHostMode: false, service.Id, NameOf(protocol), NetworkId: "");
+
+    private static IEnumerable<BackendPool> PortPools(NetworkService service) =>
+        service.Ports.Concat(service.BoundPorts).Select(p => p.Protocol).Distinct().Select(p => PortPool(service, p));
+
+    private static string NameOf(PortConfig.Types.Protocol protocol) => protocol.ToString().ToLowerInvariant();
 
     // Such a task's host name resolves to the virtual IP, and must lead to the task before it is healthy (NET-14).
     private static bool IsNamedLike(NetworkService service, NetworkTask task) =>
         task.Names.Intersect(task.Addresses.SelectMany(a => a.Aliases).Append(service.Name), StringComparer.OrdinalIgnoreCase).Any();
-
-    private static void AddVip(RouterConfig config, string address, List<string> backends)
-    {
-        if (backends.Count == 0)
-        {
-            config.Inside.Add("idle", address);
-            return;
-        }
-
-        var chain = $"v_{address.Replace('.', '_')}";
-        config.Inside.Chains[chain] = Balance(config, backends);
-        config.Inside.Add("virtual", $"{address} : jump {chain}");
-    }
-
-    private static string Balance(RouterConfig config, List<string> backends)
-    {
-        config.Backends.UnionWith(backends);
-        return $"dnat ip to numgen random mod {backends.Count} map {{ {string.Join(", ", backends.Select((b, i) => $"{i} : {b}"))} }}";
-    }
 }

@@ -1,5 +1,3 @@
-using SwarmOrleans.Contracts;
-
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>
@@ -11,21 +9,24 @@ internal static class ProxyAccess
     /// <summary>A reserved range that the host routes to its router.</summary>
     public const string Aliases = "241.0.0.0/8";
 
+    /// <summary>The key of that route among the router's parts.</summary>
+    public const string Part = "proxy";
+
     public static string AliasOf(string address) => $"241{address.AsSpan(address.IndexOf('.', StringComparison.Ordinal))}";
 
-    public static void Add(RouterConfig config, NetworkState state)
+    public static void CountTask(RouterConfig config, TaskView view, int count)
     {
-        var taken = new HashSet<string>();
-        foreach (var task in state.Tasks.Values.Where(t => t is { IsRouted: true, Addresses.Count: > 0 }))
+        // The ingress address comes first.
+        if (view is not { Task: { IsRouted: true, Addresses: [{ Address: var address }, ..] }, Service: { } service })
         {
-            // The ingress address comes first. A second entry for an alias would make nft refuse the whole change.
-            var address = task.Addresses[0].Address;
-            foreach (var port in state.Services.TryGetValue(task.ServiceId, out var service) && taken.Add(AliasOf(address)) ? service.RoutedPorts : [])
-            {
-                config.Inside.Add("routed", $"{AliasOf(address)} . {port} : {address}");
-                config.Parts["proxy"] = new RouterPart(Script: $"ip route replace {Aliases} via {config.Self.RouterAddress} dev so-up\n");
-                config.IsNeeded = true;
-            }
+            return;
+        }
+
+        foreach (var port in service.RoutedPorts)
+        {
+            var route = $"ip route replace {Aliases} via {config.Self.RouterAddress} dev so-up\n";
+            config.Inside.Count(("routed", $"{AliasOf(address)} . {port}"), address, count);
+            config.Parts.Count(Part, new RouterPart(Script: route), count);
         }
     }
 }

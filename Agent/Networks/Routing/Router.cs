@@ -9,11 +9,16 @@ internal sealed class Router(
     IShell shell, TimeProvider time, Action<string, string> withdraw, Action<string, string>? readmit = null)
     : IDisposable
 {
+    private readonly LoadBalancerRules _balancers = new();
+
     // False while the kernel's state may differ from Applied.
     private bool _isKnown;
 
     /// <summary>Null while there is no router.</summary>
     public RouterConfig? Applied { get; private set; }
+
+    /// <summary>The kernel has the state of <see cref="Applied"/>.</summary>
+    public bool IsWorking => _isKnown && Applied is not null;
 
     public PeerProtocols? Peers { get; private set; }
 
@@ -21,7 +26,10 @@ internal sealed class Router(
     public string Epoch { get; private set; } = "";
 
     /// <summary>A router that is no longer needed stays until <see cref="RemoveAsync"/>, since the next task often follows at once.</summary>
-    public async Task ApplyAsync(RouterConfig? desired, CancellationToken cancellationToken)
+    /// <param name="desired">The desired state.</param>
+    /// <param name="change">Its difference from that of the previous call; null if it is unknown.</param>
+    /// <param name="cancellationToken">Takes effect after the script.</param>
+    public async Task ApplyAsync(RouterConfig? desired, RouterChange? change, CancellationToken cancellationToken)
     {
         if (desired is null || (Applied is null && !desired.IsNeeded))
         {
@@ -29,13 +37,16 @@ internal sealed class Router(
             return;
         }
 
-        var old = _isKnown ? Applied : null;
-        if ((old is null ? RouterScript.Restore(desired) : RouterScript.Change(old, desired)) is { Length: > 0 } script)
+        var known = IsWorking ? change : null;
+        var script = known is null
+            ? RouterScript.Restore(desired, _balancers)
+            : RouterScript.Change(known, desired, _balancers);
+        if (script.Length > 0)
         {
             await shell.RunAsync(script, cancellationToken);
         }
 
-        if (StaleFlows.Between(old, desired) is { } stale)
+        if (StaleFlows.After(known, desired) is { } stale)
         {
             using var router = NetworkNamespace.Open(HostNames.RouterPath);
             Conntrack.DeleteUdp(router, stale.InRouter);

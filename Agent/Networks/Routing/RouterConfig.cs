@@ -2,37 +2,108 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>The desired state of a node's router. It does not change once <see cref="RouterPlan"/> has returned it.</summary>
+/// <summary>The desired state of a node's router: what <see cref="RouterPlan"/> claims for all items.</summary>
 internal sealed class RouterConfig(RouterSelf self)
 {
+    private readonly Dictionary<BackendPool, int> _poolSizes = [];
+
     public RouterSelf Self => self;
 
+    public string NodeId { get; init; } = "";
+
+    /// <summary>Ids of the node's encrypted networks.</summary>
+    public HashSet<string> Encrypted { get; init; } = [];
+
+    public int LocalTasks { get; set; }
+
     /// <summary>False if the node has no task on an overlay network and no port is published.</summary>
-    public bool IsNeeded { get; set; }
+    public bool IsNeeded => LocalTasks > 0 || !Ports.IsEmpty || Parts.Find(ProxyAccess.Part) is not null;
 
-    /// <summary>Devices, neighbours and routes, by a key that changes with them.</summary>
-    public SortedDictionary<string, RouterPart> Parts { get; } = new(StringComparer.Ordinal);
+    /// <summary>Devices, neighbours and routes. A part replaces an earlier one with the same key.</summary>
+    public Claims<string, RouterPart> Parts { get; } = new();
 
-    /// <summary>Rules in the router's namespace.</summary>
-    public NftRules Inside { get; } = new();
+    /// <summary>Elements of sets and maps in the router's namespace. The value is empty in a set.</summary>
+    public Claims<(string Set, string Key), string> Inside { get; } = new();
 
-    /// <summary>Rules in the host's namespace.</summary>
-    public NftRules Outside { get; } = new();
+    /// <summary>The same in the host's namespace.</summary>
+    public Claims<(string Set, string Key), string> Outside { get; } = new();
 
-    /// <summary>Addresses of all load balancer backends.</summary>
-    public HashSet<string> Backends { get; } = [];
+    /// <summary>The backends of each pool, as a set.</summary>
+    public Claims<(BackendPool Pool, string Address), string> Members { get; } = new();
 
-    /// <summary>The published ports.</summary>
-    public HashSet<(string Protocol, uint Port)> Published { get; } = [];
+    /// <summary>Addresses of the backends that UDP flows can have, as a set.</summary>
+    public Claims<string, string> UdpBackends { get; } = new();
 
-    /// <summary>The host addresses of the UDP ports that have any.</summary>
-    public Dictionary<uint, uint[]> UdpAddresses { get; } = [];
+    /// <summary>The virtual IPs that have a backend.</summary>
+    public Claims<string, BackendPool> VirtualIps { get; } = new();
 
-    /// <summary>The published UDP ports.</summary>
-    public HashSet<uint> UdpPorts { get; } = [];
+    /// <summary>The published ports that have a backend.</summary>
+    public Claims<(string Protocol, uint Number), PublishedPort> Ports { get; } = new();
 
     /// <summary>WireGuard peer sections by public key.</summary>
-    public SortedDictionary<string, string> Peers { get; } = new(StringComparer.Ordinal);
+    public Claims<string, string> Peers { get; } = new();
+
+    /// <summary>The scripts that create the devices of an unconverted node.</summary>
+    public List<string> MacvlanScripts { get; } = [];
+
+    public bool HasBackends(BackendPool pool) => _poolSizes.ContainsKey(pool);
+
+    public void CountBackend(BackendPool pool, string address, int count)
+    {
+        Members.Count((pool, address), "", count);
+        _poolSizes.AddCount(pool, count);
+        if (pool.Protocol is "" or "udp")
+        {
+            UdpBackends.Count(address, "", count);
+        }
+    }
+
+    /// <summary>Compares all entries.</summary>
+    public RouterChange ChangeFrom(RouterConfig old) => new()
+    {
+        OldSelf = old.Self,
+        Parts = Parts.ChangesFrom(old.Parts),
+        Inside = Inside.ChangesFrom(old.Inside),
+        Outside = Outside.ChangesFrom(old.Outside),
+        Members = Members.ChangesFrom(old.Members),
+        UdpBackends = UdpBackends.ChangesFrom(old.UdpBackends),
+        VirtualIps = VirtualIps.ChangesFrom(old.VirtualIps),
+        Ports = Ports.ChangesFrom(old.Ports),
+        Peers = Peers.ChangesFrom(old.Peers),
+    };
+
+    /// <summary>The change since the last call; an empty one at the first.</summary>
+    public RouterChange TakeChange() => new()
+    {
+        OldSelf = self,
+        Parts = Parts.TakeChanges(),
+        Inside = Inside.TakeChanges(),
+        Outside = Outside.TakeChanges(),
+        Members = Members.TakeChanges(),
+        UdpBackends = UdpBackends.TakeChanges(),
+        VirtualIps = VirtualIps.TakeChanges(),
+        Ports = Ports.TakeChanges(),
+        Peers = Peers.TakeChanges(),
+    };
+}
+
+/// <summary>Names a set of backends: those of a virtual IP, or of the published ports of one protocol.</summary>
+/// <param name="IsHostMode">The owner is a local task. A service comes first, and wins a port that both claim.</param>
+/// <param name="OwnerId">The service or task.</param>
+/// <param name="Protocol">Empty for a virtual IP.</param>
+/// <param name="NetworkId">Empty for ports.</param>
+internal sealed record BackendPool(bool IsHostMode, string OwnerId, string Protocol, string NetworkId);
+
+/// <summary>Where a published port listens and leads.</summary>
+/// <param name="Pool">Its backends.</param>
+/// <param name="Target">Their port.</param>
+/// <param name="IsOnAllAddresses">It has a binding without a host address.</param>
+/// <param name="IsBound">It has a binding with one.</param>
+/// <param name="Addresses">The IPv4 addresses of those bindings, separated by spaces.</param>
+internal sealed record PublishedPort(
+    BackendPool Pool, uint Target, bool IsOnAllAddresses, bool IsBound, string Addresses)
+{
+    public string[] SplitAddresses() => Addresses.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }
 
 /// <summary>The settings of a router whose change rewrites all of it.</summary>

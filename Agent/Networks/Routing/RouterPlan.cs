@@ -3,15 +3,12 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>The desired state of a node's router, as a pure function of the managers' state and the local tasks.</summary>
-internal sealed class RouterPlan
+/// <summary>
+/// The desired state of a node's router, as a pure function of the managers' state and the local tasks. It is the sum
+/// of each item's claims: a count of 1 adds them, and -1 removes them.
+/// </summary>
+internal static class RouterPlan
 {
-    private readonly NetworkState _state;
-    private readonly RouterConfig _config;
-    private readonly HashSet<string> _encrypted;
-
-    private RouterPlan(NetworkState state, RouterConfig config, HashSet<string> encrypted) => (_state, _config, _encrypted) = (state, config, encrypted);
-
     /// <summary>Null while the managers do not list this node.</summary>
     /// <param name="state">The managers' state.</param>
     /// <param name="tasks">The local tasks.</param>
@@ -27,15 +24,26 @@ internal sealed class RouterPlan
 
         var encrypted = LocalTask.NetworksOf(tasks).Where(n => n.IsEncrypted).ToList();
         var self = new RouterSelf(node.Number, node.Address, node.Port, link, encrypted.Count > 0 && node.EncryptionKey.Length > 0, IsMacvlan: macvlan is not null);
-        var config = new RouterConfig(self) { IsNeeded = tasks.Count > 0 };
-        var plan = new RouterPlan(state, config, [.. encrypted.Select(n => n.Id)]);
-        LoadBalancerPlan.Add(config, state, plan._encrypted);
-        ProxyAccess.Add(config, state);
-        plan.AddNodes(nodeId);
-        plan.AddRoutes(nodeId);
-        foreach (var (network, address) in tasks.SelectMany(t => t.Attachments))
+        var config = new RouterConfig(self) { NodeId = nodeId, Encrypted = [.. encrypted.Select(n => n.Id)] };
+        config.Outside.Count(("port", self.Port.ToString(CultureInfo.InvariantCulture)), "", 1);
+        foreach (var other in state.Nodes.Values)
         {
-            plan.AddEndpoint(network, Subnet.Format(address));
+            CountNode(config, other, 1);
+        }
+
+        foreach (var task in state.Tasks.Values)
+        {
+            CountTask(config, TaskView.Of(state, task), 1);
+        }
+
+        foreach (var service in state.Services.Values)
+        {
+            LoadBalancerPlan.CountService(config, service, LoadBalancerPlan.Filled(config, service), 1);
+        }
+
+        foreach (var task in tasks)
+        {
+            CountLocalTask(config, task, 1);
         }
 
         if (macvlan is not null)
@@ -46,72 +54,88 @@ internal sealed class RouterPlan
         return config;
     }
 
-    private void AddNodes(string nodeId)
+    public static void CountNode(RouterConfig config, NetworkNode node, int count)
     {
-        _config.Outside.Add("port", _config.Self.Port.ToString(CultureInfo.InvariantCulture));
-        var zones = new List<string>();
-        foreach (var node in _state.Nodes.Values.Where(n => n.Id != nodeId).OrderBy(n => n.Number))
+        if (node.Id == config.NodeId)
         {
-            var (mac, hop, mark) = (Mesh.Mac(node.Number), Mesh.Hop(node.Number), $"0x{RouterTables.MarkBit | node.Number:x8}");
-            _config.Parts[$"node {node.Number} {node.Address} {node.Port}"] = new RouterPart(
-                Ip: $"neigh replace {hop} lladdr {mac} dev vx0 nud permanent",
-                Bridge: $"fdb replace {mac} dev vx0 dst {node.Address} port {node.Port}");
-            zones.Add($"{mac} : {node.Number}");
-            _config.Inside.Add("marks", $"{mac} : {mark}");
-            _config.Inside.Add("netdev nodes", $"{mark} : {mac}");
-            _config.Outside.Add("nodes", node.Address);
+            return;
         }
 
+        var mac = Mesh.Mac(node.Number);
+        var mark = $"0x{RouterTables.MarkBit | node.Number:x8}";
+        var part = new RouterPart(
+            Ip: $"neigh replace {Mesh.Hop(node.Number)} lladdr {mac} dev vx0 nud permanent",
+            Bridge: $"fdb replace {mac} dev vx0 dst {node.Address} port {node.Port}");
+        config.Parts.Count($"node {node.Number}", part, count);
+        config.Inside.Count(("marks", mac), mark, count);
+        config.Inside.Count(($"{NftTransaction.Netdev}nodes", mark), mac, count);
+        config.Outside.Count(("nodes", node.Address), "", count);
+
         // A client may use one source port towards two nodes at once. Without conntrack zones, the task's node would merge both connections.
-        _config.Inside.Chains["zones"] = zones.Count == 0 ? "" : $"ct original zone set ether saddr map {{ {string.Join(", ", zones)} }}";
+        config.Inside.Count(("zones", mac), $"{node.Number}", count);
     }
 
-    private void AddRoutes(string nodeId)
+    public static void CountTask(RouterConfig config, TaskView view, int count)
     {
-        foreach (var task in _state.Tasks.Values.Where(t => t.NodeId != nodeId && _state.Nodes.ContainsKey(t.NodeId)))
+        LoadBalancerPlan.CountTask(config, view, count);
+        ProxyAccess.CountTask(config, view, count);
+        if (view.Node is not { } node || node.Id == config.NodeId)
         {
-            var node = _state.Nodes[task.NodeId];
-            foreach (var address in task.Addresses)
+            return;
+        }
+
+        foreach (var address in view.Task.Addresses)
+        {
+            if (!config.Encrypted.Contains(address.NetworkId))
             {
-                if (!_encrypted.Contains(address.NetworkId))
-                {
-                    AddRoute($"{address.Address}/32 via {Mesh.Hop(node.Number)} dev vx0");
-                }
-                else if (_config.Self.IsEncrypting && node.EncryptionKey.Length > 0)
-                {
-                    AddPeer(node);
-                    AddRoute($"{address.Address}/32 via {Mesh.EncryptedHop(node.Number)} dev vx1");
-                }
+                CountRoute(config, address.Address, $"via {Mesh.Hop(node.Number)} dev vx0", count);
+            }
+            else if (config.Self.IsEncrypting && node.EncryptionKey.Length > 0)
+            {
+                CountPeer(config, node, count);
+                CountRoute(config, address.Address, $"via {Mesh.EncryptedHop(node.Number)} dev vx1", count);
             }
         }
     }
 
-    private void AddRoute(string route) =>
-        _config.Parts[$"route {route}"] = new RouterPart(Ip: $"route replace {route} onlink proto {Mesh.RouteProtocol}", Delete: $"route del {route}");
-
-    private void AddPeer(NetworkNode node)
+    public static void CountLocalTask(RouterConfig config, LocalTask task, int count)
     {
-        var (name, mac) = ($"peer {node.Number}", Mesh.Mac(node.Number));
-        if (!_config.Parts.ContainsKey(name))
+        config.LocalTasks += count;
+        foreach (var (network, address) in task.Attachments)
         {
-            _config.Parts[name] = new RouterPart(
-                Ip: $"neigh replace {Mesh.EncryptedHop(node.Number)} lladdr {mac} dev vx1 nud permanent",
-                Bridge: $"fdb replace {mac} dev vx1 dst {Mesh.TunnelEnd(node.Number)}");
-            _config.Peers[node.EncryptionKey.ToBase64()] = Tunnels.Peer(node);
+            CountEndpoint(config, network, Subnet.Format(address), count);
         }
     }
 
-    private void AddEndpoint(LocalNetwork network, string address)
+    private static void CountRoute(RouterConfig config, string address, string nextHop, int count)
+    {
+        var part = new RouterPart(
+            Ip: $"route replace {address}/32 {nextHop} onlink proto {Mesh.RouteProtocol}",
+            Delete: $"route del {address}/32 {nextHop}");
+        config.Parts.Count($"route {address}", part, count);
+    }
+
+    private static void CountPeer(RouterConfig config, NetworkNode node, int count)
+    {
+        var mac = Mesh.Mac(node.Number);
+        var part = new RouterPart(
+            Ip: $"neigh replace {Mesh.EncryptedHop(node.Number)} lladdr {mac} dev vx1 nud permanent",
+            Bridge: $"fdb replace {mac} dev vx1 dst {Mesh.TunnelEnd(node.Number)}");
+        config.Parts.Count($"peer {node.Number}", part, count);
+        config.Peers.Count(node.EncryptionKey.ToBase64(), Tunnels.Peer(node), count);
+    }
+
+    private static void CountEndpoint(RouterConfig config, LocalNetwork network, string address, int count)
     {
         var device = $"\"{EndpointScripts.RouterDevice(address)}\"";
-        _config.Inside.Add("own", $"{device} . {address}");
-        _config.Inside.Add("self", $"{address} . {address}");
+        config.Inside.Count(("own", $"{device} . {address}"), "", count);
+        config.Inside.Count(("self", $"{address} . {address}"), "", count);
         foreach (var subnet in network.IsIngress ? [] : network.Subnets)
         {
-            _config.Inside.Add("reach", $"{device} . {subnet}");
+            config.Inside.Count(("reach", $"{device} . {subnet}"), "", count);
             if (network.IsEncrypted)
             {
-                _config.Inside.Add("encrypted", subnet.ToString());
+                config.Inside.Count(("encrypted", subnet.ToString()), "", count);
             }
         }
     }

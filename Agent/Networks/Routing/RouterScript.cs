@@ -2,7 +2,7 @@ using System.Text;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>Scripts that bring a router to its desired state. They contain only numbers, addresses and public keys, never users' text. Pure.</summary>
+/// <summary>Scripts that bring a router to its desired state. They contain only numbers, addresses and public keys, never users' text.</summary>
 internal static class RouterScript
 {
     private const string Table = $"ip {RouterTables.Name}", DeviceTable = $"netdev {RouterTables.Name}";
@@ -31,86 +31,112 @@ internal static class RouterScript
         nft -f - <<'E'
         {{RouterTables.Inside}}{{RouterTables.Outside("192.0.2.2").Replace(RouterTables.Name, "host", StringComparison.Ordinal)}}
         {{EndpointScripts.DnsRules(1, 1)}}{{IngressInterface.Rules("192.0.2.2", "192.0.2.2", "192.0.2.2")}}
-        add rule {{Table}} zones ct original zone set 1
-        add rule {{Table}} targets dnat ip to numgen random mod 1 map { 0 : 192.0.2.2 }
+        add element {{Table}} zones { 02:42:f0:00:00:01 : 1 }
+        add element {{Table}} backends { 1 : 192.0.2.2 }
+        add rule {{Table}} targets dnat ip to numgen random mod 1 offset 1 map @backends
         E
+        if ! nft list map {{Table}} backends | grep -q '{ 1 : '; then
+          echo 'this nft swaps the bytes of integer keys, which breaks load balancing: install 1.0.2 or later' >&2
+          exit 1
+        fi
         P
 
         """;
 
     /// <summary>Fails if our tables or devices are gone. Restores the iptables rules, which a firewall reload flushes.</summary>
+    /// <remarks>It lists small sets: to list a chain, nft reads the elements of all sets.</remarks>
     public static string Check(RouterSelf self) => $"""
-        nft list chain {Table} taken_in >/dev/null
-        {InRouter}nft list chain {Table} own_services >/dev/null
-        ip link show so-up >/dev/null
+        nft list set {Table} port >/dev/null
+        {InRouter}nft list set {Table} encrypted >/dev/null
+        [ -e /proc/sys/net/ipv4/conf/so-up ] || {Fail("the device so-up is missing")}
         ip -n $so link show {(self.IsEncrypting ? "vx1" : "vx0")} >/dev/null
         {ForwardRules.Ensure(self)}
         """;
 
     /// <summary>Reaches the desired state from any state, without interrupting traffic.</summary>
-    public static string Restore(RouterConfig now)
+    /// <param name="now">The desired state.</param>
+    /// <param name="balancers">Changes to what the kernel has after the script.</param>
+    public static string Restore(RouterConfig now, LoadBalancerRules balancers)
     {
         var self = now.Self;
+        var all = now.ChangeFrom(new RouterConfig(self));
+        var parts = AddedParts(all);
         var script = new StringBuilder(RouterDevices.Ensure(self)).Append(Tunnels.Restore(now)).Append(MacvlanRouting.DeleteUnused(now));
 
         // Mark and sweep: wanted routes move to a second protocol number while the rest is flushed.
         var (wanted, kept) = ($"proto {Mesh.RouteProtocol}", $"proto {Mesh.RouteProtocol + 1}");
-        Add(script, [.. now.Parts.Values.Select(p => p with { Ip = p.Ip.Replace(wanted, kept, StringComparison.Ordinal) })]);
+        Add(script, [.. parts.Select(p => p with { Ip = p.Ip.Replace(wanted, kept, StringComparison.Ordinal) })]);
         script.Append($"ip -n $so route flush {wanted}\n");
-        Add(script, [.. now.Parts.Values.Where(p => p.Ip.Contains(wanted, StringComparison.Ordinal))]);
+        Add(script, [.. parts.Where(p => p.Ip.Contains(wanted, StringComparison.Ordinal))]);
         script.Append($"ip -n $so route flush {kept}\n");
 
+        balancers.Clear();
+        var rules = Rules(all, balancers);
         var (inside, outside) = self.IsMacvlan ? (MacvlanRouting.Inside, MacvlanRouting.Outside) : ("", "");
-        Load(script, InRouter, Clear(Table) + Clear(DeviceTable) + RouterTables.Inside + inside + Inside(now.Inside, NftRules.None));
+        script.Append(Load(InRouter, Clear(Table) + Clear(DeviceTable) + RouterTables.Inside + inside + rules.Inside));
         script.Append(RouterDevices.Activate);
-        Load(script, "", Clear(Table) + RouterTables.Outside(self.RouterAddress) + outside + now.Outside.ChangeFrom(NftRules.None, Table));
+        script.Append(Load("", Clear(Table) + RouterTables.Outside(self.RouterAddress) + outside + rules.Outside));
         return script.Append(ForwardRules.Restore(self)).ToString();
     }
 
-    /// <summary>Reaches the desired state from <paramref name="old"/>; empty if they are the same.</summary>
-    public static string Change(RouterConfig old, RouterConfig now)
+    /// <summary>Reaches the desired state from the previous one; empty if they are the same.</summary>
+    /// <param name="change">The difference.</param>
+    /// <param name="now">The desired state.</param>
+    /// <param name="balancers">What the kernel has; changes to what it has after the script.</param>
+    public static string Change(RouterChange change, RouterConfig now, LoadBalancerRules balancers)
     {
-        if (old.Self != now.Self)
+        if (change.OldSelf != now.Self)
         {
-            return Restore(now);
+            return Restore(now, balancers);
         }
 
-        var script = new StringBuilder();
-        Add(script, [.. now.Parts.Where(p => !old.Parts.ContainsKey(p.Key)).Select(p => p.Value)]);
-        Load(script, InRouter, Inside(now.Inside, old.Inside));
-        Load(script, "", now.Outside.ChangeFrom(old.Outside, Table));
-        script.Append(Tunnels.Change(old, now));
+        var parts = AddedParts(change);
+        var rules = Rules(change, balancers);
+        string[] commands = [.. Additions(parts), Load(InRouter, rules.Inside), Load("", rules.Outside)];
 
-        // A route may be gone already, replaced by that of a later task with the same address.
-        Batch(script, "ip -n $so -force -batch - <<E 2>/dev/null || :", old.Parts.Where(p => !now.Parts.ContainsKey(p.Key)).Select(p => p.Value.Delete));
-        return script.ToString();
+        // A route may be gone already, replaced by that of a local task with the same address.
+        var deletions = change.Parts.Where(p => p.New is null).Select(p => p.Old!.Delete);
+        var rest = Tunnels.Change(change) + Batch("ip -n $so -force -batch - <<E 2>/dev/null || :", deletions);
+
+        // The last program replaces the shell, so most changes take one process.
+        var last = Array.FindLastIndex(commands, command => command.Length > 0);
+        if (last >= 0 && rest.Length == 0)
+        {
+            commands[last] = $"exec {commands[last]}";
+        }
+
+        return string.Concat(parts.Select(p => p.Script).Concat(commands).Append(rest));
     }
+
+    private static string Fail(string message) => $"{{ echo '{message}' >&2; exit 1; }}";
 
     private static string Clear(string table) => $"add table {table}\ndelete table {table}\n";
 
-    private static string Inside(NftRules now, NftRules old) =>
-        now.ChangeFrom(old, Table).Replace($"element {Table} netdev ", $"element {DeviceTable} ", StringComparison.Ordinal);
+    private static List<RouterPart> AddedParts(RouterChange change) =>
+        [.. change.Parts.OrderBy(p => p.Key, StringComparer.Ordinal).Select(p => p.New).OfType<RouterPart>()];
 
-    private static void Add(StringBuilder script, List<RouterPart> parts)
+    private static (string Inside, string Outside) Rules(RouterChange change, LoadBalancerRules balancers)
     {
-        script.AppendJoin("", parts.Select(p => p.Script));
-        Batch(script, "ip -n $so -batch - <<E", parts.Select(p => p.Ip));
-        Batch(script, "bridge -n $so -batch - <<E", parts.Select(p => p.Bridge));
+        var inside = new NftTransaction();
+        var outside = new NftTransaction();
+        inside.Change(change.Inside);
+        outside.Change(change.Outside);
+        balancers.Change(change, inside, outside);
+        return (inside.ToString(), outside.ToString());
     }
 
-    private static void Batch(StringBuilder script, string command, IEnumerable<string> lines)
-    {
-        if (string.Join('\n', lines.Where(l => l.Length > 0)) is { Length: > 0 } text)
-        {
-            script.Append($"{command}\n{text}\nE\n");
-        }
-    }
+    private static void Add(StringBuilder script, List<RouterPart> parts) =>
+        script.AppendJoin("", parts.Select(p => p.Script)).AppendJoin("", Additions(parts));
 
-    private static void Load(StringBuilder script, string prefix, string rules)
-    {
-        if (rules.Length > 0)
-        {
-            script.Append($"{prefix}nft -f - <<'E'\n{rules}E\n");
-        }
-    }
+    private static string[] Additions(List<RouterPart> parts) =>
+    [
+        Batch("ip -n $so -batch - <<E", parts.Select(p => p.Ip)),
+        Batch("bridge -n $so -batch - <<E", parts.Select(p => p.Bridge)),
+    ];
+
+    private static string Batch(string command, IEnumerable<string> lines) =>
+        string.Join('\n', lines.Where(l => l.Length > 0)) is { Length: > 0 } text ? $"{command}\n{text}\nE\n" : "";
+
+    private static string Load(string prefix, string rules) =>
+        rules.Length > 0 ? $"{prefix}nft -f - <<'E'\n{rules}E\n" : "";
 }

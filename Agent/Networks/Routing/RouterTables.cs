@@ -28,13 +28,17 @@ internal static class RouterTables
           set encrypted { type ipv4_addr; flags interval; }
           set self { type ipv4_addr . ipv4_addr; }
           map marks { type ether_addr : mark; }
+          map zones { typeof ether saddr : ct zone; }
+          map backends { typeof numgen random mod 2 : ip daddr; }
           map virtual { type ipv4_addr : verdict; }
           map published { type inet_proto . inet_service : verdict; }
           map routed { type ipv4_addr . inet_service : ipv4_addr; }
           map tcp_targets { type inet_service : inet_service; }
           map udp_targets { type inet_service : inet_service; }
           map sctp_targets { type inet_service : inet_service; }
-          chain zones { }
+          chain zones {
+            ct original zone set ether saddr map @zones
+          }
           chain senders {
             type filter hook prerouting priority raw - 10;
             iifname "vx0" goto zones

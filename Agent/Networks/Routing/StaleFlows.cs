@@ -6,26 +6,47 @@ namespace SwarmOrleans.Agent.Networks;
 /// Decides which UDP conntrack entries a change of the router has outdated. UDP has no connection that ends, so a client that keeps sending would stay with a
 /// removed backend or a closed port. Pure.
 /// </summary>
-internal sealed class StaleFlows(RouterConfig? old, RouterConfig now)
+internal sealed class StaleFlows(RouterChange? change, RouterConfig now)
 {
-    private readonly uint _router = now.Self.RouterEnd;
+    private const string Udp = "udp";
 
-    public bool HavePortsChanged => old is null || !old.UdpPorts.SetEquals(now.UdpPorts)
-        || now.UdpPorts.Any(port => !old.UdpAddresses.GetValueOrDefault(port, []).SequenceEqual(now.UdpAddresses.GetValueOrDefault(port, [])));
+    private readonly uint _router = now.Self.RouterEnd;
+    private readonly HashSet<string> _removed =
+        [.. (change?.UdpBackends ?? []).Where(b => b.New is null).Select(b => b.Key)];
+
+    // The earlier state of the ports that were opened, closed or moved to other addresses.
+    private readonly Dictionary<uint, PublishedPort?> _oldPorts = (change?.Ports ?? [])
+        .Where(p => p.Key.Protocol == Udp && p.Old?.Addresses != p.New?.Addresses)
+        .ToDictionary(p => p.Key.Number, p => p.Old);
+
+    public bool HavePortsChanged => change is null || _oldPorts.Count > 0;
 
     /// <summary>Null if no entry can be stale.</summary>
-    /// <param name="old">The previous state; null if it is unknown.</param>
+    /// <param name="change">The difference from the previous state; null if that is unknown.</param>
     /// <param name="now">The new state.</param>
-    public static StaleFlows? Between(RouterConfig? old, RouterConfig now) =>
-        new StaleFlows(old, now) is var flows && (flows.HavePortsChanged || !old!.Backends.IsSubsetOf(now.Backends)) ? flows : null;
+    public static StaleFlows? After(RouterChange? change, RouterConfig now)
+    {
+        var flows = new StaleFlows(change, now);
+        return flows.HavePortsChanged || flows._removed.Count > 0 ? flows : null;
+    }
 
-    public bool InRouter(UdpFlow flow) => (flow.Backend != flow.Destination && IsRemoved(Subnet.Format(flow.Backend))) || (flow.Destination == _router && !now.UdpPorts.Contains(flow.Port));
+    public bool InRouter(UdpFlow flow) =>
+        (flow.Backend != flow.Destination && IsRemoved(Subnet.Format(flow.Backend)))
+        || (flow.Destination == _router && PortOf(flow) is null);
 
     /// <summary>A flow into the router for a port that is closed, or one past the router for a port that has just been published.</summary>
-    public bool OnHost(UdpFlow flow) => flow.Backend == _router ? !Listens(now, flow) : Listens(now, flow) && !Listens(old, flow);
+    public bool OnHost(UdpFlow flow)
+    {
+        var port = PortOf(flow);
+        var old = change is null ? null : _oldPorts.GetValueOrDefault(flow.Port, port);
+        return flow.Backend == _router ? !Listens(port, flow) : Listens(port, flow) && !Listens(old, flow);
+    }
 
-    private static bool Listens(RouterConfig? config, UdpFlow flow) =>
-        config?.UdpPorts.Contains(flow.Port) == true && config.UdpAddresses.GetValueOrDefault(flow.Port)?.Contains(flow.Destination) != false;
+    private static bool Listens(PublishedPort? port, UdpFlow flow) => port is not null
+        && (port.Addresses.Length == 0 || port.SplitAddresses().Contains(Subnet.Format(flow.Destination)));
 
-    private bool IsRemoved(string backend) => !now.Backends.Contains(backend) && old?.Backends.Contains(backend) != false;
+    private PublishedPort? PortOf(UdpFlow flow) => now.Ports.Find((Udp, flow.Port));
+
+    private bool IsRemoved(string backend) =>
+        change is null ? now.UdpBackends.Find(backend) is null : _removed.Contains(backend);
 }

@@ -51,15 +51,15 @@ internal static class Tunnels
         ;;
         esac
         { printf '[Interface]\nListenPort = {{Mesh.EncryptionPort(now.Self.Port)}}\nPrivateKey = '; cat "$key" -; } <<E | nsenter --net=/run/netns/$so wg syncconf $wg /dev/stdin
-        {{string.Concat(now.Peers.Values)}}E
+        {{string.Concat(now.Peers.Keys.Select(now.Peers.Find))}}E
 
         """;
 
     /// <summary>Updates the WireGuard peers; empty when nothing has changed.</summary>
-    public static string Change(RouterConfig old, RouterConfig now)
+    public static string Change(RouterChange change)
     {
-        var come = string.Concat(now.Peers.Where(p => old.Peers.GetValueOrDefault(p.Key) != p.Value).Select(p => p.Value));
-        var gone = string.Concat(old.Peers.Keys.Where(k => !now.Peers.ContainsKey(k)).Select(k => $"peer {k} remove\n"));
+        var come = string.Concat(change.Peers.Select(p => p.New));
+        var gone = string.Concat(change.Peers.Where(p => p.New is null).Select(p => $"peer {p.Key} remove\n"));
         return (come.Length > 0 ? $"nsenter --net=/run/netns/$so wg addconf $wg /dev/stdin <<E\n{come}E\n" : "")
             + (gone.Length > 0 ? $"nsenter --net=/run/netns/$so xargs -n 300 wg set $wg <<E\n{gone}E\n" : "");
     }

@@ -108,6 +108,11 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
         public IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(string sessionId, CancellationToken cancellationToken) =>
             StreamAsync((core, token) => core.AssignmentsAsync(agent.NodeId, sessionId, token), Copy, cancellationToken);
 
+        public IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
+            AssignmentsRequest request, CancellationToken cancellationToken) =>
+            StreamAsync(
+                (core, token) => core.AssignmentsAsync(agent.NodeId, request.Clone(), token), Copy, cancellationToken);
+
         public async Task<TimeSpan> HeartbeatAsync(string sessionId, CancellationToken cancellationToken)
         {
             await TravelAsync(cancellationToken);

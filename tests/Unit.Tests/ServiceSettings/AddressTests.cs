@@ -20,11 +20,14 @@ public sealed class AddressTests : ReconciledTest
         var task = NetworkWorld.TaskItem("t2", "n2", "10.1.0.6");
         item.Service.Id = task.Task.ServiceId;
         var plan = RouterPlanTests.Plan(NetworkWorld.State(item, task))!;
-        Assert.Equal(["tcp . 80"], plan.Outside.Elements["ports"]);
-        Assert.Equal(["127.0.0.1 . udp . 53", "192.0.2.1 . udp . 53"], plan.Outside.Elements["bound"]);
+        var router = new RouterModel();
+        router.Run(RouterScript.Restore(plan, new LoadBalancerRules()));
+        Assert.Equal(["tcp . 80"], router.KeysOf("host ip ports"));
+        Assert.Equal(["127.0.0.1 . udp . 53", "192.0.2.1 . udp . 53"], router.KeysOf("host ip bound"));
 
         item.Service.BoundPorts.RemoveAt(1);
-        var stale = StaleFlows.Between(plan, RouterPlanTests.Plan(NetworkWorld.State(item, task))!)!;
+        var changed = RouterPlanTests.Plan(NetworkWorld.State(item, task))!;
+        var stale = StaleFlows.After(changed.ChangeFrom(plan), changed)!;
         bool IsStale(string address) => stale.OnHost(new UdpFlow(Subnet.TryParseAddress(address)!.Value, 53, plan.Self.RouterEnd));
         Assert.Equal((true, false), (IsStale("192.0.2.1"), IsStale("127.0.0.1")));
     }

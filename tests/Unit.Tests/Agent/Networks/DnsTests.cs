@@ -109,7 +109,7 @@ public sealed class DnsTests
             TaskItem("t2", "n2", "10.1.0.7", "10.0.0.7"),
             Named(TaskItem("t3", "n2", "10.1.0.8", isOpen: false), "starting", "member-1"));
         LocalTask[] tasks = [Local("t", "10.1.0.5")];
-        var config = DaemonPlan.Of(state, tasks, RouterPlan.Of(state, tasks, "n1", HostLink.Ethernet)!.Self);
+        var config = DaemonPlan.Of(state, tasks, RouterPlan.Of(state, tasks, "n1", HostLink.Ethernet)!.Self).ToConfig();
         return DnsLookup.Find(DnsQuestion.TryParse(DnsQuestion.Query(name, type))!.Value, config.Networks) is { } found ? string.Join(' ', found) : null;
     }
 }

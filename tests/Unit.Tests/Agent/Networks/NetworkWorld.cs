@@ -16,6 +16,17 @@ internal static class NetworkWorld
         return state;
     }
 
+    /// <summary>The script for a router that has the old state.</summary>
+    public static string Script(RouterConfig old, RouterConfig now)
+    {
+        var balancers = new LoadBalancerRules();
+        RouterScript.Restore(old, balancers);
+        return RouterScript.Change(now.ChangeFrom(old), now, balancers);
+    }
+
+    public static List<string> Elements(this Claims<(string Set, string Key), string> elements, string set) =>
+        [.. elements.Keys.Where(e => e.Set == set).Select(e => e.Key).Order(StringComparer.Ordinal)];
+
     public static AssignmentChange Update(NetworkItem item) => new() { Assignment = new Assignment { NetworkItem = item } };
 
     public static NetworkItem Node(string id, uint number, string? address = null, bool canEncrypt = false) => new()

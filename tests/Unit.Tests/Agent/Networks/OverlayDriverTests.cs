@@ -5,13 +5,14 @@ using SwarmOrleans.Agent.Networks;
 namespace SwarmOrleans.Tests.Unit.Agent.Networks;
 
 /// <summary>The network driver without a kernel. With real engines: <c>ContainerNetworkTests</c>.</summary>
-public sealed class OverlayDriverTests : IShell, IDisposable
+public sealed class OverlayDriverTests : IEndpointLinks, IDisposable
 {
     private const string First = "aaaaaaaaaaaa01", Second = "bbbbbbbbbbbb02";
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory();
     private readonly DaemonNetwork _network = new() { Id = "shop", Mtu = 1450, Gateways = { ["10.1.0.0/24"] = "10.1.0.1" } };
-    private readonly List<string> _scripts = [];
+    private readonly List<RouterLink> _created = [];
+    private readonly List<string> _deleted = [];
     private readonly List<FakeSandbox> _sandboxes = [];
     private OverlayDriver _driver;
 
@@ -36,7 +37,7 @@ public sealed class OverlayDriverTests : IShell, IDisposable
         await JoinAsync(First, "10.1.0.5", "old");
         await JoinAsync(Second, "10.1.0.5", "new");
         await CallAsync("DeleteEndpoint", First);
-        Assert.DoesNotContain("n0a010005", _scripts[^1], StringComparison.Ordinal);
+        Assert.Equal(["svaaaaaaaaaaaa"], _deleted);
         Assert.Equal([true, false], _sandboxes.Select(s => s.IsClosed));
     }
 
@@ -58,10 +59,10 @@ public sealed class OverlayDriverTests : IShell, IDisposable
     [InlineData(First, "$(id)")]
     [InlineData("; id; aaaaaaaa", "10.1.0.5")]
     [InlineData("", "10.1.0.5")]
-    public async Task InvalidEndpoint_IsRefusedBeforeAnyScript(string id, string address)
+    public async Task InvalidEndpoint_IsRefusedBeforeAnyDeviceIsCreated(string id, string address)
     {
         Assert.True(await Record.ExceptionAsync(() => JoinAsync(id, address, "box")) is NetworkException or FormatException);
-        Assert.Empty(_scripts);
+        Assert.Empty(_created);
     }
 
     [Fact]
@@ -95,11 +96,13 @@ public sealed class OverlayDriverTests : IShell, IDisposable
 
     public void Dispose() => _directory.Delete(recursive: true);
 
-    Task<string> IShell.RunAsync(string script, CancellationToken cancellationToken)
+    Task IEndpointLinks.CreateAsync(RouterLink link)
     {
-        _scripts.Add(script);
-        return Task.FromResult("");
+        _created.Add(link);
+        return Task.CompletedTask;
     }
+
+    void IEndpointLinks.Delete(string device) => _deleted.Add(device);
 
     private OverlayDriver Start() => new(() => new DaemonConfig { Networks = [_network] }, new EndpointTable(Path.Combine(_directory.FullName, "endpoints")), Open, this);
 

@@ -18,7 +18,7 @@ public sealed class OverlayStateTests
         _state.Leave("t1");
         _state.Apply(Managers);
         AssertBackends(_state, "10.1.0.6");
-        Assert.DoesNotContain("10.1.0.5", RouterScript.Restore(_state.Plan(HostLink.Ethernet)!.Router!), StringComparison.Ordinal);
+        Assert.DoesNotContain("10.1.0.5", RouterScript.Restore(_state.Plan(HostLink.Ethernet)!.Router!, new LoadBalancerRules()), StringComparison.Ordinal);
         _state.Apply(State(WebService(isPublished: false), TaskItem("t3", "n2", "10.1.0.5")).ToMessage());
         AssertBackends(_state, "10.1.0.5");
     }
@@ -28,7 +28,7 @@ public sealed class OverlayStateTests
     {
         _state.Withdraw("t1");
         AssertBackends(_state, "10.1.0.6");
-        Assert.Contains("\"n0a010005\" . 10.1.0.5", _state.Plan(HostLink.Ethernet)!.Router!.Inside.Elements["own"]);
+        Assert.Contains("\"n0a010005\" . 10.1.0.5", _state.Plan(HostLink.Ethernet)!.Router!.Inside.Elements("own"));
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class OverlayStateTests
     public void Snapshot_RestoresBackendsAndRecords()
     {
         _state.Withdraw("t2", Mesh.Hop(2));
-        AssertBackends(Start(AssignmentsMessage.Parser.ParseFrom(_state.Plan(HostLink.Ethernet)!.Snapshot.ToByteArray())), "10.1.0.5");
+        AssertBackends(Start(AssignmentsMessage.Parser.ParseFrom(_state.ToMessage().ToByteArray())), "10.1.0.5");
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class OverlayStateTests
     private static void AssertBackends(OverlayState state, params string[] expected)
     {
         var plan = state.Plan(HostLink.Ethernet)!;
-        Assert.Equal(expected, plan.Router!.Backends.Order());
-        Assert.Equal(expected, plan.Daemon.Networks[0].Names["tasks.web"]);
+        Assert.Equal(expected, plan.Router!.UdpBackends.Keys.Order());
+        Assert.Equal(expected, plan.Daemon!.ToConfig().Networks[0].Names["tasks.web"]);
     }
 }

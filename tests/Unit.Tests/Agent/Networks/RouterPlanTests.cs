@@ -19,19 +19,19 @@ public sealed class RouterPlanTests
     }
 
     [Fact]
-    public void NothingChanged_NothingIsDone() => Assert.Equal("", RouterScript.Change(Quiet, Plan(State(), Local("t1", "10.1.0.5"))!));
+    public void NothingChanged_NothingIsDone() => Assert.Equal("", Script(Quiet, Plan(State(), Local("t1", "10.1.0.5"))!));
 
     [Fact]
     public void FirstTaskOnANetwork_MaySendOnlyFromItsAddressIntoItsNetwork() => Assert.Equal(
         """
-        nsenter --net=/run/netns/$so nft -f - <<'E'
+        exec nsenter --net=/run/netns/$so nft -f - <<'E'
         add element ip swarmorleans own { "n0a010005" . 10.1.0.5 }
         add element ip swarmorleans reach { "n0a010005" . 10.1.0.0/24 }
         add element ip swarmorleans self { 10.1.0.5 . 10.1.0.5 }
         E
 
         """,
-        RouterScript.Change(Plan(State(WebService(isPublished: true), TaskItem("t2", "n2", "10.1.0.6")))!, Plan(State(WebService(isPublished: true), TaskItem("t2", "n2", "10.1.0.6")), Local("t1", "10.1.0.5"))!));
+        Script(Plan(State(WebService(isPublished: true), TaskItem("t2", "n2", "10.1.0.6")))!, Plan(State(WebService(isPublished: true), TaskItem("t2", "n2", "10.1.0.6")), Local("t1", "10.1.0.5"))!));
 
     [Fact]
     public void TaskOnAnotherNode_IsARoute_AndATargetOfItsService()
@@ -44,34 +44,38 @@ public sealed class RouterPlanTests
             route replace 10.1.0.6/32 via 240.0.0.2 dev vx0 onlink proto 201
             E
             nsenter --net=/run/netns/$so nft -f - <<'E'
-            add chain ip swarmorleans p_tcp_8080
-            flush chain ip swarmorleans p_tcp_8080
-            add rule ip swarmorleans p_tcp_8080 meta l4proto tcp dnat ip to numgen random mod 1 map { 0 : 10.0.0.6 } : tcp dport map @tcp_targets
-            add chain ip swarmorleans v_10_1_0_200
-            flush chain ip swarmorleans v_10_1_0_200
-            add rule ip swarmorleans v_10_1_0_200 dnat ip to numgen random mod 1 map { 0 : 10.1.0.6 }
-            add element ip swarmorleans published { tcp . 8080 : jump p_tcp_8080 }
+            add chain ip swarmorleans pool1
+            flush chain ip swarmorleans pool1
+            add rule ip swarmorleans pool1 dnat ip to numgen random mod 1 offset 0 map @backends
+            add rule ip swarmorleans pool1 dnat ip to 10.1.0.6
+            add chain ip swarmorleans pool2
+            flush chain ip swarmorleans pool2
+            add rule ip swarmorleans pool2 meta l4proto tcp dnat ip to numgen random mod 1 offset 1024 map @backends : tcp dport map @tcp_targets
+            add rule ip swarmorleans pool2 meta l4proto tcp dnat ip to 10.0.0.6 : tcp dport map @tcp_targets
+            add element ip swarmorleans backends { 0 : 10.1.0.6, 1024 : 10.0.0.6 }
+            add element ip swarmorleans published { tcp . 8080 : jump pool2 }
             add element ip swarmorleans tcp_targets { 8080 : 80 }
-            add element ip swarmorleans virtual { 10.1.0.200 : jump v_10_1_0_200 }
+            add element ip swarmorleans virtual { 10.1.0.200 : jump pool1 }
             E
-            nft -f - <<'E'
+            exec nft -f - <<'E'
             add element ip swarmorleans ports { tcp . 8080 }
             E
 
             """,
-            RouterScript.Change(Quiet, now));
+            Script(Quiet, now));
 
         // The way back: elements go before the chains that they lead to.
         Assert.Equal(
             """
             nsenter --net=/run/netns/$so nft -f - <<'E'
-            delete element ip swarmorleans published { tcp . 8080 : jump p_tcp_8080 }
-            delete element ip swarmorleans tcp_targets { 8080 : 80 }
-            delete element ip swarmorleans virtual { 10.1.0.200 : jump v_10_1_0_200 }
-            flush chain ip swarmorleans p_tcp_8080
-            delete chain ip swarmorleans p_tcp_8080
-            flush chain ip swarmorleans v_10_1_0_200
-            delete chain ip swarmorleans v_10_1_0_200
+            delete element ip swarmorleans backends { 0, 1024 }
+            delete element ip swarmorleans published { tcp . 8080 }
+            delete element ip swarmorleans tcp_targets { 8080 }
+            delete element ip swarmorleans virtual { 10.1.0.200 }
+            flush chain ip swarmorleans pool1
+            delete chain ip swarmorleans pool1
+            flush chain ip swarmorleans pool2
+            delete chain ip swarmorleans pool2
             E
             nft -f - <<'E'
             delete element ip swarmorleans ports { tcp . 8080 }
@@ -82,7 +86,7 @@ public sealed class RouterPlanTests
             E
 
             """,
-            RouterScript.Change(now, Quiet));
+            Script(now, Quiet));
     }
 
     [Fact]
@@ -93,17 +97,38 @@ public sealed class RouterPlanTests
         foreach (var state in new[] { State(WebService(true), TaskItem("t2", "n2", "10.1.0.6", isOpen: false)), State(WebService(true), TaskItem("t2", "n2", "10.1.0.6"), down) })
         {
             var plan = Plan(state, Local("t1", "10.1.0.5"))!;
-            Assert.Equal(["10.1.0.200"], plan.Inside.Elements["idle"]);
-            Assert.DoesNotContain("ports", plan.Outside.Elements.Keys);
-            Assert.Contains("route 10.1.0.6/32 via 240.0.0.2 dev vx0", plan.Parts.Keys);
+            Assert.Equal(["10.1.0.200"], plan.Inside.Elements("idle"));
+            Assert.True(plan.Ports.IsEmpty);
+            Assert.Contains("route 10.1.0.6", plan.Parts.Keys);
         }
+    }
+
+    [Fact]
+    public void PortOfTwoServices_BelongsToOne_WithItsTargetAndHostAddress()
+    {
+        var bound = new NetworkService { Id = "a" };
+        bound.BoundPorts.Add(new PortConfig { PublishedPort = 8080, TargetPort = 90, HostIp = "127.0.0.1" });
+        var task = TaskItem("t3", "n2", "10.1.0.7");
+        task.Task.ServiceId = "a";
+        var other = TaskItem("t2", "n2", "10.1.0.6");
+        var state = State(WebService(isPublished: true), other, new NetworkItem { Service = bound }, task);
+        var router = new RouterModel();
+        router.Run(RouterScript.Restore(Plan(state)!, new LoadBalancerRules()));
+        Assert.Equal(
+            [
+                "host ip bound 127.0.0.1 . tcp . 8080 : ",
+                "host ip bound_ports tcp . 8080 : ",
+                "router ip published tcp . 8080 : meta l4proto tcp dnat ip to 10.1.0.7 : tcp dport map @tcp_targets",
+                "router ip tcp_targets 8080 : 90",
+            ],
+            router.Describe().Where(line => line.Contains("8080", StringComparison.Ordinal)));
     }
 
     [Fact]
     public void UnconvertedNode_GivesInternalTasksNoExternalAccess()
     {
-        Assert.Equal(["10.1.0.5"], Unconverted(Local("t1", "10.1.0.5", isInternal: true)).Inside.Elements["confined"]);
-        Assert.DoesNotContain("confined", Unconverted(Local("t1", "10.1.0.5")).Inside.Elements.Keys);
+        Assert.Equal(["10.1.0.5"], Unconverted(Local("t1", "10.1.0.5", isInternal: true)).Inside.Elements("confined"));
+        Assert.Empty(Unconverted(Local("t1", "10.1.0.5")).Inside.Elements("confined"));
     }
 
     [Fact]
@@ -116,28 +141,37 @@ public sealed class RouterPlanTests
                 "\"n4096\" . 02:42:0a:00:00:05 . 10.0.0.5", "\"n4096\" . 02:42:0a:00:00:05 . 10.1.0.5",
                 "\"n4097\" . 02:42:0a:01:00:05 . 10.0.0.5", "\"n4097\" . 02:42:0a:01:00:05 . 10.1.0.5",
             ],
-            plan.Inside.Elements["macvlan_own"]);
-        Assert.Equal(["\"n0a010005\" . 10.1.0.0/24", "\"n4097\" . 10.1.0.0/24"], plan.Inside.Elements["reach"]);
-        Assert.Equal(["\"n0a000005\" . 10.0.0.5", "\"n0a010005\" . 10.1.0.5"], Plan(State(), task)!.Inside.Elements["own"]);
+            plan.Inside.Elements("macvlan_own"));
+        Assert.Equal(["\"n0a010005\" . 10.1.0.0/24", "\"n4097\" . 10.1.0.0/24"], plan.Inside.Elements("reach"));
+        Assert.Equal(["\"n0a000005\" . 10.0.0.5", "\"n0a010005\" . 10.1.0.5"], Plan(State(), task)!.Inside.Elements("own"));
     }
 
     [Fact]
     public void ChangeOfBackends_CostsTheSameForThousandsOfPorts() => Assert.Equal(
-        RouterScript.Change(UdpPlan("10.1.0.6", 1), UdpPlan("10.1.0.7", 1)), RouterScript.Change(UdpPlan("10.1.0.6", 2000), UdpPlan("10.1.0.7", 2000)));
+        Script(UdpPlan("10.1.0.6", 1), UdpPlan("10.1.0.7", 1)), Script(UdpPlan("10.1.0.6", 2000), UdpPlan("10.1.0.7", 2000)));
 
     [Fact]
     public void UdpFlows_AreStale_ForRemovedBackendsAndChangedPortsOnly()
     {
         const uint Host = 0xc0a80701, Old = 0x0a010006, New = 0x0a010007;
         var (before, after) = (UdpPlan("10.1.0.6", 1), UdpPlan("10.1.0.7", 2));
-        var (stale, router) = (StaleFlows.Between(before, after)!, after.Self.RouterEnd);
-        Assert.Null(StaleFlows.Between(before, before));
+        var (stale, router) = (StaleFlows.After(after.ChangeFrom(before), after)!, after.Self.RouterEnd);
+        Assert.Null(StaleFlows.After(before.ChangeFrom(before), before));
         Assert.True(stale.InRouter(new UdpFlow(router, 10000, Old)));
         Assert.False(stale.InRouter(new UdpFlow(router, 10000, New)));
         Assert.False(stale.InRouter(new UdpFlow(Old, 53, Old)));
         Assert.True(stale.OnHost(new UdpFlow(Host, 10001, Host)));
         Assert.False(stale.OnHost(new UdpFlow(Host, 10000, router)));
-        Assert.True(StaleFlows.Between(after, before)!.OnHost(new UdpFlow(Host, 10001, router)));
+        Assert.True(StaleFlows.After(before.ChangeFrom(after), before)!.OnHost(new UdpFlow(Host, 10001, router)));
+    }
+
+    [Fact]
+    public void BackendOfATcpPort_LeavesWithoutAScanForUdpFlows()
+    {
+        var service = WebService(isPublished: true, hasAddress: false);
+        var before = Plan(State(service, TaskItem("t2", "n2", "10.1.0.6")))!;
+        var after = Plan(State(service, TaskItem("t3", "n2", "10.1.0.7")))!;
+        Assert.Null(StaleFlows.After(after.ChangeFrom(before), after));
     }
 
     [Theory]
@@ -148,8 +182,8 @@ public sealed class RouterPlanTests
         var starting = TaskItem("t2", "n2", "10.1.0.6", isOpen: false);
         starting.Task.IsStarting = true;
         starting.Task.Names.Add(hostname);
-        Assert.Equal(isBackend, Plan(State(WebService(true), starting))!.Backends.Contains("10.1.0.6"));
-        Assert.Equal(["10.1.0.7"], Plan(State(WebService(true), starting, TaskItem("t3", "n2", "10.1.0.7")))!.Backends);
+        Assert.Equal(isBackend, Plan(State(WebService(true), starting))!.UdpBackends.Keys.Contains("10.1.0.6"));
+        Assert.Equal(["10.1.0.7"], Plan(State(WebService(true), starting, TaskItem("t3", "n2", "10.1.0.7")))!.UdpBackends.Keys);
     }
 
     [Fact]

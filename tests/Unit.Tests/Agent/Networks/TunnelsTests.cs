@@ -61,8 +61,8 @@ public sealed class TunnelsTests
             E
 
             """,
-            RouterScript.Change(Alone, now));
-        Assert.Contains("xargs -n 300 wg set $wg <<E\npeer AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI= remove\nE\n", RouterScript.Change(now, Alone), StringComparison.Ordinal);
+            Script(Alone, now));
+        Assert.Contains("xargs -n 300 wg set $wg <<E\npeer AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI= remove\nE\n", Script(now, Alone), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -73,8 +73,8 @@ public sealed class TunnelsTests
         foreach (var plan in new[] { other, self })
         {
             Assert.DoesNotContain(plan.Parts.Keys, p => p.Contains("10.1.0.6", StringComparison.Ordinal));
-            Assert.Empty(plan.Peers);
-            Assert.Equal(["10.1.0.0/24"], plan.Inside.Elements["encrypted"]);
+            Assert.Empty(plan.Peers.Keys);
+            Assert.Equal(["10.1.0.0/24"], plan.Inside.Elements("encrypted"));
         }
 
         Assert.True(other.Self.IsEncrypting);
@@ -83,7 +83,7 @@ public sealed class TunnelsTests
     }
 
     [Fact]
-    public void Mtu_LeavesRoomForWireGuard() => Assert.Equal(1390, DaemonPlan.Of(State(), [Local("t1", "10.1.0.5", isEncrypted: true)], Alone.Self).Networks[0].Mtu);
+    public void Mtu_LeavesRoomForWireGuard() => Assert.Equal(1390, DaemonPlan.Of(State(), [Local("t1", "10.1.0.5", isEncrypted: true)], Alone.Self).ToConfig().Networks[0].Mtu);
 
     [Fact]
     public void EncryptedIngressNetwork_IsNotSupported()

@@ -1,0 +1,20 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>Everything in the managers' state from which one task's routes, backends and DNS records follow.</summary>
+/// <param name="Task">The task.</param>
+/// <param name="Node">Its node, if that is listed.</param>
+/// <param name="Service">Its service, if that is listed.</param>
+/// <param name="IsServed">That service has an open task on a reachable node.</param>
+internal readonly record struct TaskView(NetworkTask Task, NetworkNode? Node, NetworkService? Service, bool IsServed)
+{
+    public bool IsReachable => Node is { IsDown: false };
+
+    public static TaskView Of(NetworkState state, NetworkTask task)
+    {
+        var service = state.Services.GetValueOrDefault(task.ServiceId);
+        var isServed = service is not null && state.IsServed(service.Id);
+        return new TaskView(task, state.Nodes.GetValueOrDefault(task.NodeId), service, isServed);
+    }
+}
