@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
+using SwarmOrleans.Benchmarks.ClusterLoad.Sessions;
 
 var managers = new Option<int>("--managers") { Description = "manager processes", DefaultValueFactory = _ => 3 };
 var agents = new Option<int>("--agents") { Description = "agents in this process", DefaultValueFactory = _ => 50 };
@@ -24,6 +25,11 @@ var faults = new Option<LeaderFault[]>("--faults")
     DefaultValueFactory = _ => FailoverLoad.DefaultFaults,
     AllowMultipleArgumentsPerToken = true,
 };
+var published = new Option<int?>("--published") { Description = "tasks with a published port [default: a tenth]" };
+var released = new Option<bool>("--released-agents") { Description = "agents behave as those of earlier releases" };
+var swarmd = new Option<string?>("--swarmd") { Description = "the managers' program, instead of this build's" };
+var noRestart = new Option<bool>("--no-restart") { Description = "end without restarting a manager" };
+Option[] sessionOptions = [managers, agents, published, seconds, released, swarmd, noRestart, disk];
 var output = new Option<string>("--output") { Description = "table, or json for one object on the last line", DefaultValueFactory = _ => "table" };
 output.AcceptOnlyFromAmong("table", "json");
 
@@ -49,8 +55,17 @@ return await new RootCommand("Load programs: each starts what it measures, print
             given.GetValue(faults)!, given.GetValue(disk)!, report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
         RotationLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(disk)!, report)),
-    Load("sessions", "what idle agents cost the managers, and a reconnect storm", [managers, agents, seconds, disk], (given, report) =>
-        SessionsLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(seconds), given.GetValue(disk)!, report)),
+    Load("sessions", "what idle agents cost the managers, and a reconnect storm", sessionOptions, (given, report) =>
+        new SessionsLoad(report)
+        {
+            Managers = given.GetValue(managers),
+            Agents = given.GetValue(agents),
+            Published = given.GetValue(published) ?? given.GetValue(agents) / 10,
+            Duration = TimeSpan.FromSeconds(given.GetValue(seconds)),
+            HasReleasedAgents = given.GetValue(released),
+            Swarmd = given.GetValue(swarmd),
+            Restarts = !given.GetValue(noRestart),
+        }.RunAsync(given.GetValue(disk)!)),
     Load("doctor", "all nodes examine themselves", [managers, agents, rounds, disk], (given, report) =>
         DoctorLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(rounds), given.GetValue(disk)!, report)),
     Load("problems", "the idle cost of the list of problems", [nodes, tasks, seconds], (given, report) =>

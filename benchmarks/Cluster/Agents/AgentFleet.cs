@@ -25,12 +25,12 @@ internal sealed class AgentFleet : IAsyncDisposable
     /// <param name="directory">Where they keep their files.</param>
     /// <param name="renews">They follow the cluster's wishes for their certificates.</param>
     /// <param name="runsDiagnostics">The agents run diagnostic checks on request.</param>
-    /// <param name="hasFiles">False keeps task databases in memory, which saves three file descriptors per agent.</param>
-    public static async Task<AgentFleet> StartAsync(ManagerProcesses managers, int count, string directory, bool renews = false, bool runsDiagnostics = false, bool hasFiles = true)
+    public static async Task<AgentFleet> StartAsync(
+        ManagerProcesses managers, int count, string directory, bool renews = false, bool runsDiagnostics = false)
     {
         var fleet = new AgentFleet();
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = JoiningAtOnce }, async (i, cancellationToken) =>
-            await fleet.AddAsync(managers, i, directory, renews, runsDiagnostics, hasFiles, cancellationToken));
+            await fleet.AddAsync(managers, i, directory, renews, runsDiagnostics, cancellationToken));
         return fleet;
     }
 
@@ -63,9 +63,6 @@ internal sealed class AgentFleet : IAsyncDisposable
     /// <summary>How many of them have a session at this moment.</summary>
     public int Sessions => _managers.Count(m => m.Connected is not null);
 
-    /// <summary>How many established sessions have failed so far.</summary>
-    public int LostSessions => _managers.Sum(m => m.LostSessions);
-
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
@@ -74,7 +71,13 @@ internal sealed class AgentFleet : IAsyncDisposable
         _ending.Dispose();
     }
 
-    private async Task AddAsync(ManagerProcesses managers, int index, string directory, bool renews, bool runsDiagnostics, bool hasFiles, CancellationToken cancellationToken)
+    private async Task AddAsync(
+        ManagerProcesses managers,
+        int index,
+        string directory,
+        bool renews,
+        bool runsDiagnostics,
+        CancellationToken cancellationToken)
     {
         var addresses = managers.Addresses;
         var joined = await new JoinClient(TimeProvider.System).JoinAsync(
@@ -82,7 +85,7 @@ internal sealed class AgentFleet : IAsyncDisposable
         var security = new SecurityConfig(NodeIdentity.Create(joined.CertificatePem, joined.KeyPem, joined.RootPem));
         var random = new Random(index);
         var home = Directory.CreateDirectory(Path.Combine(directory, $"agent-{index}")).FullName;
-        var database = new TaskDatabase(hasFiles ? Path.Combine(home, "tasks.db") : ":memory:");
+        var database = new TaskDatabase(Path.Combine(home, "tasks.db"));
         var known = new KnownManagers(security, random, [addresses[index % addresses.Count], .. addresses]);
         var renewer = renews ? Renew(Path.Combine(home, "state"), joined, security, known, index) : null;
         var executor = new InstantExecutor($"agent-{index}");

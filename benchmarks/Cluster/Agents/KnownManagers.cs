@@ -19,8 +19,6 @@ internal sealed class KnownManagers(SecurityConfig security, Random random, IEnu
     /// <summary>The manager that the agent has a session with; null while it has none.</summary>
     public string? Connected => _connected;
 
-    public int LostSessions { get; private set; }
-
     public IManagerLink? Pick()
     {
         var candidates = _addresses.Where(a => a != _failed).DefaultIfEmpty(_addresses[0]).ToArray();
@@ -48,7 +46,6 @@ internal sealed class KnownManagers(SecurityConfig security, Random random, IEnu
 
     public void ReportFailure(IManagerLink link)
     {
-        LostSessions += _connected is null ? 0 : 1;
         _connected = null;
         _failed = link.Address;
     }

@@ -15,6 +15,7 @@ internal sealed class ManagerProcesses : IAsyncDisposable
 
     private readonly string _directory;
     private readonly List<Member> _members = [];
+    private string? _swarmd;
 
     private ManagerProcesses(string directory, string[] consoles) => (_directory, Consoles) = (directory, consoles);
 
@@ -31,12 +32,15 @@ internal sealed class ManagerProcesses : IAsyncDisposable
 
     public IReadOnlyList<string> Addresses => [.. _members.Select(m => m.Address)];
 
+    private static string Configuration => Path.GetFileName(AppContext.BaseDirectory.TrimEnd('/'));
+
     public static async Task<ManagerProcesses> StartAsync(
-        int count, string directory, bool servesConsole = false, LoopDisks? disks = null)
+        int count, string directory, bool servesConsole = false, LoopDisks? disks = null, string? swarmd = null)
     {
         string[] consoles = [.. Enumerable.Range(0, servesConsole ? count : 0).Select(_ => FreeAddress())];
         var managers = new ManagerProcesses(Directory.CreateDirectory(Path.Combine(directory, $"managers-{Guid.NewGuid():N}")).FullName, consoles);
         managers.Disks = disks;
+        managers._swarmd = swarmd;
         try
         {
             await managers.StartAllAsync(count);
@@ -159,7 +163,7 @@ internal sealed class ManagerProcesses : IAsyncDisposable
 
     // Managers run no tasks here, so that all the agents measured are the driver's.
     private ChildProcess Start(int index, string address, IEnumerable<string> more) => new(
-        Path.Combine(AppContext.BaseDirectory, "..", "..", "Node", Path.GetFileName(AppContext.BaseDirectory.TrimEnd('/')), "swarmd"),
+        _swarmd ?? Path.Combine(AppContext.BaseDirectory, "..", "..", "Node", Configuration, "swarmd"),
         [
             "-d", DirectoryOf(index), "--hostname", $"m{index}", "--listen-remote-api", address, "--executor", "process", "-l", "Warning", .. more,
             .. Consoles.Skip(index).Take(1).SelectMany(c => new[] { "--listen-web", c }),
