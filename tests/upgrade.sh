@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Upgrades a swarm of three managers and a worker in the order that docs/upgrading.md gives, from an earlier version to this tree's. Managers of both versions run
+# Upgrades a swarm of three managers and a worker in the order that docs/operations/upgrading.md gives, from an earlier version to this tree's. Managers of both versions run
 # side by side; after each step services are made and scaled, and no task is started again. As root, on Linux; takes some minutes.
 # Usage: tests/upgrade.sh [COMMIT]; by default from the first commit whose state is kept. OLD and NEW name programs swarmd that are built already.
 set -euo pipefail

@@ -6,7 +6,7 @@ using SwarmOrleans.Store.Trying;
 
 namespace SwarmOrleans.Silo.Tracing;
 
-/// <summary>A manager's counters and histograms, listed in docs/telemetry.md. See also <see cref="ManagerGauges"/>.</summary>
+/// <summary>A manager's counters and histograms, listed in docs/reference/telemetry.md. See also <see cref="ManagerGauges"/>.</summary>
 internal static class ManagerInstruments
 {
     /// <summary>Name of the meter.</summary>

@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Tracing;
 
-/// <summary>Starts a manager's spans, listed in docs/telemetry.md. They cost nothing without a listener.</summary>
+/// <summary>Starts a manager's spans, listed in docs/reference/telemetry.md. They cost nothing without a listener.</summary>
 internal static class ManagerSpans
 {
     private static readonly ActivitySource Source = new("SwarmOrleans.Silo");

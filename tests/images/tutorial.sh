@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows docs/tutorial.md word for word, on the test hosts of ../networks/hosts.sh without a swarm. As root.
+# Follows docs/getting-started/tutorial.md word for word, on the test hosts of ../networks/hosts.sh without a swarm. As root.
 # Stand-ins: apt and systemctl, the images that come from a registry, and Pebble as the ACME CA. ssh and sshd are real.
 # The S3 server is SeaweedFS. At the end, all three machines are destroyed, and the site is recovered from the backup.
 # shellcheck source-path=SCRIPTDIR
@@ -91,7 +91,7 @@ block=0 commands=0
 follow() {
   local text hosts host
   block=$((block + 1))
-  text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$root/docs/tutorial.md")
+  text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$root/docs/getting-started/tutorial.md")
   read -ra hosts <<< "$(sed -n '1s/^# on //p' <<< "$text" | tr -d ,)"
   commands=$((commands + $(grep -vc '^#' <<< "$text")))
   text=${text/YOUR_EMAIL/ops@shop.test}
@@ -126,7 +126,7 @@ is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
 echo hunter2 | swarm secret create token > /dev/null
 until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
 follow
-is "every block was run" "$(grep -c '^```sh$' "$root/docs/tutorial.md")" $block
+is "every block was run" "$(grep -c '^```sh$' "$root/docs/getting-started/tutorial.md")" $block
 is "the page has $commands commands" $((commands <= 11)) 1
 
 swarm backup ls

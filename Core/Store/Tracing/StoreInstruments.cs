@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Store.Tracing;
 
-/// <summary>The store's metrics, listed in docs/telemetry.md.</summary>
+/// <summary>The store's metrics, listed in docs/reference/telemetry.md.</summary>
 internal static class StoreInstruments
 {
     private const string Name = "SwarmOrleans.Store";

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>
 /// A deployer's CI job releases a Node.js application with PostgreSQL and a migration, with all defaults and under
-/// steady load. The test's output is the transcript that docs/releases.md shows.
+/// steady load. The test's output is the transcript that docs/guides/releases.md shows.
 /// </summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class ReleaseGuideTests : LabTest

@@ -49,7 +49,7 @@ public sealed class TelemetryTests
         var line = receiver.Logs.First(l => l.Fields.ContainsKey("TaskId"));
         var node = receiver.Logs.First(l => l.Text.StartsWith("node ", StringComparison.Ordinal) && l.Text.Contains(" is a ", StringComparison.Ordinal));
         Assert.Equal(("m1", service, node.Fields["NodeId"]), (line.Process, line.Fields["ServiceId"], line.Fields["NodeId"]));
-        await swarm.UntilAsync("every metric of docs/telemetry.md", () => Task.FromResult(receiver.Metrics.Keys.Count(m => m.Name.StartsWith("swarm.", StringComparison.Ordinal)) >= 10));
+        await swarm.UntilAsync("every metric of docs/reference/telemetry.md", () => Task.FromResult(receiver.Metrics.Keys.Count(m => m.Name.StartsWith("swarm.", StringComparison.Ordinal)) >= 10));
         Assert.Contains(("swarm.store.commit.duration", "s"), receiver.Metrics.Keys);
     }
 

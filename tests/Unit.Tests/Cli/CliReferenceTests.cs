@@ -8,7 +8,7 @@ using SwarmOrleans.Tests.Unit.House;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
-/// <summary>Generates <c>docs/cli-reference.md</c> from the command trees, and fails when the page differs.</summary>
+/// <summary>Generates <c>docs/reference/cli-reference.md</c> from the command trees, and fails when the page differs.</summary>
 public sealed partial class CliReferenceTests
 {
     private const string Regenerate = "UPDATE_CLI_REFERENCE=1 artifacts/bin/Unit.Tests/debug/Unit.Tests -class '*CliReferenceTests'";
@@ -28,7 +28,7 @@ public sealed partial class CliReferenceTests
     [Fact]
     public void Page_MatchesTheCommands()
     {
-        var path = Path.Combine(RepositoryRoot.Path, "docs", "cli-reference.md");
+        var path = Path.Combine(RepositoryRoot.Path, "docs/reference/cli-reference.md");
         string[] blocks = ["# CLI reference", $"<!-- Generated from the help texts: {Regenerate} -->", "[swarmctl](#swarmctl) is the client, [swarmd](#swarmd) the daemon."];
         var page = string.Join("\n\n", blocks.Concat(Commands.SelectMany(c => Section(c.Path, c.Command))).Where(b => b.Length > 0)) + "\n";
         if (Environment.GetEnvironmentVariable("UPDATE_CLI_REFERENCE") == "1")
@@ -36,7 +36,7 @@ public sealed partial class CliReferenceTests
             File.WriteAllText(path, page);
         }
 
-        Assert.True(page == File.ReadAllText(path), $"docs/cli-reference.md is out of date; run {Regenerate}");
+        Assert.True(page == File.ReadAllText(path), $"docs/reference/cli-reference.md is out of date; run {Regenerate}");
     }
 
     [Fact]

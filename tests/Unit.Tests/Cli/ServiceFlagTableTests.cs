@@ -6,10 +6,10 @@ using SwarmOrleans.Tests.Unit.House;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
-/// <summary><c>docs/service-flags.md</c> says of each flag of Docker's what ours is: it is held to the flags of both programs.</summary>
+/// <summary><c>docs/reference/service-flags.md</c> says of each flag of Docker's what ours is: it is held to the flags of both programs.</summary>
 public sealed partial class ServiceFlagTableTests
 {
-    private static readonly string[] Page = File.ReadAllLines(Path.Combine(RepositoryRoot.Path, "docs", "service-flags.md"));
+    private static readonly string[] Page = File.ReadAllLines(Path.Combine(RepositoryRoot.Path, "docs/reference/service-flags.md"));
 
     [Theory]
     [InlineData("create")]

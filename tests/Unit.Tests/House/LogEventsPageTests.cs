@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace SwarmOrleans.Tests.Unit.House;
 
-/// <summary>Holds docs/log-events.md to the code: every event stands there, and no two have one number.</summary>
+/// <summary>Holds docs/reference/log-events.md to the code: every event stands there, and no two have one number.</summary>
 public sealed partial class LogEventsPageTests
 {
-    private const string Page = "docs/log-events.md";
+    private const string Page = "docs/reference/log-events.md";
     private static readonly string[] NoProducts = ["tests/", "benchmarks/"];
 
     [Fact]

@@ -13,10 +13,10 @@ using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Unit.House;
 
-/// <summary>Holds docs/telemetry.md to the code.</summary>
+/// <summary>Holds docs/reference/telemetry.md to the code.</summary>
 public sealed partial class TelemetryPageTests
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs", "telemetry.md"));
+    private static readonly string Page = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/reference/telemetry.md"));
 
     [Fact]
     public async Task Metrics_AreThoseOfTheTable_WithTheirUnits()

@@ -4,7 +4,7 @@ namespace SwarmOrleans.Tests.Unit.Compose;
 
 /// <summary>
 /// Writes a project with random env files, interpolation, overrides, <c>include</c> and <c>extends</c>. It avoids the differences from Compose
-/// that docs/compose.md lists.
+/// that docs/guides/compose.md lists.
 /// </summary>
 internal sealed class RandomProject(Random random)
 {
