@@ -12,6 +12,10 @@ public sealed partial class OverlayNetworking
     private FileStream? _hostLock;
     private ByteString _key = ByteString.Empty;
     private string _hostProblem = "";
+    private bool _lacksWireGuardTools;
+
+    /// <summary>What the host lacks for overlay networking; empty if nothing, or if it is not expected here.</summary>
+    public string HostProblem => _hostProblem;
 
     /// <summary>Why the node has no overlay networking; empty if it has.</summary>
     internal string Refusal { get; private set; } = "it has not started yet";
@@ -23,6 +27,10 @@ public sealed partial class OverlayNetworking
         lock (_openingLock)
         {
             _opening = Refusal.Length > 0 && _opening.IsCompleted ? Task.Run(OpenAsync, CancellationToken.None) : _opening;
+            if (_opening.IsCompleted && _lacksWireGuardTools && Shell.Has("wg"))
+            {
+                _opening = Task.Run(FindKeyAsync, CancellationToken.None);
+            }
         }
 
         await _opening.WaitAsync(cancellationToken);
@@ -48,7 +56,8 @@ public sealed partial class OverlayNetworking
             : _hostProblem = await HostNetwork.ProbeAsync(_shell, _life.Token);
         if (refusal.Length == 0)
         {
-            _key = await EncryptionKey.FindAsync(Files.Key, _shell, _options.Logger);
+            NeighborLimits.Raise(NeighborLimits.Sysctls, _options.Logger);
+            await FindKeyAsync();
             _running = RunAsync(_life.Token);
         }
         else if (refusal != Refusal)
@@ -57,6 +66,12 @@ public sealed partial class OverlayNetworking
         }
 
         Refusal = refusal;
+    }
+
+    private async Task FindKeyAsync()
+    {
+        _lacksWireGuardTools = !Shell.Has("wg");
+        _key = await EncryptionKey.FindAsync(Files.Key, _shell, _options.Logger);
     }
 
     [LoggerMessage(6302, LogLevel.Information, "overlay networking is unavailable on this node: {Reason}")]

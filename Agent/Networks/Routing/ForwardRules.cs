@@ -8,6 +8,9 @@ internal static class ForwardRules
 
     public static string Remove => Delete(All);
 
+    /// <summary>Fails if the kernel lacks the rules' matches. For a temporary network namespace.</summary>
+    public static string Probe => ForEach(RoutingMesh.Take(1), "iptables -w -A FORWARD $rule");
+
     /// <summary>Inserts missing rules directly after the jump to DOCKER-USER, so that the operator's rules come first.</summary>
     public static string Ensure(RouterSelf self) => ForEach(Needed(self), """
         iptables -w -C FORWARD $rule 2>/dev/null || { at=$(iptables -w -S FORWARD | sed -n '/-j DOCKER-USER$/{=;q}'); iptables -w -I FORWARD ${at:-1} $rule; }

@@ -39,6 +39,7 @@ internal static class RouterScript
           echo 'this nft swaps the bytes of integer keys, which breaks load balancing: install 1.0.2 or later' >&2
           exit 1
         fi
+        {{ForwardRules.Probe}}
         P
 
         """;

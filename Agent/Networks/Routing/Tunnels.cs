@@ -20,6 +20,7 @@ internal static class Tunnels
     public const string Remove = "ip -n $so link del $wg 2>/dev/null || :\n";
 
     /// <summary>Checks that WireGuard works and prints the public key, creating the private key if needed.</summary>
+    /// <remarks>wg gets only pipes: Ubuntu's AppArmor profile denies it our files, even inherited ones.</remarks>
     public const string Key = $$"""
         command -v wg >/dev/null || { echo "the program wg is missing" >&2; exit 1; }
         if ! ip -n $so link show $wg >/dev/null 2>&1; then
@@ -27,10 +28,11 @@ internal static class Tunnels
         fi
         if [ ! -s "$key" ]; then
           umask 077
-          wg genkey >"$key.new"
+          secret=$(wg genkey)
+          echo "$secret" >"$key.new"
           mv "$key.new" "$key"
         fi
-        wg pubkey <"$key"
+        cat "$key" | wg pubkey
 
         """;
 
@@ -60,7 +62,7 @@ internal static class Tunnels
     {
         var come = string.Concat(change.Peers.Select(p => p.New));
         var gone = string.Concat(change.Peers.Where(p => p.New is null).Select(p => $"peer {p.Key} remove\n"));
-        return (come.Length > 0 ? $"nsenter --net=/run/netns/$so wg addconf $wg /dev/stdin <<E\n{come}E\n" : "")
+        return (come.Length > 0 ? $"cat <<E | nsenter --net=/run/netns/$so wg addconf $wg /dev/stdin\n{come}E\n" : "")
             + (gone.Length > 0 ? $"nsenter --net=/run/netns/$so xargs -n 300 wg set $wg <<E\n{gone}E\n" : "");
     }
 
