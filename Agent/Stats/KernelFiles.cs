@@ -19,7 +19,7 @@ internal sealed class KernelFiles(string root)
         }
 
         return DirectoryOf("") is { } all
-            ? Counters(Value($"{all}/cpu.stat", "usage_usec ") * 1000, Value($"{all}/memory.current") - Value($"{all}/memory.stat", "inactive_file "), $"{all}/memory.events")
+            ? Counters(Value($"{all}/cpu.stat", "usage_usec ") * 1000, MemoryOf(all), $"{all}/memory.events")
             : null;
 
         // An init system in the container moves itself to a child of the container's cgroup.
@@ -47,6 +47,18 @@ internal sealed class KernelFiles(string root)
         }
 
         return sessions;
+    }
+
+    // Raspberry Pi OS disables the memory controller. As in docker stats, the usage is then 0.
+    private long? MemoryOf(string cgroup)
+    {
+        if (Value($"{cgroup}/memory.current") is { } current)
+        {
+            return current - Value($"{cgroup}/memory.stat", "inactive_file ");
+        }
+
+        var controllers = Read($"{cgroup}/cgroup.controllers").Split();
+        return controllers.Contains("cpu") && !controllers.Contains("memory") ? 0 : null;
     }
 
     private (long, long)? Network(int pid)

@@ -26,6 +26,17 @@ public sealed class KernelFilesTests : IDisposable
         Assert.Null(Kernel.OfCgroup(8, "abc"));
     }
 
+    [Fact]
+    public void CgroupV2_WithoutTheMemoryController_StillHasCpuTime()
+    {
+        Write("proc/7/cgroup", "0::/abc\n");
+        Write("sys/fs/cgroup/abc/cpu.stat", "usage_usec 1500\n");
+        Assert.Null(Kernel.OfCgroup(7, "abc"));
+
+        Write("sys/fs/cgroup/abc/cgroup.controllers", "cpuset cpu io pids\n");
+        Assert.Equal(new TaskCounters(1_500_000, 0), Kernel.OfCgroup(7, "abc"));
+    }
+
     [Theory]
     [InlineData("net:[1]", null)]
     [InlineData("net:[2]", 120L)]
