@@ -52,7 +52,7 @@ internal static class ArchiveFiles
     {
         await using (source)
         {
-            var path = Path.GetTempFileName();
+            var path = CreateTemporaryFile();
             var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
 
             // Deleted while it is open, so that a killed process leaves nothing.
@@ -72,6 +72,32 @@ internal static class ArchiveFiles
 
                 throw;
             }
+        }
+    }
+
+    // An image can be larger than /tmp, which Debian 13 and others keep in memory.
+    private static string CreateTemporaryFile()
+    {
+        if (!OperatingSystem.IsLinux() || Environment.GetEnvironmentVariable("TMPDIR") is { Length: > 0 })
+        {
+            return Path.GetTempFileName();
+        }
+
+        var path = Path.Combine("/var/tmp", Path.GetRandomFileName());
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        try
+        {
+            File.Open(path, options).Dispose();
+            return path;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return Path.GetTempFileName();
         }
     }
 }

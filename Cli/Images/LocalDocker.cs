@@ -77,6 +77,11 @@ internal sealed partial class LocalDocker(TextWriter progress)
     public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo("docker", ["build", .. build.Arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        if (await NeedsLoadAsync(cancellationToken))
+        {
+            start.ArgumentList.Insert(1, "--load");
+        }
+
         build.Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
         using var process = Start(start);
         using var stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
@@ -91,6 +96,19 @@ internal sealed partial class LocalDocker(TextWriter progress)
         {
             throw new CommandException($"the build of service {build.Service} has failed with status {process.ExitCode}; nothing was deployed");
         }
+    }
+
+    // Another builder keeps its result in its cache, so an older local image would be deployed.
+    private static async Task<bool> NeedsLoadAsync(CancellationToken cancellationToken)
+    {
+        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("BUILDX_BUILDER")))
+        {
+            return false;
+        }
+
+        // The legacy builder ignores the variable and refuses the flag.
+        var (_, help, _) = await RunAsync(["build", "--help"], ReadTextAsync, cancellationToken);
+        return help.Contains("--load", StringComparison.Ordinal);
     }
 
     [GeneratedRegex("latest: digest: (sha256:[0-9a-f]{64})")]

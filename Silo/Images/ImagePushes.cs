@@ -82,7 +82,8 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
         replica.Leases.Release(blobs.Select(blob => blob.Digest));
         if (!view.All<Node>().Any(PlatformSet.Of([request.Platform]).Matches))
         {
-            response.Warnings.Add($"image {request.Name} is for {request.Platform.Os}/{request.Platform.Architecture}, and no node has that platform; build it with --platform");
+            response.Warnings.Add($"image {request.Name} is for {request.Platform.Os}/{request.Platform.Architecture}, "
+                + "and no node has that platform; build it with --platform, or set platform in its Compose file");
         }
 
         return response;

@@ -33,9 +33,10 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var users = specs.ToLookup(spec => spec.Task.Container.Image, StringComparer.Ordinal);
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
         await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
+        var platform = needed.Count > 0 ? await DefaultPlatformAsync(cancellationToken) : null;
         foreach (var given in needed)
         {
-            if (await AdjustAsync(given, cancellationToken) is { } build)
+            if (await AdjustAsync(BuildPlatform.WithDefault(given, platform), cancellationToken) is { } build)
             {
                 await PinAsync(users[build.Image], request.DryRun, build, cancellationToken);
             }
@@ -70,6 +71,19 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         IEnumerable<ServiceSpec> specs, bool isDryRun, ImageBuild build, CancellationToken cancellationToken) =>
         Pin(specs, isDryRun ? await PlanAsync(build, cancellationToken) : await PushAsync(build, cancellationToken));
 
+    private async Task<string?> DefaultPlatformAsync(CancellationToken cancellationToken)
+    {
+        if (Environment.GetEnvironmentVariable("DOCKER_DEFAULT_PLATFORM") is { Length: > 0 })
+        {
+            // docker reads it itself.
+            return null;
+        }
+
+        var listed = await globals.Client(result)
+            .ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
+        return BuildPlatform.Of(listed.Nodes);
+    }
+
     // Null if the nodes are to pull the image instead.
     private async Task<ImageBuild?> AdjustAsync(ImageBuild build, CancellationToken cancellationToken)
     {
@@ -91,7 +105,9 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
         if (!build.IsNamed)
         {
-            throw new CommandException($"--no-build: the local engine lacks the image of service {build.Service}");
+            var platform = build.Platform is null ? "" : $" for {build.Platform}";
+            throw new CommandException(
+                $"--no-build: the local engine lacks the image of service {build.Service}{platform}");
         }
 
         return null;
