@@ -77,6 +77,7 @@ internal static class ClusterCommands
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
             .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
             .Add("  Log limit", spec.DisableLogLimit ? "off" : "on")
+            .Add("  Encrypt networks", spec.EncryptNetworks ? "on" : "off")
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
@@ -141,6 +142,8 @@ internal static class ClusterCommands
         locking.AddTo(command);
         var backups = new BackupFlags();
         backups.AddTo(command);
+        var encryption = new EncryptionFlag();
+        encryption.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
@@ -202,6 +205,7 @@ internal static class ClusterCommands
                 var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
             await backups.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
+            await encryption.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             locking.Apply(result, spec, rotation);
             var updated = (await client.UpdateAsync(cluster, spec, rotation, cancellationToken)).Cluster;
             globals.Output.WriteLine(updated.Id);

@@ -114,6 +114,9 @@ public static class NodeCapabilities
     /// <summary>The agent limits json-file logs, and managers tell it if that is turned off.</summary>
     public static NodeCapability LogLimit { get; } = new("log-limit", "the log limit");
 
+    /// <summary>Managers encrypt every new overlay network if the cluster's spec says so.</summary>
+    public static NodeCapability EncryptNetworks { get; } = new("encrypt-networks", "encryption of all new networks");
+
     /// <summary>Managers run off-site backups and restores, and the agent serves its volumes to them.</summary>
     public static NodeCapability OffsiteBackups { get; } = new("offsite-backups", "off-site backups")
     {
@@ -144,6 +147,7 @@ public static class NodeCapabilities
         AccessLog,
         Conditions,
         LogLimit,
+        EncryptNetworks,
         AcmeOptions,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,

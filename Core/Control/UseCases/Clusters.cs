@@ -75,6 +75,11 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.LogLimit);
         }
 
+        if (spec.EncryptNetworks && !next.Spec.EncryptNetworks)
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.EncryptNetworks);
+        }
+
         var before = next.Spec.CaConfig;
         CertificateBlacklist.DropExpired(next, time.GetUtcNow());
         next.Meta.Version = version;

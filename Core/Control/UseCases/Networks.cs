@@ -14,8 +14,9 @@ public sealed class Networks(ISwarmStore store, IIdSource ids)
     public async Task<Network> CreateAsync(NetworkSpec? spec, CancellationToken cancellationToken)
     {
         NetworkSpecValidator.Validate(spec);
-        var network = new Network { Id = ids.NewId(), Spec = spec };
-        await store.DecideAsync(await store.ViewAsync(cancellationToken), view => Creation(view, network), cancellationToken);
+        var current = await store.ViewAsync(cancellationToken);
+        var network = new Network { Id = ids.NewId(), Spec = NetworkDefaults.Apply(spec!, current.Cluster?.Spec) };
+        await store.DecideAsync(current, view => Creation(view, network), cancellationToken);
         return store.Current.Find<Network>(network.Id) ?? network;
     }
 

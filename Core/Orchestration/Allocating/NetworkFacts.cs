@@ -17,7 +17,9 @@ public static class NetworkFacts
     /// <summary>The plugin type of network drivers in an engine description.</summary>
     public const string PluginType = "Network";
 
-    private const string EncryptedOption = "encrypted";
+    /// <summary>The driver option that encrypts an overlay network.</summary>
+    public const string EncryptedOption = "encrypted";
+
     private const string InternalLabel = "com.docker.swarm.internal";
     private const string IngressName = "ingress";
     private const int KeySize = 32;

@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Validation;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -94,6 +95,12 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         if (stored?.PendingDelete == true)
         {
             throw UseCaseException.Precondition($"network {name} is being removed: its last tasks are stopping");
+        }
+
+        // A network from before the cluster's setting still matches its file.
+        if (stored is null || stored.IsEncrypted())
+        {
+            spec = NetworkDefaults.Apply(spec, view.Cluster?.Spec);
         }
 
         if (stored is null)

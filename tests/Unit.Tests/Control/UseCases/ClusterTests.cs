@@ -69,6 +69,29 @@ public sealed class ClusterTests : IAsyncDisposable
         Assert.Contains("the log limit", error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(null, false, true)]
+    [InlineData("overlay", false, true)]
+    [InlineData("overlay", true, false)]
+    [InlineData("bridge", false, false)]
+    public async Task EncryptNetworks_AppliesToNewOverlayNetworks(string? driver, bool isIngress, bool isEncrypted)
+    {
+        await CreateAsync();
+        await UpdateAsync(spec => spec.EncryptNetworks = true);
+        var wanted = new NetworkSpec
+        {
+            Annotations = new Annotations { Name = "shop" },
+            DriverConfig = driver is null ? null : new Driver { Name = driver },
+            Ingress = isIngress,
+        };
+
+        var network = await _world.Networks.CreateAsync(wanted, Stop);
+
+        Assert.Equal(isEncrypted, network.Spec.DriverConfig.Options.ContainsKey("encrypted"));
+        var error = ManagerCapabilities.AdmissionError(_world.Store.Current, []);
+        Assert.Contains("encryption of all new networks", error, StringComparison.Ordinal);
+    }
+
     [Fact]
     [Covers("AT-API-34", "TestUpdateCluster")]
     public async Task Update_ReplacesTheSpec_AtItsPresentVersion()
