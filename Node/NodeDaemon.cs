@@ -194,6 +194,10 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             AgentId = RandomIdSource.Secure.NewId(),
             Hostname = options.Hostname,
             TlsInfo = () => security.Current.TlsInfo,
+            OnDescription = description =>
+            {
+                description.SwarmdVersion = BuildVersion.WithCommit;
+            },
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
             OnSessionMessage = renewer.Observe,
             OnAssignments = message =>

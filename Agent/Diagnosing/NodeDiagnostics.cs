@@ -71,7 +71,7 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
     {
         var report = new NodeExamination
         {
-            Version = BuildVersion.Text,
+            Version = BuildVersion.WithCommit,
             CertificateExpiry = Timestamp.FromDateTime(security.Current.Certificate.NotAfter.ToUniversalTime()),
             Session = new Way(),
         };

@@ -62,6 +62,9 @@ public sealed class AgentOptions
     /// <summary>Reports the node's volumes; null for a node that has none.</summary>
     public LocalVolumeAgent? LocalVolumes { get; init; }
 
+    /// <summary>Adds to each description what the executor does not know.</summary>
+    public Action<NodeDescription>? OnDescription { get; init; }
+
     /// <summary>Refuses exec, run, cp and port-forward.</summary>
     public bool DisablesExec { get; init; }
 

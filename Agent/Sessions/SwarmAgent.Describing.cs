@@ -52,6 +52,7 @@ public sealed partial class SwarmAgent
         description.Capabilities.AddRange(NodeCapabilities.All
             .Where(c => !options.DisablesExec || c != NodeCapabilities.ExecEnabled)
             .Select(c => c.Name));
+        options.OnDescription?.Invoke(description);
         return description;
     }
 

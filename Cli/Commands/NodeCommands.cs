@@ -155,6 +155,7 @@ internal static class NodeCommands
                 .Add("  Memory", $"{(description.Resources?.MemoryBytes ?? 0) >> 20} MiB");
             summary.Add("Engine Version", description.Engine?.EngineVersion).Add("Member engine", node.EngineNodeId())
                 .Add("Former manager", node.FormerManager is null ? null : "yes, matches node.role==manager");
+            summary.Add("swarmd Version", description.SwarmdVersion);
         }
 
         summary.WriteTo(output);

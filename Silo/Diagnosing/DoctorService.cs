@@ -98,7 +98,7 @@ internal sealed class DoctorService(
         {
             NodeId = store.ManagerId,
             Hostname = options.Hostname,
-            Version = BuildVersion.Text,
+            Version = BuildVersion.WithCommit,
             Mtu = (uint)NetworkCards.MtuOf(options.AdvertiseRemoteApi.Address),
             CertificateExpiry = Timestamp.FromDateTime(options.Security.Current.Certificate.NotAfter.ToUniversalTime()),
             Ways = { paths },
