@@ -81,6 +81,11 @@ internal static class NodeCommand
         {
             Description = "give a routed task's requests one second before its stop signal, not its stop grace period",
         };
+        var expectDocker = new Option<bool>("--expect-docker")
+        {
+            Description = "with --executor auto: report a missing Docker engine, and use one that starts later",
+        };
+        root.Add(expectDocker);
         root.Add(noPortChecks);
         root.Add(noDraining);
         root.Add(Joining.JoinCommand.Create(Console.Out, stateDirectory, TimeProvider.System));
@@ -115,6 +120,7 @@ internal static class NodeCommand
                 UnlockKey = result.GetValue(unlockKey) is { Length: > 0 } key ? UnlockKey.Parse(key) : null,
                 ElectionTimeoutMs = result.GetValue(election),
                 Executor = result.GetValue(executor),
+                ExpectsDocker = result.GetValue(expectDocker) && result.GetValue(executor) == ExecutorKind.Auto,
                 Engine = result.GetValue(engine)!,
                 HostAccess = access.Parse(result),
                 DisablesExec = result.GetValue(access.DisableExec),

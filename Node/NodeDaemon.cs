@@ -4,12 +4,14 @@ using SwarmOrleans.Agent.Conditions;
 using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Ingress;
 using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Agent.Processes;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.Agents;
 using SwarmOrleans.Daemon.Certificates;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Daemon.Metrics;
 using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Security;
@@ -92,7 +94,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 await manager;
             }
 
-            agent = RunAgentAsync(state, security, managers, renewer, plugins, random, stopAgent.Token);
+            agent = RunAgentsAsync(
+                kind => RunAgentAsync(kind, state, security, managers, renewer, plugins, random, stopAgent.Token));
             await agent.UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
         }
         finally
@@ -155,13 +158,25 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             : ClusterBootstrap.CreateIdentity(state, options.Autolock, RandomIdSource.Secure, TimeProvider.System);
     }
 
-    private async Task RunAgentAsync(
+    // Only the agent restarts for another executor: a manager with autolock stays unlocked.
+    private async Task RunAgentsAsync(Func<ExecutorKind, Task<ExecutorKind?>> runAgent)
+    {
+        ExecutorKind? next = options.Executor;
+        while (next is { } kind)
+        {
+            next = await runAgent(kind);
+        }
+    }
+
+    /// <returns>The executor of the next agent; null if the node stops.</returns>
+    private async Task<ExecutorKind?> RunAgentAsync(
+        ExecutorKind kind,
         StateDirectory state, SecurityConfig security, RemoteManagers managers, CertificateRenewer renewer, CsiPlugins plugins, Random random, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(state.WorkerDirectory);
         using var startup = new StartupWatchdog(TimeProvider.System, _logger) { Step = "the container engine" };
         await using var executor = await ExecutorSelection.WaitAsync(
-            options.Executor,
+            kind,
             options.Engine,
             state.ProcessDirectory,
             options.Hostname,
@@ -183,6 +198,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             new("state", "swarmd's state", state.Path),
             new("images", "the swarm's image store", state.ImageDirectory),
         ];
+        var lacksEngine = options.ExpectsDocker && executor is ProcessExecutor;
+        var joinWarnings = new JoinWarningsFile(state.Path);
         SwarmAgent? agent = null;
         agent = new SwarmAgent(new AgentOptions
         {
@@ -197,9 +214,15 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             OnDescription = description =>
             {
                 description.SwarmdVersion = BuildVersion.WithCommit;
+                description.LacksEngine = lacksEngine;
+                description.OverlayProblem = docker.Overlay?.HostProblem ?? "";
             },
             OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
-            OnSessionMessage = renewer.Observe,
+            OnSessionMessage = message =>
+            {
+                renewer.Observe(message);
+                joinWarnings.Answer(message);
+            },
             OnAssignments = message =>
             {
                 // The proxy must know a task before the router opens it.
@@ -227,7 +250,10 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         using var gauges =
             options.ListenMetrics is null ? null : new NodeGauges(security, () => agent.Machine, database);
         startup.Step = "the engine's description and a session with a manager";
-        var running = agent.RunAsync(() => options.StopTasksOnExit, cancellationToken);
+        var engineWatch = new EngineWatch(options.Engine, database, TimeProvider.System);
+        var running = lacksEngine
+            ? engineWatch.RunAsync(stop => agent.RunAsync(() => options.StopTasksOnExit, stop), cancellationToken)
+            : agent.RunAsync(() => options.StopTasksOnExit, cancellationToken);
         if (await Task.WhenAny(agent.Ready, running) == agent.Ready)
         {
             startup.Step = null;
@@ -248,6 +274,14 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 await docker.RemoveOverlayAsync();
             }
         }
+
+        if (!lacksEngine || cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        // A task may have arrived while the agent was ending.
+        return engineWatch.CanSwitch ? ExecutorKind.Auto : ExecutorKind.Process;
     }
 
     [LoggerMessage(7001, LogLevel.Information, "node {NodeId} is a {Role} of cluster {ClusterId}")]

@@ -61,6 +61,9 @@ internal sealed record NodeOptions
     /// <summary>What tasks may use of the host; null for nothing.</summary>
     public Contracts.HostAccessOffer? HostAccess { get; init; }
 
+    /// <summary>A missing engine is reported, and one that appears later is used.</summary>
+    public bool ExpectsDocker { get; init; }
+
     /// <summary>Refuses exec, run, cp and port-forward.</summary>
     public bool DisablesExec { get; init; }
 

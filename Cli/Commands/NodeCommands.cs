@@ -69,6 +69,7 @@ internal static class NodeCommands
             table.WriteTo(globals.Output);
             WriteProblems(globals.Output, nodes);
             WriteProcessNodes(globals.Output, nodes);
+            NodeRequirementText.WriteCounts(globals.Output, nodes);
         });
         return command;
     }
@@ -156,6 +157,7 @@ internal static class NodeCommands
             summary.Add("Engine Version", description.Engine?.EngineVersion).Add("Member engine", node.EngineNodeId())
                 .Add("Former manager", node.FormerManager is null ? null : "yes, matches node.role==manager");
             summary.Add("swarmd Version", description.SwarmdVersion);
+            summary.Add("Lacks", NodeRequirementText.Of(description));
         }
 
         summary.WriteTo(output);

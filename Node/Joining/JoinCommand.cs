@@ -30,10 +30,17 @@ internal static class JoinCommand
                     return 0;
                 }
 
+                var warnings = new JoinWarningsFile(directory);
+                warnings.Request();
                 await StartServiceAsync(
                     "the node has its certificate", "run swarmd without join options", cancellationToken);
                 await WaitUntilConnectedAsync(directory, self, time, cancellationToken);
                 await output.WriteLineAsync($"{joined}.");
+                foreach (var warning in await warnings.TakeAsync(time, cancellationToken))
+                {
+                    await Console.Error.WriteLineAsync($"Warning: {warning}");
+                }
+
                 return 0;
             }
             catch (Exception e) when (OperatorErrors.Includes(e))

@@ -18,12 +18,14 @@ internal sealed class SessionMessages
             .Select(m => new WeightedPeer { Peer = new Peer { NodeId = m.Id, Addr = m.Addr }, Weight = Weight }).ToList();
         var (keys, root) = (view.Cluster?.NetworkBootstrapKeys.ToList() ?? [], view.Cluster?.RootCa?.CaCert ?? ByteString.Empty);
         var disablesLogLimit = view.Cluster?.Spec?.DisableLogLimit == true;
+        var encryptsNetworks = view.Cluster?.Spec?.EncryptNetworks == true;
         return _last is { } last && managers.SequenceEqual(last.Managers) && keys.SequenceEqual(last.Keys) && root == last.Root
-            && disablesLogLimit == last.DisablesLogLimit
+            && disablesLogLimit == last.DisablesLogLimit && encryptsNetworks == last.EncryptsNetworks
             ? last
             : _last = new Common(managers, keys, root, view.Cluster?.VXLANUDPPort ?? 0)
             {
                 DisablesLogLimit = disablesLogLimit,
+                EncryptsNetworks = encryptsNetworks,
             };
     }
 
@@ -36,6 +38,7 @@ internal sealed class SessionMessages
         RootCA = common.Root,
         Examination = order,
         DisableLogLimit = common.DisablesLogLimit,
+        EncryptNetworks = common.EncryptsNetworks,
     };
 
     /// <summary>Managers, keys of the networks, root, and the port of overlay networks, which is chosen once for each cluster.</summary>
@@ -48,6 +51,8 @@ internal sealed class SessionMessages
         public ByteString Root => root;
 
         public bool DisablesLogLimit { get; init; }
+
+        public bool EncryptsNetworks { get; init; }
 
         /// <summary>0 for the usual one.</summary>
         public uint DataPathPort => dataPathPort;

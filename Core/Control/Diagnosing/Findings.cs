@@ -125,6 +125,16 @@ public sealed class Findings
             Add(node.Id, hostname, $"node is DOWN{(node.Status.Message.Length > 0 ? $": {node.Status.Message}" : "")}", "start swarmd on the node, or remove the node with swarmctl node remove");
         }
 
+        if (node.Description?.LacksEngine == true)
+        {
+            Add(
+                node.Id,
+                hostname,
+                "has no Docker engine, so it cannot run containers",
+                "install and start Docker, which swarmd uses once no process task runs on the node; "
+                    + "or pass --executor process if that is intended");
+        }
+
         if (CertificateOf(node, expiry) is not { } certificate)
         {
             return;
