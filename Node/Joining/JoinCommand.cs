@@ -14,7 +14,11 @@ internal static class JoinCommand
 
     public static Command Create(TextWriter output, Option<string> stateDirectory, TimeProvider time)
     {
-        var token = new Option<string>("--token") { Description = "worker or manager join token", Required = true };
+        var token = new Option<string>("--token")
+        {
+            Description = "worker or manager join token; - reads it from standard input",
+            Required = true,
+        };
         var managers = new Argument<string[]>("MANAGER") { Description = "address of a manager, HOST:PORT", Arity = ArgumentArity.OneOrMore };
         var command = new Command("join", "Join a cluster and start the swarmd service; swarmctl cluster join-command prints the whole command") { managers, token, stateDirectory };
         command.SetAction(async (result, cancellationToken) =>
@@ -22,7 +26,9 @@ internal static class JoinCommand
             try
             {
                 var directory = Path.GetFullPath(result.GetValue(stateDirectory)!);
-                var self = await JoinAsync(directory, result.GetValue(managers)!, result.GetValue(token)!, output, time, cancellationToken);
+                var secret = TokenInput.Resolve(token.Name, result.GetValue(token)!, Console.In);
+                var addresses = result.GetValue(managers)!;
+                var self = await JoinAsync(directory, addresses, secret, output, time, cancellationToken);
                 var joined = $"This node joined cluster {self.ClusterId} as a {(self.Role == NodeRole.Manager ? "manager" : "worker")}";
                 if (result.GetResult(stateDirectory) is { Implicit: false })
                 {

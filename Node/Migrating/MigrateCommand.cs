@@ -77,13 +77,19 @@ internal sealed class MigrateCommand(Option<string> stateDirectory, Option<Uri> 
     private Command Join()
     {
         var address = new Option<string>("--join-addr") { Description = "address of a swarmd manager, HOST:PORT", Required = true };
-        var token = new Option<string>("--join-token") { Description = "manager token on a former manager; worker token on a worker, before swarmctl node convert", Required = true };
+        var token = new Option<string>("--join-token")
+        {
+            Description = "manager token on a former manager; worker token on a worker, before swarmctl node convert; "
+                + "- reads it from standard input",
+            Required = true,
+        };
         return WithAction(
             new Command("join", "Start swarmd as a drained node beside this machine's Docker engine, which is a member of the swarm") { stateDirectory, engine, address, token, _start, _socket },
             (result, host, cancellationToken) =>
             {
                 Addresses.Parse(address.Name, result.GetValue(address)!);
-                return MachineJoin.RunAsync(host, result.GetValue(address)!, result.GetValue(token)!, cancellationToken);
+                var secret = Joining.TokenInput.Resolve(token.Name, result.GetValue(token)!, Console.In);
+                return MachineJoin.RunAsync(host, result.GetValue(address)!, secret, cancellationToken);
             });
     }
 
