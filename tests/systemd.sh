@@ -52,7 +52,7 @@ if [ ! -d "$debian" ]; then
   debootstrap --variant=minbase bookworm "$debian" > /dev/null
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$debian/usr/sbin/policy-rc.d"
   DEBIAN_FRONTEND=noninteractive chroot "$debian" apt-get install -y -qq --no-install-recommends \
-    ca-certificates conntrack dbus docker.io firewalld iproute2 nftables systemd-resolved systemd-sysv ufw > /dev/null
+    ca-certificates conntrack dbus docker.io firewalld iproute2 needrestart nftables systemd-resolved systemd-sysv ufw > /dev/null
   chroot "$debian" systemctl disable --quiet firewalld
   rm "$debian/usr/sbin/policy-rc.d"
 fi
@@ -89,6 +89,19 @@ is "no container has restarted" "$(engine 0 ps -q)" "$before"
 until_true 10 "the network daemon is a new process" fails prints "^(0|$previous)\$" daemon
 is "the Docker API socket is private" "$(guest stat -c '%a %U' /run/swarm-docker.sock)" '600 root'
 is "and serves the swarm" "$(guest docker -H unix:///run/swarm-docker.sock service ls)" '*web*'
+
+echo '== library update'
+swarmd_pid() { guest systemctl show -P MainPID swarmd; }
+before=$(swarmd_pid)
+guest sh -c 'cd /usr/lib/*-linux-gnu && cp libssl.so.3 libssl.new && mv libssl.new libssl.so.3'
+is "needrestart defers the restart" "$(guest needrestart -l -r a 2>&1)" '*deferred*restart swarmd.service*'
+is "swarmd is the same process" "$(swarmd_pid)" "$before"
+
+echo '== removal and reinstallation'
+guest dpkg --remove swarmorleans > /dev/null 2>&1
+install_package "$new"
+until_true 120 "the node is ready" ready 1
+until_true 60 "ports and DNS work" tasks_work
 
 echo '== reboot'
 engine 0 update --restart no tool > /dev/null

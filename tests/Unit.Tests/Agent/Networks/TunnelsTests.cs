@@ -52,7 +52,7 @@ public sealed class TunnelsTests
             bridge -n $so -batch - <<E
             fdb replace 02:42:f0:00:00:02 dev vx1 dst 240.3.0.2
             E
-            nsenter --net=/run/netns/$so wg addconf $wg /dev/stdin <<E
+            cat <<E | nsenter --net=/run/netns/$so wg addconf $wg /dev/stdin
             [Peer]
             PublicKey = AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=
             AllowedIPs = 240.3.0.2/32
