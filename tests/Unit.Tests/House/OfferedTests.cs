@@ -13,7 +13,11 @@ namespace SwarmOrleans.Tests.Unit.House;
 /// </summary>
 public sealed class OfferedTests
 {
-    private static readonly string[] Actual = [.. Commands().Concat(Files().SelectMany(Describe)).Distinct().Order(StringComparer.Ordinal)];
+    private static readonly string[] Actual =
+    [
+        .. Commands().Concat(Files().SelectMany(Describe)).Concat(GrainWireNames.All())
+            .Distinct().Order(StringComparer.Ordinal),
+    ];
 
     private static string List => Path.Combine(RepositoryRoot.Path, "tests", "Unit.Tests", "House", "offered.txt");
 
