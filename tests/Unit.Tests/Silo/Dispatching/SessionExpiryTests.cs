@@ -76,7 +76,7 @@ public sealed class SessionExpiryTests : IDisposable
     }
 
     [Fact]
-    public void GraceAfterLostQuorum_StandsStillDuringAReconnectStorm()
+    public void GraceAfterLostQuorum_StartsAgainAfterAReconnectStorm()
     {
         var crowd = Enumerable.Range(0, 100).Select(i => new Node { Id = $"crowd{i}" }).ToArray();
         _world.Create(crowd);
@@ -93,7 +93,10 @@ public sealed class SessionExpiryTests : IDisposable
 
         Assert.Equal("abcde", In(State.Ready));
         Register("abcd");
-        Pass(8, alive: "abcd");
+        Pass(28, alive: "abcd");
+        Assert.Equal("abcde", In(State.Ready));
+
+        Pass(4, alive: "abcd");
         Assert.Equal("abcd", In(State.Ready));
     }
 
