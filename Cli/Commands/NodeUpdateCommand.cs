@@ -10,7 +10,7 @@ internal sealed class NodeUpdateCommand
     private readonly Option<string[]> _added = new("--label-add") { Description = "add or change a label: key[=value]" };
     private readonly Option<string[]> _removed = new("--label-rm") { Description = "remove a label" };
     private readonly Option<string?> _availability = new("--availability") { Description = "node availability: active, pause or drain" };
-    private readonly Option<string?> _role = new("--role") { Description = "rotate a join token: worker or manager" };
+    private readonly Option<string?> _role = new("--role") { Description = "role of the node: worker or manager" };
 
     public static Command Create(GlobalOptions globals)
     {
