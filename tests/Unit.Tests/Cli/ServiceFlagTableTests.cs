@@ -6,25 +6,26 @@ using SwarmOrleans.Tests.Unit.House;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
-/// <summary><c>docs/reference/service-flags.md</c> says of each flag of Docker's what ours is: it is held to the flags of both programs.</summary>
+/// <summary>Holds docs/reference/service-flags.md to the flags of swarmctl and of the docker CLI.</summary>
 public sealed partial class ServiceFlagTableTests
 {
-    private static readonly string[] Page = File.ReadAllLines(Path.Combine(RepositoryRoot.Path, "docs/reference/service-flags.md"));
+    private static readonly string[] Page = RepositoryFiles.Read("docs/reference/service-flags.md").Split('\n');
+
+    [Fact]
+    public void Table_HasTheFlagsOfTheProgram()
+    {
+        var known = OptionsOf("create").Union(OptionsOf("update")).ToList();
+        var listed = FirstColumn("## Differences from Docker").Concat(FirstColumn("## Additional flags")).ToList();
+
+        Assert.NotEmpty(listed);
+        Assert.Empty(listed.Except(known));
+        Assert.Empty(known.Except(listed).Except(DockerFlags("create")).Except(DockerFlags("update")));
+    }
 
     [Theory]
     [InlineData("create")]
     [InlineData("update")]
-    public void Table_HasTheFlagsOfTheProgram(string verb)
-    {
-        var known = OptionsOf(verb);
-        var rows = Rows($"## `docker service {verb}`");
-        Assert.All(rows, row => Assert.NotEmpty(row.Ours.Length > 0 ? row.Ours : row.Note));
-        Assert.Empty(rows.SelectMany(r => Names(r.Ours)).Except(known));
-
-        // The page need not say twice what an update has besides.
-        var said = rows.Concat(Rows("## Additional flags")).Concat(Rows("## `docker service create`")).SelectMany(r => Names(r.Docker + r.Ours));
-        Assert.Empty(known.Except(said));
-    }
+    public void Program_HasDockersFlags(string verb) => Assert.Empty(DockerFlags(verb).Except(OptionsOf(verb)));
 
     [Theory]
     [InlineData("create")]
@@ -33,7 +34,7 @@ public sealed partial class ServiceFlagTableTests
     {
         var clients = new[] { "/usr/local/bin/docker", "/usr/bin/docker" }.Where(File.Exists).ToList();
         Assert.SkipWhen(clients.Count == 0, "no docker client is installed (Debian package docker.io)");
-        var listed = Rows($"## `docker service {verb}`").SelectMany(r => Names(r.Docker)).ToList();
+        var listed = DockerFlags(verb);
         foreach (var client in clients)
         {
             using var help = Process.Start(new ProcessStartInfo(client, ["service", verb, "--help"]) { RedirectStandardOutput = true })!;
@@ -49,11 +50,19 @@ public sealed partial class ServiceFlagTableTests
         return [.. service.Subcommands.Single(c => c.Name == verb).Options.SelectMany(o => o.Aliases.Append(o.Name)).Where(n => n.StartsWith("--", StringComparison.Ordinal))];
     }
 
-    private static List<(string Docker, string Ours, string Note)> Rows(string heading) =>
+    private static List<string> DockerFlags(string verb) =>
     [
-        .. Page.SkipWhile(l => l != heading).Skip(1).TakeWhile(l => !l.StartsWith("## ", StringComparison.Ordinal)).Where(l => l.StartsWith("| `", StringComparison.Ordinal))
-            .Select(l => l.Split('|', StringSplitOptions.TrimEntries)).Select(c => (c[1], c[2], c[3])),
+        .. RepositoryFiles.Read("tests/Unit.Tests/Cli/docker-service-flags.txt").Split('\n')
+            .Where(line => line.Split(' ').Contains(verb))
+            .SelectMany(Names),
     ];
+
+    private static IEnumerable<string> FirstColumn(string heading) => Page
+        .SkipWhile(line => line != heading)
+        .Skip(1)
+        .TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal))
+        .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
+        .SelectMany(line => Names(line.Split('|')[1]));
 
     private static IEnumerable<string> Names(string cell) => Flag().Matches(cell).Select(m => m.Value);
 
