@@ -1,4 +1,4 @@
-// Takes the README's pictures of the dashboard with Debian's chromium, from an app host that runs:
+// Takes the manual's pictures of the dashboard with Debian's chromium, from an app host that runs:
 //   dotnet run tests/screenshots.cs -- "http://localhost:15888/login?t=..." docs/pictures
 #:property PublishAot=false
 using System.Diagnostics;

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>
 /// Every page of the console with a real Compose project, at laptop and phone width. Pictures of them are left beside
-/// the lab's logs. With <c>CONSOLE_PICTURES</c> set to a directory, the README's pictures are made there.
+/// the lab's logs. With <c>CONSOLE_PICTURES</c> set to a directory, the manual's pictures are made there.
 /// </summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class ConsoleProjectTests : LabTest

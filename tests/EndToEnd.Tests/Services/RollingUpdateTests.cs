@@ -2,7 +2,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>The README's session on containers: scaling, a rolling update, and a drain.</summary>
+/// <summary>The manual's walkthrough on containers: scaling, a rolling update, and a drain.</summary>
 public sealed class RollingUpdateTests(SharedLab shared) : SharedLabTest(shared)
 {
     [Fact]
