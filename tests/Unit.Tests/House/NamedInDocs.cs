@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace SwarmOrleans.Tests.Unit.House;
 
-/// <summary>Compares the paths, types and tests that pages name with those of a source tree. Pure.</summary>
+/// <summary>Compares the paths, anchors, types and tests that pages name with those of a source tree. Pure.</summary>
 internal sealed partial class NamedInDocs
 {
     // Types of .NET, fields of Docker's API, and methods of Aspire.
@@ -10,11 +10,12 @@ internal sealed partial class NamedInDocs
 
     private readonly HashSet<string> _paths = [];
     private readonly HashSet<string> _projectPaths = [];
+    private readonly Dictionary<string, HashSet<string>> _anchorsOf;
     private readonly ILookup<string, string> _sourcesOf;
     private readonly List<string> _members;
 
     /// <summary>A tree of files.</summary>
-    /// <param name="files">Path from the root and text of each; the text counts for sources alone.</param>
+    /// <param name="files">Path from the root and text of each; the text counts for sources and pages.</param>
     public NamedInDocs(IReadOnlyCollection<(string Path, string Text)> files)
     {
         foreach (var (path, _) in files)
@@ -25,6 +26,10 @@ internal sealed partial class NamedInDocs
                 _projectPaths.Add(RepositoryFiles.FromProject(part));
             }
         }
+
+        _anchorsOf = files
+            .Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal))
+            .ToDictionary(file => file.Path, file => PageAnchors.Of(Block().Replace(file.Text, "")));
 
         var sources = files.Where(f => f.Path.EndsWith(".cs", StringComparison.Ordinal) || f.Path.EndsWith(".proto", StringComparison.Ordinal)).ToList();
         _sourcesOf = sources.SelectMany(f => Declaration().Matches(f.Text).Select(m => (Type: m.Groups[1].Value, f.Text))).ToLookup(t => t.Type, t => t.Text);
@@ -38,16 +43,23 @@ internal sealed partial class NamedInDocs
     public IEnumerable<string> Missing(string page, string text)
     {
         var prose = Block().Replace(text, "");
-        var folder = Path.GetDirectoryName(page)!.Replace('\\', '/');
-        var links = Link().Matches(prose).Select(m => m.Groups[1].Value).Where(target => !IsAt(folder, target));
+        var links = Link().Matches(prose).Select(m => m.Groups[1].Value).Where(target => !Resolves(page, target));
         var spans = Span().Matches(prose).Select(m => m.Groups[1].Value).Where(name => !Exists(name));
         return links.Concat(spans).Distinct().Select(name => $"{page}: {name}");
     }
 
-    private bool IsAt(string folder, string target)
+    private bool Resolves(string page, string target)
     {
+        var parts = target.Split('#', 2);
         var root = Path.GetFullPath("/");
-        return _paths.Contains(Path.GetRelativePath(root, Path.GetFullPath(Path.Combine(root, folder, target))).Replace('\\', '/'));
+        var fullPath = Path.GetFullPath(Path.Combine(root, Path.GetDirectoryName(page)!, parts[0]));
+        var path = parts[0].Length == 0 ? page : Path.GetRelativePath(root, fullPath).Replace('\\', '/');
+        if (parts.Length == 1)
+        {
+            return _paths.Contains(path);
+        }
+
+        return _anchorsOf.TryGetValue(path, out var anchors) && anchors.Contains(parts[1]);
     }
 
     private bool Exists(string span)
@@ -91,7 +103,7 @@ internal sealed partial class NamedInDocs
     [GeneratedRegex(@"^```.*?^```", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex Block();
 
-    [GeneratedRegex(@"\]\(([^)#:\s]+)(?:#[^)]*)?\)")]
+    [GeneratedRegex(@"\]\(([^):\s]+)\)")]
     private static partial Regex Link();
 
     [GeneratedRegex(@"`([^`\n]+)`")]
