@@ -57,16 +57,20 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
     /// <summary>
     /// For a listener. A client may come without a certificate, to join; one that it shows must be of this cluster (CA-5).
     /// </summary>
-    public SslServerAuthenticationOptions ServerOptions(params SslApplicationProtocol[] protocols) => new()
+    public SslServerAuthenticationOptions ServerOptions(params SslApplicationProtocol[] protocols)
     {
-        ServerCertificateContext = Current.TlsContext,
-        ClientCertificateRequired = true,
-        RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-            certificate is null || IsTrusted(certificate as X509Certificate2, chain, null),
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        CertificateChainPolicy = CertificateChains.PolicyOf(Current.Roots),
-        ApplicationProtocols = [.. protocols],
-    };
+        var own = Current;
+        return new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = own.TlsContext,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                certificate is null || IsTrustedClient(certificate as X509Certificate2, chain, errors, own),
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+            CertificateChainPolicy = CertificateChains.PolicyOf(own.Roots),
+            ApplicationProtocols = [.. protocols],
+        };
+    }
 
     /// <summary>For dialling a manager.</summary>
     public SslClientAuthenticationOptions ClientOptions(params SslApplicationProtocol[] protocols) => new()
@@ -97,6 +101,20 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
     /// noticed.
     /// </summary>
     public HttpMessageHandler CreateHandler() => new IdentityHandler(this, CreateSocketsHandler);
+
+    // TLS has just built the chain, with the roots that the handshake began with and by the system's clock.
+    private bool IsTrustedClient(
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, NodeIdentity own)
+    {
+        var isVerified = errors == SslPolicyErrors.None && chain is { ChainElements.Count: > 1 };
+        var isByOurRules = ReferenceEquals(own, Current) && Time == TimeProvider.System;
+        if (certificate is not null && isVerified && isByOurRules)
+        {
+            return PeerIdentity.Of(certificate) is { } peer && peer.ClusterId == own.Self.ClusterId;
+        }
+
+        return IsTrusted(certificate, chain, null);
+    }
 
     private SocketsHttpHandler CreateSocketsHandler() => new()
     {
