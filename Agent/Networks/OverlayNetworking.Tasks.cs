@@ -114,7 +114,19 @@ public sealed partial class OverlayNetworking
     {
         var others = _state.IsOpen(taskId) ? _state.LoadBalancersOf(taskId) : [];
         _state.Withdraw(taskId);
-        _ = others.Count == 0 ? null : _router.Peers?.Removal.AnnounceAsync(taskId, others, _life.Token);
+        if (others.Count == 0 || _router.Peers?.Removal is not { } removal)
+        {
+            return;
+        }
+
+        if (_state.Find(taskId)?.Source.Spec.RestartsInPlace() == true)
+        {
+            _ = removal.AnnounceExitAsync(taskId, others, _life.Token);
+        }
+        else
+        {
+            _ = removal.AnnounceAsync(taskId, others, _life.Token);
+        }
     }
 
     /// <summary>Undoes <see cref="Withdraw"/> for a container that was started again.</summary>

@@ -14,6 +14,9 @@ internal sealed class BackendRemoval : IDisposable
     public const int Port = 4790;
 
     private const byte Query = (byte)'?', Failed = (byte)'!', Removed = (byte)'=';
+
+    // Agents of 0.1.0 ignore it, and follow the managers. They would never take a failed task back.
+    private const byte Exited = (byte)'-';
     private const byte Restarted = (byte)'+';
     private const byte Readmitted = (byte)'#';
     private const byte Busy = (byte)'~';
@@ -68,6 +71,10 @@ internal sealed class BackendRemoval : IDisposable
     /// <summary>Tells the nodes to drop a task that has failed, until they confirm or until the timeout.</summary>
     public Task AnnounceAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
         RepeatAsync(Failed, taskId, nodes, TimeSpan.Zero, cancellationToken);
+
+    /// <summary>The same for a task that may restart in place.</summary>
+    public Task AnnounceExitAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
+        RepeatAsync(Exited, taskId, nodes, TimeSpan.Zero, cancellationToken);
 
     /// <summary>Tells the nodes that a task which they have dropped runs again.</summary>
     public Task AnnounceRestartAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
@@ -135,12 +142,12 @@ internal sealed class BackendRemoval : IDisposable
 
     private async Task HandleAsync(byte kind, string taskId, string from)
     {
-        if (kind == Failed)
+        if (kind is Failed or Exited)
         {
             _withdraw(taskId, from);
         }
 
-        if (kind is Query or Failed && !Volatile.Read(ref _open).Contains(taskId))
+        if (kind is Query or Failed or Exited && !Volatile.Read(ref _open).Contains(taskId))
         {
             var reply = kind == Query && HasRequests?.Invoke(taskId) == true ? Busy : Removed;
             await _socket.SendAsync([reply, .. Encoding.ASCII.GetBytes(taskId)], from);

@@ -47,6 +47,19 @@ public sealed class OverlayStateTests
     }
 
     [Fact]
+    public void ExitBeforeARestartInPlace_RemovesTheBackend()
+    {
+        using var thread = new VirtualThread();
+        var links = new PeerLinks(thread.Time);
+        using var here = new BackendRemoval(links.Join(1), thread.Time, _state.Withdraw);
+        using var there = new BackendRemoval(links.Join(2), thread.Time, (_, _) => { });
+        var announced = there.AnnounceExitAsync("t2", [1], TestContext.Current.CancellationToken);
+        thread.Advance(2 * links.Latency);
+        thread.Finish(announced);
+        AssertBackends(_state, "10.1.0.5");
+    }
+
+    [Fact]
     public void RestartedContainer_IsABackendAgain_OnItsNodesWordOrTheManagers()
     {
         using var thread = new VirtualThread();
