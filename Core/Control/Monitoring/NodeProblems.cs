@@ -12,6 +12,8 @@ public static class NodeProblems
     // A certificate is renewed from half of its lifetime on.
     private const double RenewalOverdue = 0.9;
 
+    private static readonly TimeSpan CutOffRecheck = TimeSpan.FromSeconds(10);
+
     /// <summary>Assesses a node; null stands for one that was removed.</summary>
     public static Assessment Of(StoreView view, Node? node, DateTimeOffset now)
     {
@@ -31,6 +33,11 @@ public static class NodeProblems
             foreach (var condition in node.Status.Conditions)
             {
                 assessment.Add(Of(view, node, condition));
+            }
+
+            if (node.Description is { OverlayProblem.Length: > 0 })
+            {
+                AddOverlay(assessment, view, node, now);
             }
         }
 
@@ -93,6 +100,23 @@ public static class NodeProblems
         ConditionType.ConntrackPressure => "raise the sysctl net.netfilter.nf_conntrack_max on the node",
         _ => "see the node's swarmd log",
     };
+
+    // Other nodes have no routes to the tasks that it ran before it lost its overlay networking.
+    private static void AddOverlay(Assessment assessment, StoreView view, Node node, DateTimeOffset now)
+    {
+        var severity = Severity.Advice;
+        var cause = $"it has no overlay networking: {node.Description.OverlayProblem}";
+        var tasks = view.Tasks.OfNode(node.Id).Where(task => task.IsWanted() && !task.HasEnded());
+        if (tasks.Any(task => task.Networks.Any(attachment => attachment.Addresses.Count > 0)))
+        {
+            severity = Severity.Critical;
+            cause = $"its tasks are unreachable, because {cause}";
+            assessment.Recheck(now + CutOffRecheck);
+        }
+
+        const string Remedy = "fix the cause on the node, which keeps retrying, or drain it";
+        assessment.Add(new Symptom(ProblemKinds.NoOverlay, severity, ProblemObjects.Of(node), cause, Remedy));
+    }
 
     private static Symptom Duplicate(Node node, DuplicateIdentity clone)
     {

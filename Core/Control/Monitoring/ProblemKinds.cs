@@ -18,6 +18,7 @@ internal static class ProblemKinds
     public const string NodeCertificate = "node-certificate";
     public const string DuplicateIdentity = "duplicate-identity";
     public const string EngineUnresponsive = "engine-unresponsive";
+    public const string NoOverlay = "no-overlay";
     public const string NodePressure = "node-pressure";
     public const string BelowReplicas = "below-replicas";
     public const string CrashLoop = "crash-loop";

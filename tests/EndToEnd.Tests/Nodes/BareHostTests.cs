@@ -46,13 +46,19 @@ public sealed class BareHostTests : LabTest
         Assert.All(tasks, task => Assert.Contains("encrypted", task.Networks[0].Network.DriverState.Options.Keys));
         Assert.DoesNotContain("cannot change", await DeployAsync());
         Assert.DoesNotContain("Nodes without", await Swarm.CtlAsync("node", "ls"));
+
+        await HideNftAsync();
+        await Bare.Swarmd.RestartAsync();
+        await Wait.UntilAsync(
+            "the task that is cut off is a problem",
+            async () => (await Swarm.TryCtlAsync("status")).StandardOutput.Contains("its tasks are unreachable"));
     }
 
     // Character device 0:0 is a whiteout of overlayfs.
     private Task<string> HideNftAsync() => Bare.RunAsync("sh", "-ec", """
-        mkdir /run/hidden
-        mknod /run/hidden/nft c 0 0
-        mount -t overlay -o lowerdir=/run/hidden:/usr/sbin overlay /usr/sbin
+        hidden=$(mktemp -d -p /run)
+        mknod $hidden/nft c 0 0
+        mount -t overlay -o lowerdir=$hidden:/usr/sbin overlay /usr/sbin
         """);
 
     /// <summary>Runs swarmd join, and starts the service in place of systemd. Returns the warnings.</summary>
