@@ -32,6 +32,9 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         ? period
         : DefaultPeriod;
 
+    /// <summary>Reports that follow heartbeats of another period would make the charts of requests uneven.</summary>
+    internal bool AcceptsUsageReports => Period == UsageSampling.Period;
+
     /// <summary>The longest backoff for agents; null for their default.</summary>
     internal Duration? MaxBackoff
     {

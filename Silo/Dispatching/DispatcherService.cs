@@ -49,7 +49,7 @@ public sealed class DispatcherService(DispatcherCore core, SecurityConfig securi
         return Task.FromResult(new HeartbeatResponse
         {
             Period = Duration.FromTimeSpan(period),
-            AcceptsUsageReport = true,
+            AcceptsUsageReport = core.AcceptsUsageReports,
             MaxBackoff = core.MaxBackoff,
             ReportUsage = usages.Note(nodeId, request.Usage),
         });
