@@ -14,6 +14,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
 
     private static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(50), CheckInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan MinBackoff = TimeSpan.FromSeconds(1), MaxBackoff = TimeSpan.FromSeconds(16);
+    private static readonly TimeSpan DaemonCallInterval = TimeSpan.FromSeconds(5);
 
     private readonly AsyncSignal _changed = new();
     private readonly CancellationTokenSource _life = new();
@@ -261,7 +262,12 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
                 await Task.Delay(MaxBackoff, Time, cancellationToken);
             }
 
-            await Task.Delay(MinBackoff, Time, cancellationToken);
+            var calledAt = Time.GetTimestamp();
+            do
+            {
+                await Task.Delay(MinBackoff, Time, cancellationToken);
+            }
+            while (Daemon.IsRunning && Time.GetElapsedTime(calledAt) < DaemonCallInterval);
         }
     }
 

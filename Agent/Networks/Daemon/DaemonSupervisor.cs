@@ -22,6 +22,10 @@ internal sealed class DaemonSupervisor(IDaemonLauncher launcher, TimeProvider ti
     /// <summary>True while the daemon is of this build. Another may not read appended changes.</summary>
     public bool IsOfThisBuild { get; private set; }
 
+    /// <summary>True if the daemon that answered last still runs. It may hang, which only a call shows.</summary>
+    /// <remarks>A zombie has no working directory.</remarks>
+    public bool IsRunning => IsOfThisBuild && Directory.Exists($"/proc/{_process}/cwd");
+
     /// <summary>Returns when the daemon responds. Concurrent callers share one attempt.</summary>
     /// <exception cref="NetworkException">It does not start.</exception>
     public Task EnsureAsync()
