@@ -38,6 +38,24 @@ public sealed class NodeMonitorLoop(ISwarmStore store, Func<string, bool> isReac
             var endedWaits = Outages.EndWaits(view, time.GetUtcNow()).Select(write => write.UnderTerm(term));
             await store.CommitAllAsync([.. writes.OfType<StoreTransaction>(), .. endedWaits], cancellationToken);
             await Task.Delay(Period, time, cancellationToken);
+            if (suspects.Count == 0)
+            {
+                await WaitWhileQuietAsync(view, cancellationToken);
+            }
+        }
+    }
+
+    // A round reads every node and session. Without a wait that can run out, the same state gives the same result.
+    private async Task WaitWhileQuietAsync(StoreView view, CancellationToken cancellationToken)
+    {
+        if (!ReferenceEquals(store.Current, view) || view.All<Node>().Any(n => n.Status?.AwaitedSince is not null))
+        {
+            return;
+        }
+
+        while (ReferenceEquals(store.Current, view) && view.All<Manager>().All(m => isReachable(m.Addr)))
+        {
+            await Task.Delay(Period, time, cancellationToken);
         }
     }
 
