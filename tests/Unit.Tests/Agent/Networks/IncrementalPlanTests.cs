@@ -1,4 +1,3 @@
-using CsCheck;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
@@ -11,29 +10,30 @@ public sealed class IncrementalPlanTests
 {
     private const int Steps = 100;
 
-    [Fact]
-    public void AnyChanges_GiveTheRouterRecordsAndSnapshotOfTheWholePlan() => Gen.Int.Sample(
-        seed =>
+    /// <summary>PLAN_SEEDS sets their number.</summary>
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("PLAN_SEEDS"), out var n) ? n : 20)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void AnyChanges_GiveTheRouterRecordsAndSnapshotOfTheWholePlan(int seed)
+    {
+        using var node = new FollowingNode();
+        var random = new RandomChanges(seed);
+        node.State.Apply(random.Message(isComplete: true));
+        for (var step = 0; step < Steps; step++)
         {
-            using var node = new FollowingNode();
-            var random = new RandomChanges(seed);
-            node.State.Apply(random.Message(isComplete: true));
-            for (var step = 0; step < Steps; step++)
+            do
             {
-                do
-                {
-                    random.ApplyOne(node.State);
-                }
-                while (random.OneIn(3));
-
-                node.ApplyAndCompare(daemonReadsChanges: !random.OneIn(30));
+                random.ApplyOne(node.State);
             }
+            while (random.OneIn(3));
 
-            Assert.NotEqual(0, node.IncrementalPlans);
-        },
-        seed: "0N0XIzNsQ0O2",
-        iter: 20,
-        threads: 1);
+            node.ApplyAndCompare(daemonReadsChanges: !random.OneIn(30));
+        }
+
+        Assert.NotEqual(0, node.IncrementalPlans);
+    }
 
     [Fact]
     public void TaskOfALargeService_ChangesOneChainAndTwoElements()
