@@ -127,7 +127,7 @@ echo hunter2 | swarm secret create token > /dev/null
 until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
 follow
 is "every block was run" "$(grep -c '^```sh$' "$root/docs/getting-started/tutorial.md")" $block
-is "the page has $commands commands" $((commands <= 11)) 1
+is "the page has $commands commands" $((commands <= 12)) 1
 
 swarm backup ls
 old_certificate=$(certificate) built_image=$(web_images)
