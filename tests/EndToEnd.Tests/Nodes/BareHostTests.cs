@@ -1,6 +1,5 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Lab.Hosts;
-using SwarmOrleans.Lab.Swarms;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
@@ -69,8 +68,7 @@ public sealed class BareHostTests : LabTest
         const string Join = """PATH=$PWD:$PATH "$0" join --token - "$1" < token""";
         var joining = Bare.TryAsync("sh", "-c", Join, Bare.Swarmd.Program, Hosts[0].Swarmd.Address);
         await Wait.UntilAsync("the service is enabled", () => File.Exists(Bare.PathOf("/run/enabled")));
-        await Bare.Swarmd.Process.StartAsync(
-            [Bare.Swarmd.Program, "--listen-control-api", Swarmd.ControlSocket, "--expect-docker"]);
+        await Bare.Swarmd.StartAsync("--expect-docker");
 
         var joined = await joining;
         Assert.True(joined.IsSuccess, joined.StandardError);

@@ -57,6 +57,10 @@ public sealed class Swarmd
         string[] executor = UsesEngine && _host.Engine.Process.WasStarted
             ? ["--executor", "docker", "--docker-socket", "unix:///var/run/docker.sock"]
             : ["--executor", "process"];
+        if (flags.Contains("--expect-docker"))
+        {
+            executor = [];
+        }
 
         // On standby, docker swarm init or join chooses the address.
         string[] address = Flags.Concat(flags).Contains("--standby") ? [] : ["--advertise-remote-api", Address];
