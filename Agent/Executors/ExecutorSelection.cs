@@ -94,7 +94,7 @@ public static partial class ExecutorSelection
             var docker = await DockerExecutor.ConnectAsync(engine, logger, cancellationToken);
             if (!File.Exists(note))
             {
-                // Only its presence counts, so it needs no room on a full disk.
+                // Its presence counts, which needs no room on a full disk.
                 Directory.CreateDirectory(Path.GetDirectoryName(note)!);
                 await File.WriteAllBytesAsync(note, [], cancellationToken);
             }
@@ -113,6 +113,16 @@ public static partial class ExecutorSelection
         DockerExecutor docker, Uri engine, string directory, ILogger logger, CancellationToken cancellationToken)
     {
         LogContainers(logger, engine);
+        try
+        {
+            // The package reads it when it is removed.
+            await File.WriteAllTextAsync(NoteOf(directory), $"{engine}\n", cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // After a full disk, the package assumes the default address.
+        }
+
         if (await docker.FindMissingOptionsAsync(Path.GetFullPath(directory), cancellationToken) is { Count: > 0 } lack)
         {
             LogLack(logger, string.Join(", ", lack));
