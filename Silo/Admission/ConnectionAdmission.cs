@@ -1,11 +1,9 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Admission;
@@ -18,7 +16,6 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
     private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HandshakeGate _gate = new(Slots, MaxWaiting, time, IsIdle);
-    private readonly AcceptBacklog _backlog = new(Slots);
 
     // Even if each is held for its whole second, enough agents return to extend the grace period of the rest.
     private static int Slots => SlotsPerCore * Math.Max(2, Environment.ProcessorCount);
@@ -29,7 +26,7 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
         {
             await next(connection);
         }
-        else if (await HasSpokenAsync(connection) && IsTimely(connection) && await _gate.EnterAsync() is { } slot)
+        else if (await HasSpokenAsync(connection) && await _gate.EnterAsync() is { } slot)
         {
             using (slot)
             {
@@ -82,17 +79,6 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
     }
 
     private static bool IsIdle() => ThreadPool.PendingWorkItemCount == 0;
-
-    private bool IsTimely(ConnectionContext connection)
-    {
-        if (_backlog.Admits(AcceptBacklog.DelayOf(connection.Features.Get<IConnectionSocketFeature>()?.Socket)))
-        {
-            return true;
-        }
-
-        ManagerInstruments.ConnectionsRefused.Add(1);
-        return false;
-    }
 
     // Port scanners and TCP health checks take no slot.
     private async Task<bool> HasSpokenAsync(ConnectionContext connection)

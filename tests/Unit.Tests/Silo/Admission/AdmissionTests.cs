@@ -51,16 +51,6 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void StandingAcceptQueue_IsShed_UntilAConnectionIsTimely()
-    {
-        var backlog = new AcceptBacklog(tolerated: 2);
-        var late = 2 * AcceptBacklog.MaxDelay;
-        TimeSpan[] delays = [late, late, late, late, TimeSpan.Zero, late];
-
-        Assert.Equal([true, true, false, false, true, true], delays.Select(backlog.Admits).ToList());
-    }
-
-    [Fact]
     public async Task Waiter_IsRefusedBeforeItsAgentTimesOut()
     {
         var gate = new HandshakeGate(slots: 1, maxWaiting: 100, _time);
