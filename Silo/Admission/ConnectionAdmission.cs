@@ -20,6 +20,8 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
     // Even if each is held for its whole second, enough agents return to extend the grace period of the rest.
     private static int Slots => SlotsPerCore * Math.Max(2, Environment.ProcessorCount);
 
+    internal bool HasRefusedWithin(TimeSpan period) => _gate.HasRefusedWithin(period);
+
     internal ConnectionDelegate BeforeTls(ConnectionDelegate next) => async connection =>
     {
         if (IsManager(store.Current.All<Manager>(), connection.RemoteEndPoint))

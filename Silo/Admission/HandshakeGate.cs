@@ -26,6 +26,15 @@ internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time
 
     private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = slots, QueueLimit = maxWaiting, QueueProcessingOrder = QueueProcessingOrder.NewestFirst });
 
+    private long _refusedAt = long.MinValue;
+
+    /// <summary>Whether a connection has been refused within the last <paramref name="period"/>.</summary>
+    public bool HasRefusedWithin(TimeSpan period)
+    {
+        var refusedAt = Interlocked.Read(ref _refusedAt);
+        return refusedAt != long.MinValue && time.GetElapsedTime(refusedAt) < period;
+    }
+
     /// <summary>Waits for a slot, which disposing releases. Null if the connection is refused.</summary>
     public async Task<HandshakeSlot?> EnterAsync()
     {
@@ -39,6 +48,7 @@ internal sealed class HandshakeGate(int slots, int maxWaiting, TimeProvider time
             return new HandshakeSlot(lease, time, isIdle);
         }
 
+        Interlocked.Exchange(ref _refusedAt, time.GetTimestamp());
         ManagerInstruments.ConnectionsRefused.Add(1);
         return null;
     }

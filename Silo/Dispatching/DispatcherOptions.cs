@@ -18,6 +18,9 @@ public sealed class DispatcherOptions
     /// <summary>Awaited before each message of assignments is made, to pace them; null for no pacing.</summary>
     public Func<CancellationToken, Task>? WaitForTurn { get; init; }
 
+    /// <summary>Whether admission control has refused a connection within a period. Default: never.</summary>
+    public Func<TimeSpan, bool> HasRefusedConnectionsWithin { get; init; } = _ => false;
+
     /// <summary>Spreads heartbeats.</summary>
     public required Random Random { get; init; }
 

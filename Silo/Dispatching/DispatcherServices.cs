@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Silo.Admission;
 using SwarmOrleans.Silo.Dispatching.Clones;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Group;
@@ -28,6 +29,7 @@ internal static class DispatcherServices
         TimeProvider = s.Time(),
         Logger = s.Logger<DispatcherCore>(),
         ProbeRemoteAgent = new CloneProbeClient(s.Get<PeerChannels>(), s.Time()).ProbeAgentAsync,
+        HasRefusedConnectionsWithin = s.Get<ConnectionAdmission>().HasRefusedWithin,
         WaitForTurn = new Turnstile().PassAsync,
         Random = new Random(s.Replica().ManagerId.GetHashCode(StringComparison.Ordinal)),
     });

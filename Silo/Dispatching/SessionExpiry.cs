@@ -9,6 +9,9 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    // Anyone who reaches the port can cause refusals, so they only delay failure detection.
+    private static readonly TimeSpan MaxOverloadDelay = TimeSpan.FromMinutes(5);
+
     private readonly TimeProvider _time = options.TimeProvider;
     private readonly ReschedulingHold _hold = new(options.TimeProvider, options.Logger);
     private long _unavailableAt = long.MinValue;
@@ -69,9 +72,10 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
     private async Task SetDownAsync(AgentSession session, CancellationToken cancellationToken)
     {
         var since = _time.GetTimestamp();
+        var expiredAt = since;
         while (store.Current is var view && view.Find<NodeSession>(session.NodeId) is { } row && row.SessionId == session.SessionId && NodeStates.IsAwaited(view, row.Id))
         {
-            if (SessionMonitor.IsLost(store.Leadership) || IsRecovering(view))
+            if (SessionMonitor.IsLost(store.Leadership) || IsRecovering(view) || MayBeRefused(view, expiredAt))
             {
                 since = _time.GetTimestamp();
             }
@@ -93,6 +97,11 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
 
     private bool IsRecovering(StoreView view) =>
         Interlocked.Read(ref _unavailableAt) is not long.MinValue and var at && _time.GetElapsedTime(at) < (options.ReconnectGrace ?? NodeStates.ReconnectGrace(view));
+
+    // An agent that loses its session in a reconnect storm has to get past admission control again.
+    private bool MayBeRefused(StoreView view, long expiredAt) =>
+        _time.GetElapsedTime(expiredAt) < MaxOverloadDelay
+        && options.HasRefusedConnectionsWithin(options.ReconnectGrace ?? NodeStates.ReconnectGrace(view));
 
     private bool IsUnserved(StoreView view, string nodeId) => view.Find<NodeSession>(nodeId)?.ManagerId == store.ManagerId && sessions.Of(nodeId) is null;
 }

@@ -33,6 +33,7 @@ internal static class ManagerApi
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().UseSockets(o => o.Backlog = Backlog);
         builder.WebHost.ConfigureKestrel(SetLimits).ConfigureKestrel(Listen);
         addServices(builder.Services);
+        builder.Services.AddSingleton(s => new ConnectionAdmission(s.Store(), s.Time()));
         builder.Services.AddSingleton<StaleReadInterceptor>();
         builder.Services.AddSingleton<CredentialRedactor>();
         builder.Services.AddGrpc(o =>
@@ -96,7 +97,7 @@ internal static class ManagerApi
             services.Get<SiloLink>(),
             new StreamEndpoint(services.Get<NodeStreamBroker>(), store, time).ServeAsync,
             new LoginListener(store, time),
-            new ConnectionAdmission(store, time)));
+            services.Get<ConnectionAdmission>()));
         kestrel.ListenUnixSocket(options.ControlSocket, UseControlSocket);
     }
 

@@ -20,8 +20,12 @@ internal sealed class DispatcherWorld : IDisposable
     public DispatcherWorld()
     {
         _test = TestStore.Create(_thread.Time);
-        Core = new DispatcherCore(
-            _test.Store, new RandomIdSource(new Random(1)), new DispatcherOptions { TimeProvider = _thread.Time, Random = new Random(1) });
+        Core = new DispatcherCore(_test.Store, new RandomIdSource(new Random(1)), new DispatcherOptions
+        {
+            TimeProvider = _thread.Time,
+            Random = new Random(1),
+            HasRefusedConnectionsWithin = _ => RefusesConnections,
+        });
         Create(
             new Cluster
             {
@@ -35,6 +39,8 @@ internal sealed class DispatcherWorld : IDisposable
         _ = Core.RunAsync(_life.Token);
         _thread.Settle();
     }
+
+    public bool RefusesConnections { get; set; }
 
     public DispatcherCore Core { get; }
 

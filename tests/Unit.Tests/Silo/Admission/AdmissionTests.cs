@@ -51,6 +51,21 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public async Task Refusal_IsRememberedForThePeriod()
+    {
+        var period = TimeSpan.FromSeconds(30);
+        var gate = new HandshakeGate(slots: 1, maxWaiting: 0, _time);
+        using var holder = await gate.EnterAsync();
+        Assert.False(gate.HasRefusedWithin(period));
+
+        Assert.Null(await gate.EnterAsync());
+        Assert.True(gate.HasRefusedWithin(period));
+
+        _time.Advance(period);
+        Assert.False(gate.HasRefusedWithin(period));
+    }
+
+    [Fact]
     public async Task Waiter_IsRefusedBeforeItsAgentTimesOut()
     {
         var gate = new HandshakeGate(slots: 1, maxWaiting: 100, _time);

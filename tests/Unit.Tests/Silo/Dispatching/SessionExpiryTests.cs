@@ -100,6 +100,30 @@ public sealed class SessionExpiryTests : IDisposable
         Assert.Equal("abcd", In(State.Ready));
     }
 
+    [Fact]
+    public void NodeThatMayHaveBeenRefused_IsDownOnlyAfterTheOverload()
+    {
+        _world.RefusesConnections = true;
+        Pass(120, alive: "abc");
+        Assert.Equal("abcde", In(State.Ready));
+
+        Register("d");
+        _world.RefusesConnections = false;
+        Pass(4, alive: "abcd");
+        Assert.Equal("e", In(State.Down));
+    }
+
+    [Fact]
+    public void EndlessOverload_DelaysFailureDetectionByFiveMinutes()
+    {
+        _world.RefusesConnections = true;
+        Pass(308, alive: "abcd");
+        Assert.Equal("", In(State.Down));
+
+        Pass(12, alive: "abcd");
+        Assert.Equal("e", In(State.Down));
+    }
+
     private void Register(string nodes) => nodes.ToList().ForEach(n => _sessions[n] = _world.Register(nodeId: $"{n}").Messages[0].SessionId);
 
     private string In(State state) => string.Concat("abcde".Where(n => _world.View.Find<Node>($"{n}")!.Status.State == state));
