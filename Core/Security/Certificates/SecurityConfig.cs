@@ -65,7 +65,7 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
             ServerCertificateContext = own.TlsContext,
             ClientCertificateRequired = true,
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                certificate is null || IsTrustedClient(certificate as X509Certificate2, chain, errors, own),
+                certificate is null || IsTrustedPeer(certificate as X509Certificate2, chain, errors, own, role: null),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             CertificateChainPolicy = CertificateChains.PolicyOf(own.Roots),
             ApplicationProtocols = [.. protocols],
@@ -73,15 +73,20 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
     }
 
     /// <summary>For dialling a manager.</summary>
-    public SslClientAuthenticationOptions ClientOptions(params SslApplicationProtocol[] protocols) => new()
+    public SslClientAuthenticationOptions ClientOptions(params SslApplicationProtocol[] protocols)
     {
-        TargetHost = NodeRoleNames.Manager,
-        ClientCertificateContext = Current.TlsContext,
-        RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsTrusted(certificate as X509Certificate2, chain, NodeRole.Manager),
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        CertificateChainPolicy = CertificateChains.PolicyOf(Current.Roots),
-        ApplicationProtocols = [.. protocols],
-    };
+        var own = Current;
+        return new SslClientAuthenticationOptions
+        {
+            TargetHost = NodeRoleNames.Manager,
+            ClientCertificateContext = own.TlsContext,
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                IsTrustedPeer(certificate as X509Certificate2, chain, errors, own, NodeRole.Manager),
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+            CertificateChainPolicy = CertificateChains.PolicyOf(own.Roots),
+            ApplicationProtocols = [.. protocols],
+        };
+    }
 
     /// <summary>True when the certificate is of a node of this cluster, and of that role if one is given.</summary>
     public bool IsTrusted(X509Certificate2? certificate, X509Chain? received, NodeRole? role)
@@ -103,17 +108,19 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
     public HttpMessageHandler CreateHandler() => new IdentityHandler(this, CreateSocketsHandler);
 
     // TLS has just built the chain, with the roots that the handshake began with and by the system's clock.
-    private bool IsTrustedClient(
-        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, NodeIdentity own)
+    private bool IsTrustedPeer(
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, NodeIdentity own, NodeRole? role)
     {
         var isVerified = errors == SslPolicyErrors.None && chain is { ChainElements.Count: > 1 };
         var isByOurRules = ReferenceEquals(own, Current) && Time == TimeProvider.System;
         if (certificate is not null && isVerified && isByOurRules)
         {
-            return PeerIdentity.Of(certificate) is { } peer && peer.ClusterId == own.Self.ClusterId;
+            return PeerIdentity.Of(certificate) is { } peer
+                && peer.ClusterId == own.Self.ClusterId
+                && (role is null || peer.Role == role);
         }
 
-        return IsTrusted(certificate, chain, null);
+        return IsTrusted(certificate, chain, role);
     }
 
     private SocketsHttpHandler CreateSocketsHandler() => new()

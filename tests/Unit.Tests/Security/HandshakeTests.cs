@@ -1,0 +1,100 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
+
+namespace SwarmOrleans.Tests.Unit.Security;
+
+/// <summary>Whom each side of a real mTLS handshake accepts. The other side accepts everyone.</summary>
+public sealed class HandshakeTests : IDisposable
+{
+    private const string ClusterId = "cluster";
+
+    private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
+
+    private readonly RootCa _root = RootCa.Create(Now.AddYears(-1));
+    private readonly RootCa _otherRoot = RootCa.Create(Now.AddYears(-1));
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("manager", true)]
+    [InlineData("worker", false)]
+    [InlineData("other cluster", false)]
+    [InlineData("other root", false)]
+    public async Task Client_AcceptsOnlyItsManagers(string server, bool isAccepted)
+    {
+        var serverOptions = Issue(server).ServerOptions();
+        serverOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
+
+        Assert.Equal(isAccepted, await SucceedsAsync(Issue("worker").ClientOptions(), serverOptions));
+    }
+
+    [Theory]
+    [InlineData("manager", true)]
+    [InlineData("worker", true)]
+    [InlineData("other cluster", false)]
+    [InlineData("other root", false)]
+    public async Task Server_AcceptsOnlyItsNodes(string client, bool isAccepted)
+    {
+        var clientOptions = Issue(client).ClientOptions();
+        clientOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
+
+        Assert.Equal(isAccepted, await SucceedsAsync(clientOptions, Issue("manager").ServerOptions()));
+    }
+
+    [Fact]
+    public async Task RootThatWasRemovedAfterTheOptionsWereMade_IsNotTrusted()
+    {
+        var client = Issue("worker");
+        var options = client.ClientOptions();
+        client.Replace(Issue("other root").Current);
+
+        Assert.False(await SucceedsAsync(options, Issue("manager").ServerOptions()));
+    }
+
+    public void Dispose()
+    {
+        _root.Dispose();
+        _otherRoot.Dispose();
+    }
+
+    private static async Task<bool> SucceedsAsync(
+        SslClientAuthenticationOptions clientOptions, SslServerAuthenticationOptions serverOptions)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var dialing = new TcpClient();
+        await dialing.ConnectAsync((IPEndPoint)listener.LocalEndpoint, Stop);
+        using var accepted = await listener.AcceptTcpClientAsync(Stop);
+        await using var client = new SslStream(dialing.GetStream());
+        await using var server = new SslStream(accepted.GetStream());
+        Task[] sides =
+        [
+            client.AuthenticateAsClientAsync(clientOptions, Stop),
+            server.AuthenticateAsServerAsync(serverOptions, Stop),
+        ];
+        try
+        {
+            await await Task.WhenAny(sides);
+            await Task.WhenAll(sides);
+            return true;
+        }
+        catch (AuthenticationException)
+        {
+            return false;
+        }
+    }
+
+    private SecurityConfig Issue(string kind)
+    {
+        var root = kind == "other root" ? _otherRoot : _root;
+        var role = kind == "worker" ? NodeRole.Worker : NodeRole.Manager;
+        var cluster = kind == "other cluster" ? "other" : ClusterId;
+        var request = CertificateSigningRequest.Create();
+        var certificate = root.Issue(request.CsrPem, "node", role, cluster, RootCa.DefaultNodeValidity, Now);
+        return new SecurityConfig(NodeIdentity.Create(certificate, request.KeyPem, root.CertificatePem));
+    }
+}
