@@ -190,6 +190,12 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         docker.Attach(executor, managers, plugins, ingress);
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);
+        if (executor is not ProcessExecutor)
+        {
+            await LeftProcesses.RemoveAsync(
+                state.ProcessDirectory, database, TimeProvider.System, _logger, cancellationToken);
+        }
+
         await docker.StartAsync(database, local, plugins, startup, cancellationToken);
         var usage = new UsageSampler(new HostUsageSource(executor, TimeProvider.System), TimeProvider.System);
         ingress.OnRequests = usage.Add;

@@ -22,6 +22,10 @@ internal sealed class EngineWatch(Uri engine, ITaskDatabase tasks, TimeProvider 
         await ending.CancelAsync();
         await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await agent;
+        if (watch.IsFaulted)
+        {
+            await watch;
+        }
     }
 
     private async Task WaitForEngineAsync(CancellationToken cancellationToken)

@@ -131,7 +131,7 @@ public sealed class Findings
                 node.Id,
                 hostname,
                 "has no Docker engine, so it cannot run containers",
-                "install and start Docker, which swarmd uses once no process task runs on the node; "
+                "install and start Docker, which swarmd uses after a restart or once it runs no process task; "
                     + "or pass --executor process if that is intended");
         }
 

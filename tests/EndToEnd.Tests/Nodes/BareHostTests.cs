@@ -53,6 +53,27 @@ public sealed class BareHostTests : LabTest
             async () => (await Swarm.TryCtlAsync("status")).StandardOutput.Contains("its tasks are unreachable"));
     }
 
+    [Fact]
+    public async Task RestartWithDocker_ReplacesProcessTasksByContainers()
+    {
+        await StartAsync(new LabOptions { Hosts = 1, Managers = 0 });
+        await Hosts[0].Engine.Process.StopAsync();
+        await Hosts[0].Swarmd.StartAsync("--expect-docker");
+        await Swarm.UntilReadyAsync(Hosts[0]);
+        await Swarm.CtlAsync(
+            "service", "create", "--name", "nap", "--image", "tiny", "--command", "sleep", "--args", "600");
+        var process = Assert.Single(await Swarm.UntilRunningAsync("nap", 1));
+        var entry = $"/proc/{process.Status.Container.Pid}";
+        await Hosts[0].Engine.StartAsync();
+        await Hosts[0].RunAsync("test", "-d", entry);
+
+        await Hosts[0].Swarmd.RestartAsync();
+
+        await Wait.UntilAsync(
+            "another task runs", async () => (await Swarm.UntilRunningAsync("nap", 1))[0].Id != process.Id);
+        await Hosts[0].RunAsync("test", "!", "-d", entry);
+    }
+
     // Character device 0:0 is a whiteout of overlayfs.
     private Task<string> HideNftAsync() => Bare.RunAsync("sh", "-ec", """
         hidden=$(mktemp -d -p /run)
