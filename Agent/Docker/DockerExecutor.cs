@@ -92,6 +92,7 @@ public sealed partial class DockerExecutor : IExecutor
     {
         var info = await _engine.GetInfoAsync(cancellationToken);
         var description = EngineFacts.Describe(info, await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
+        description.EngineConfinement = EngineTraits.ConfinementOf(info);
         description.HostAccess = _engine.Allowed is { } allowed ? HostDevices.Offer(allowed, HostDevices.HostRoot()) : null;
         description.MemberEngine = info.Swarm?.NodeID is { Length: > 0 } id ? new MemberEngine { NodeId = id, ApiSocket = MemberEngineSocket } : null;
         return description;

@@ -17,6 +17,17 @@ internal sealed record EngineTraits(Version Api, bool HasSelinux, TaskUsers User
             api, security.Any(o => Names(o, "selinux")), security.Any(o => Names(o, "userns")) ? ShiftOf(info.DockerRootDir) : TaskUsers.Same);
     }
 
+    /// <summary>Why the engine does not see the host's files as the agent does; empty if it does.</summary>
+    public static string ConfinementOf(SystemInfoResponse info)
+    {
+        if (info.SecurityOptions?.Any(option => Names(option, "rootless")) == true)
+        {
+            return "rootless";
+        }
+
+        return info.DockerRootDir?.StartsWith("/var/snap/", StringComparison.Ordinal) == true ? "snap" : "";
+    }
+
     /// <exception cref="TaskException">The feature is needed, and this engine would silently ignore it.</exception>
     public void Require(Version api, bool isNeeded, string what)
     {

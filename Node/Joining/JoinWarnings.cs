@@ -21,6 +21,12 @@ internal static class JoinWarnings
             yield break;
         }
 
+        if (description.EngineConfinement.Length > 0)
+        {
+            yield return $"this node has a {description.EngineConfinement} Docker engine, where overlay networks, "
+                + "secrets and bind mounts may fail; use that of the package docker.io or docker-ce";
+        }
+
         if (description.OverlayProblem.Length > 0)
         {
             yield return $"this node has no overlay networking: {description.OverlayProblem}";

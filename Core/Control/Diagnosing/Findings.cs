@@ -135,6 +135,15 @@ public sealed class Findings
                     + "or pass --executor process if that is intended");
         }
 
+        if (node.Description?.EngineConfinement is { Length: > 0 } confinement)
+        {
+            Add(
+                node.Id,
+                hostname,
+                $"has a {confinement} Docker engine, where overlay networks, secrets and bind mounts may fail",
+                "use the engine of the package docker.io or docker-ce");
+        }
+
         if (CertificateOf(node, expiry) is not { } certificate)
         {
             return;

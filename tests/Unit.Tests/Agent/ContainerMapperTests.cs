@@ -218,6 +218,17 @@ public sealed class ContainerMapperTests
         Assert.Equal((1000u, 0u), plain.Users.Of(1000, 0));
     }
 
+    [Theory]
+    [InlineData("name=rootless", "/home/me/.local/share/docker", "rootless")]
+    [InlineData("name=apparmor", "/var/snap/docker/common/var-lib-docker", "snap")]
+    [InlineData("name=userns", "/var/lib/docker/100000.100000", "")]
+    public void ConfinedEngine_IsRecognized(string option, string directory, string expected)
+    {
+        var info = new SystemInfoResponse { SecurityOptions = [option], DockerRootDir = directory };
+
+        Assert.Equal(expected, EngineTraits.ConfinementOf(info));
+    }
+
     private static Duration Seconds(int seconds) => Duration.FromTimeSpan(TimeSpan.FromSeconds(seconds));
 
     private static Mount Tmpfs(string options) =>
