@@ -13,6 +13,11 @@ internal static class JoinCommandLine
         var role = new Argument<string>("ROLE") { Description = "worker or manager", DefaultValueFactory = _ => "worker" };
         role.AcceptOnlyFromAmong("worker", "manager");
         var command = new Command("join-command", "Print the command that adds a machine to the cluster") { role };
+        var pipe = new Option<bool>("--pipe")
+        {
+            Description = "print a shell pipeline, which keeps the token out of the process list",
+        };
+        command.Add(pipe);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
@@ -24,7 +29,9 @@ internal static class JoinCommandLine
             StackReport.Warn(globals, addresses.TrueForAll(address => IPAddress.IsLoopback(address.Address))
                 ? ["the managers advertise loopback addresses, which other machines cannot reach; start them with --advertise-remote-api"]
                 : []);
-            await globals.Output.WriteLineAsync($"swarmd join --token {token} {string.Join(' ', addresses.Select(a => $"{a}".StartsWith('[') ? $"'{a}'" : $"{a}"))}");
+            var join = result.GetValue(pipe) ? $"echo {token} | swarmd join --token -" : $"swarmd join --token {token}";
+            var quoted = addresses.Select(a => $"{a}".StartsWith('[') ? $"'{a}'" : $"{a}");
+            await globals.Output.WriteLineAsync($"{join} {string.Join(' ', quoted)}");
         });
         return command;
     }

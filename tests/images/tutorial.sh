@@ -96,7 +96,7 @@ follow() {
   commands=$((commands + $(grep -vc '^#' <<< "$text")))
   text=${text/YOUR_EMAIL/ops@shop.test}
   text=${text/s3:https:\/\/storage.example.com\/bucket/$target}
-  [[ $text != *'swarmd join'* ]] || text=$(grep '^swarmd join' "$lab/terminal.log")
+  [[ $text != *'swarmd join'* ]] || text=$(grep '^echo .* | swarmd join' "$lab/terminal.log")
   for host in "${hosts[@]}"; do on "${host_of[$host]}" env -C "$lab/checkout" bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"; done
 }
 
