@@ -29,10 +29,15 @@ public sealed class SlowReaderTests
         var readers = Enumerable.Range(0, Readers).Select(_ => client.SubscribeLogs(request, cancellationToken: ending.Token)).ToList();
         var sent = 0L;
         var publishers = new List<Task>();
-        for (var i = 0; i < Readers; i++)
+        while (publishers.Count < Readers)
         {
             Assert.True(await subscriptions.ResponseStream.MoveNext(Stop));
-            publishers.Add(PublishAsync(subscriptions.ResponseStream.Current.Id));
+
+            // A reader that came before the agent listened tries again, and closes its first subscription.
+            if (!subscriptions.ResponseStream.Current.Close)
+            {
+                publishers.Add(PublishAsync(subscriptions.ResponseStream.Current.Id));
+            }
         }
 
         // Until nothing moves any more.
