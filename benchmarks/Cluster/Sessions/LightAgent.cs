@@ -18,6 +18,7 @@ internal sealed class LightAgent(int index, LightFleet fleet, SecurityConfig sec
     private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Random _random = new(index);
+    private readonly ManagerDialer _dialer = new(security);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Dictionary<string, TaskState> _tasks = [];
     private IEnumerable<NetworkPosition> _positions = [];
@@ -60,7 +61,7 @@ internal sealed class LightAgent(int index, LightFleet fleet, SecurityConfig sec
         fleet.Counts.AddAttempt();
         var watch = Stopwatch.StartNew();
         var address = fleet.Managers[_random.Next(fleet.Managers.Count)];
-        using var channel = await ManagerDialer.TryConnectAsync(address, security);
+        using var channel = await _dialer.TryConnectAsync(address);
         if (channel is null)
         {
             return false;
@@ -81,6 +82,7 @@ internal sealed class LightAgent(int index, LightFleet fleet, SecurityConfig sec
         }
 
         _sessionId = session.ResponseStream.Current.SessionId;
+        _dialer.Prepare();
         using var logs = new LogBroker.LogBrokerClient(channel)
             .ListenSubscriptions(new ListenSubscriptionsRequest(), cancellationToken: ending.Token);
         var assignments = FollowAssignmentsAsync(dispatcher, ending.Token);

@@ -7,28 +7,38 @@ using SwarmOrleans.Security;
 namespace SwarmOrleans.Benchmarks.ClusterLoad.Sessions;
 
 /// <summary>
-/// Connects with an agent's TLS settings and connect timeout. The gRPC channel is made only after the handshake: most
-/// attempts of a reconnect storm fail before that, and would cost the generator more than the manager.
+/// Connects with one agent's TLS settings and connect timeout. Most attempts of a reconnect storm get no answer, and
+/// would cost the generator more than the manager: so their ClientHello is sent again, and the gRPC channel is made
+/// only after the handshake.
 /// </summary>
-internal static class ManagerDialer
+internal sealed class ManagerDialer(SecurityConfig security)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
+    private Handshake? _unanswered;
+
+    /// <summary>Makes the next ClientHello ahead of time. Real agents make theirs on processors of their own.</summary>
+    public void Prepare() => _unanswered ??= Begin();
+
     /// <summary>Null if the attempt has failed.</summary>
-    public static async Task<GrpcChannel?> TryConnectAsync(string address, SecurityConfig security)
+    public async Task<GrpcChannel?> TryConnectAsync(string address)
     {
+        var handshake = _unanswered ??= Begin();
         using var timeout = new CancellationTokenSource(ConnectTimeout);
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        if (!await SucceedsAsync(socket.ConnectAsync(IPEndPoint.Parse(address), timeout.Token).AsTask()))
+        if (!await IsAnsweredAsync(socket, address, await handshake.Transport.Hello, timeout.Token))
         {
             socket.Dispose();
             return null;
         }
 
-        var tls = new SslStream(new NetworkStream(socket, ownsSocket: true));
-        var options = security.ClientOptions(SslApplicationProtocol.Http2);
-        if (!await SucceedsAsync(tls.AuthenticateAsClientAsync(options, timeout.Token)))
+        _unanswered = null;
+        var tls = handshake.Tls;
+        handshake.Transport.Attach(new NetworkStream(socket, ownsSocket: true));
+        if (!await SucceedsAsync(handshake.Completion.WaitAsync(timeout.Token)))
         {
+            socket.Dispose();
+            await SucceedsAsync(handshake.Completion);
             await tls.DisposeAsync();
             return null;
         }
@@ -51,4 +61,21 @@ internal static class ManagerDialer
         await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompletedSuccessfully;
     }
+
+    private static async Task<bool> IsAnsweredAsync(
+        Socket socket, string address, byte[] hello, CancellationToken timeout) =>
+        await SucceedsAsync(socket.ConnectAsync(IPEndPoint.Parse(address), timeout).AsTask())
+        && await SucceedsAsync(socket.SendAsync(hello, timeout).AsTask())
+        && await SucceedsAsync(socket.ReceiveAsync(new byte[1], SocketFlags.Peek, timeout).AsTask())
+        && socket.Available > 0;
+
+    private Handshake Begin()
+    {
+        var transport = new DeferredStream();
+        var tls = new SslStream(transport);
+        var options = security.ClientOptions(SslApplicationProtocol.Http2);
+        return new Handshake(transport, tls, tls.AuthenticateAsClientAsync(options));
+    }
+
+    private sealed record Handshake(DeferredStream Transport, SslStream Tls, Task Completion);
 }
