@@ -109,7 +109,7 @@ public sealed class HostileWorkerTests : IAsyncDisposable
     {
         var bytes = Marshallers.Create(b => b, b => b);
         var called = new Method<byte[], byte[]>(MethodType.DuplexStreaming, method.Service.FullName, method.Name, bytes, bytes);
-        using var call = worker.CreateCallInvoker().AsyncDuplexStreamingCall(called, null, new CallOptions(deadline: DateTime.UtcNow.AddSeconds(method.IsServerStreaming ? 0.2 : 20)));
+        using var call = worker.CreateCallInvoker().AsyncDuplexStreamingCall(called, null, new CallOptions(deadline: DateTime.UtcNow.AddSeconds(20)));
         try
         {
             foreach (var message in messages)
@@ -118,7 +118,15 @@ public sealed class HostileWorkerTests : IAsyncDisposable
             }
 
             await call.RequestStream.CompleteAsync();
-            while (await call.ResponseStream.MoveNext(_life.Token))
+
+            // A call that is cancelled while it writes can send data after its reset, which ends the whole connection.
+            using var reading = CancellationTokenSource.CreateLinkedTokenSource(_life.Token);
+            if (method.IsServerStreaming)
+            {
+                reading.CancelAfter(TimeSpan.FromMilliseconds(200));
+            }
+
+            while (await call.ResponseStream.MoveNext(reading.Token))
             {
             }
 
