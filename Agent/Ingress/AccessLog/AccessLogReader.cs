@@ -153,7 +153,15 @@ internal sealed class AccessLogReader
     private long OldestLine()
     {
         var start = _ring.StartOf(_header);
-        return start == 0 ? 0 : NextLine(start, _header.End);
+        if (start == 0)
+        {
+            return 0;
+        }
+
+        // The rest of an overwritten line is text. Anything else is damage, which may hide whole lines.
+        var next = NextLine(start, _header.End);
+        var skipped = _buffer.AsSpan(0, (int)(next - start));
+        return skipped.ContainsAnyExceptInRange((byte)'\t', (byte)'~') ? start : next;
     }
 
     /// <summary>The start of the next line before the end; the offset itself if there is none.</summary>

@@ -196,7 +196,6 @@ public sealed class AccessLogFileTests : IDisposable
             var random = new Random(seed);
             using var log = RandomLog(random);
             var before = log.Read().Entries;
-            var isFull = new FileInfo(log.Path).Length >= 4 * SmallCapacity;
             var touchedLines = Damage(log.Path, random);
 
             var page = log.Read(new AccessLogQuery { Limit = (uint)random.Next(1, 100) });
@@ -205,11 +204,8 @@ public sealed class AccessLogFileTests : IDisposable
             Assert.Equal(before.Where(survivors.Contains), page.Entries);
             Assert.InRange(before.Count - page.Entries.Count, 0, touchedLines);
 
-            // A full ring begins with the rest of an overwritten line. Damage within that length looks the same.
-            var oldest = before.TakeWhile(entry => !survivors.Contains(entry)).ToList();
-            var isWithinOneLine = oldest.Sum(entry => entry.Path.Length) < AccessLogFormat.MaxLineBytes;
-            var mayGoUnnoticed = isWithinOneLine && isFull ? oldest.Count : 1;
-            Assert.True(page.HasGap || before.Skip(mayGoUnnoticed).All(survivors.Contains));
+            // The oldest line of a full ring is found by the line feed before it, so it can go unnoticed.
+            Assert.True(page.HasGap || before.Skip(1).All(survivors.Contains));
             Assert.Equal(page.Entries, log.Read(new AccessLogQuery { Tail = uint.MaxValue }).Entries);
         },
         iter: 30);
