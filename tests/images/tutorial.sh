@@ -8,9 +8,7 @@ export LAB=${LAB:-/tmp/swarm-tutorial}
 root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/images/client.sh"
 . "$root/tests/networks/real-stack/stand-ins.sh"
-declare -A host_of=([m1]=0 [m2]=1 [m3]=2 [laptop]=$user)
-at=$(address "$user")
-target=s3:http://$at:8333/bucket
+. "$root/tests/images/tutorial-steps.sh"
 export CURL_CA_BUNDLE=$lab/roots.pem no_proxy='*' PATH=/run/bin:$lab/bin:$PATH
 swarm() { on 0 swarmctl "$@"; }
 
@@ -40,25 +38,6 @@ start_sshd() {
   echo "m1 $(cat "$lab/host.key.pub")" > "$lab/known_hosts"
 }
 
-start_pebble() {
-  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -addext "subjectAltName=IP:$at" -keyout "$lab/pebble.key" -out "$lab/pebble.pem" 2> /dev/null
-  jq -n --arg at "$at" --arg lab "$lab" '{pebble: {listenAddress: "\($at):14000", managementListenAddress: "\($at):15000",
-    certificate: "\($lab)/pebble.pem", privateKey: "\($lab)/pebble.key", httpPort: 80, tlsPort: 443}}' > "$lab/pebble.json"
-  detach "$user" "$lab/pebble.pid" "$lab/pebble.log" env PEBBLE_VA_NOSLEEP=1 pebble -config "$lab/pebble.json" -dnsserver "$at:53"
-  until_true 30 "Pebble answers" on "$user" curl -fsS --cacert "$lab/pebble.pem" -o "$lab/roots.pem" "https://$at:15000/roots/0"
-}
-
-start_storage() {
-  mkdir "$lab/storage" "$lab/safe"
-  echo 'a long password' > "$lab/safe/backup.password"
-  printf '%s\n' AWS_ACCESS_KEY_ID=tutorial AWS_SECRET_ACCESS_KEY=tutorial-secret > "$lab/safe/backup.env"
-  cp "$lab"/safe/* "$lab/checkout/"
-  jq -n '{identities: [{name: "backups", credentials: [{accessKey: "tutorial", secretKey: "tutorial-secret"}],
-    actions: ["Admin", "Read", "Write", "List"]}]}' > "$lab/s3.json"
-  detach "$user" "$lab/storage.pid" "$lab/storage.log" weed server -dir="$lab/storage" -ip="$at" -s3 -s3.config="$lab/s3.json" \
-    -volume.max=100 -master.volumeSizeLimitMB=1024 -master.raftHashicorp
-}
-
 empty_disk() { on "$1" sh -c "mkdir $lab/var$1 && mount --bind $lab/var$1 /var/lib"; }
 
 # Leaves nothing of a machine. A power cut alone would leave its containers' processes.
@@ -86,19 +65,7 @@ web_images() {
   done | sort -u
 }
 
-# Runs the page's next block on the hosts that its first line names. As a reader would, it pastes the join command that was printed.
-block=0 commands=0
-follow() {
-  local text hosts host
-  block=$((block + 1))
-  text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$root/docs/getting-started/tutorial.md")
-  read -ra hosts <<< "$(sed -n '1s/^# on //p' <<< "$text" | tr -d ,)"
-  commands=$((commands + $(grep -vc '^#' <<< "$text")))
-  text=${text/YOUR_EMAIL/ops@shop.test}
-  text=${text/s3:https:\/\/storage.example.com\/bucket/$target}
-  [[ $text != *'swarmd join'* ]] || text=$(grep '^echo .* | swarmd join' "$lab/terminal.log")
-  for host in "${hosts[@]}"; do on "${host_of[$host]}" env -C "$lab/checkout" bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"; done
-}
+run_on() { on "$1" env -C "$lab/checkout" "${@:2}"; }
 
 trap 'leave_lab $?' EXIT
 hosts_up
