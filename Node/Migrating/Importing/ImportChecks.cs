@@ -13,7 +13,7 @@ namespace SwarmOrleans.Daemon.Migrating;
 /// <summary>What any import of Docker's state brings, changes or is blocked by.</summary>
 internal static class ImportChecks
 {
-    private static readonly string[] TestedVersions = ["20.10.", "28."];
+    private static readonly string[] TestedVersions = ["20.10.", "26.1.", "28.", "29."];
 
     /// <summary>The report, with the result of a trial in memory if nothing else blocks the import.</summary>
     public static async Task<MigrationReport> ReportAsync(DockerState state, bool isBackup, bool allowsUntested, TimeProvider time, CancellationToken cancellationToken)
@@ -40,7 +40,7 @@ internal static class ImportChecks
         foreach (var version in state.All<Node>().Where(n => !TaskFacts.IsDown(n)).GroupBy(n => n.Description?.Engine?.EngineVersion ?? "")
             .Where(v => v.Key.Length > 0 && !Array.Exists(TestedVersions, tested => v.Key.StartsWith(tested, StringComparison.Ordinal))))
         {
-            AddFor(allowsUntested ? report.Differences : report.Blockers, version, names => $"Docker {version.Key} on {names} is untested (20.10 and 28 are tested){(allowsUntested ? "" : "; --force accepts it")}");
+            AddFor(allowsUntested ? report.Differences : report.Blockers, version, names => $"Docker {version.Key} on {names} is untested (20.10, 26.1, 28 and 29 are tested){(allowsUntested ? "" : "; --force accepts it")}");
         }
 
         AddDifferences(report, state);

@@ -1,5 +1,4 @@
 using System.Net;
-using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Security;
@@ -215,18 +214,11 @@ internal sealed class DockerTakeover : IDisposable
             throw new MigrationException("the swarm's managers, autolock or root CA have changed since the takeover began");
         }
 
-        try
-        {
-            await new RaftMembership.RaftMembershipClient(_docker.Channel).JoinAsync(new JoinRequest { Addr = Entry.PeerAddress }, deadline: _host.Deadline, cancellationToken: cancellationToken);
-        }
-        catch (RpcException e)
-        {
-            // The request may have succeeded all the same.
-            if (!await _host.WithinAsync(NoticeTimeout, () => Task.FromResult(IsFrozen), cancellationToken))
-            {
-                throw new MigrationException($"Docker's manager refused the handover: {e.Status.Detail}", e);
-            }
-        }
+        var membership = new RaftMembership.RaftMembershipClient(_docker.Channel);
+        var request = new JoinRequest { Addr = Entry.PeerAddress };
+        await HandoverJoin.RunAsync(
+            async () => await membership.JoinAsync(request, null, _host.Deadline, cancellationToken),
+            () => _host.WithinAsync(NoticeTimeout, () => Task.FromResult(IsFrozen), cancellationToken));
     }
 
     private async Task ImportAsync(CancellationToken cancellationToken)

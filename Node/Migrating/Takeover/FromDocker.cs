@@ -88,8 +88,6 @@ internal sealed class FromDocker(MigrationHost host)
 
     private static bool IsOnTmpfs(string path) => Directory.Exists(path) ? new DriveInfo(path).DriveFormat == "tmpfs" : IsOnTmpfs(Path.GetDirectoryName(path)!);
 
-    private static bool IsMissing(Node node) => node.Status?.Message == ImportedObjects.Reconnecting || node is { Role: NodeRole.Manager, Description: null };
-
     private static MigrationException Irreversible(Exception cause) =>
         new($"{MigrateCommand.Describe(cause)}. The point of no return has passed: fix the cause, and run the same command again", cause);
 
@@ -153,7 +151,7 @@ internal sealed class FromDocker(MigrationHost host)
     private async Task<IReadOnlyList<Node>> AwaitNodesAsync(ManagerClient manager, CancellationToken cancellationToken)
     {
         IReadOnlyList<Node>? nodes = null;
-        await host.WithinAsync(ReconnectTimeout, async () => !(nodes = await manager.NodesAsync(cancellationToken)).Any(IsMissing), cancellationToken);
+        await host.WithinAsync(ReconnectTimeout, async () => !(nodes = await manager.NodesAsync(cancellationToken)).Any(MissingNodes.IsMissing), cancellationToken);
         return nodes ?? throw new MigrationException("swarmd has stopped responding; see its log, and run the same command again");
     }
 
@@ -177,9 +175,9 @@ internal sealed class FromDocker(MigrationHost host)
             await output.WriteLineAsync(MigrateCommand.EngineErrorNotice);
         }
 
-        if (nodes.Where(IsMissing).ToList() is { Count: > 0 } missing)
+        if (MissingNodes.Describe(nodes, entry.NodeId) is { } missing)
         {
-            throw new MigrationException($"the takeover is complete, but these nodes have not reconnected: {Names(missing)}. Their tasks are rescheduled {MemberEngines.ImportGrace.TotalMinutes} minutes after swarmd's start");
+            throw new MigrationException($"the takeover is complete, but {missing}");
         }
     }
 }
