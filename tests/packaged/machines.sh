@@ -11,12 +11,6 @@ engine() { run_on "$1" docker "${@:2}"; }
 swarm() { run_on 0 swarmctl "$@"; }
 managers() { [ "$(swarm node ls | grep -c ' READY .* REACHABLE')" = "$1" ]; }
 
-# Prints the path of the package of a source tree.
-build_package() { # DIRECTORY
-  "$1/package" linux-x64 >&2 || return
-  find "$1/artifacts/packages" -name '*_amd64.deb' | sort -V | tail -n 1
-}
-
 # A provider's image: systemd and sshd, with recommended packages off. wireguard-go stands in for the kernel module.
 prepare_debian() { # SUITE PACKAGE
   [ ! -d "$debian" ] || return 0
@@ -24,6 +18,8 @@ prepare_debian() { # SUITE PACKAGE
   echo force-unsafe-io > "$debian/etc/dpkg/dpkg.cfg.d/unsafe-io"
   printf '%s\n' 'APT::Install-Recommends "false";' 'APT::Get::Assume-Yes "true";' 'quiet "2";' \
     > "$debian/etc/apt/apt.conf.d/90test"
+  # A real machine has a kernel already; wireguard-tools would pull one in.
+  printf '%s\n' 'Package: linux-image-*' 'Pin: version *' 'Pin-Priority: -1' > "$debian/etc/apt/preferences.d/kernel"
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$debian/usr/sbin/policy-rc.d"
   DEBIAN_FRONTEND=noninteractive chroot "$debian" apt-get install \
     curl dbus openssh-server systemd-sysv wireguard-go > /dev/null

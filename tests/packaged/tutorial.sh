@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Follows docs/getting-started/tutorial.md word for word with the real package, apt, systemd and the suite's Docker.
 # Stand-ins: the images that come from a registry, Pebble as the ACME CA, and SeaweedFS as the S3 server. As root.
-# Usage: [BARE=1] tests/packaged/tutorial.sh SUITE [PACKAGE.deb]
+# Usage: [BARE=1] tests/packaged/tutorial.sh SUITE PACKAGE.deb
 # With BARE, m3 installs the package with --no-install-recommends, and the rest only after it has joined.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
@@ -14,7 +14,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 export no_proxy=$at
 
 trap 'remove_machines $?' EXIT
-package=${2:-$(build_package "$root")}
+package=${2:?PACKAGE.deb}
 prepare_debian "${1:?SUITE}" "$package"
 create_hosts
 mkdir "$lab/checkout"

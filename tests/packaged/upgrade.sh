@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Upgrades three managers with apt, under traffic through a route to examples/counter and its database. As root.
-# Usage: tests/packaged/upgrade.sh COMMIT|OLD.deb [NEW.deb]
+# Usage: tests/packaged/upgrade.sh OLD.deb NEW.deb
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 LAB=$(mktemp -d /tmp/packaged-XXXX)
@@ -39,13 +39,8 @@ deploy() {
 }
 
 trap 'remove_machines $?' EXIT
-old=${1:?COMMIT or OLD.deb}
-if [ ! -f "$old" ]; then
-  mkdir "$lab/old"
-  git -C "$root" archive "$old" | tar -xC "$lab/old"
-  old=$(build_package "$lab/old")
-fi
-new=${2:-$(build_package "$root")}
+old=${1:?OLD.deb}
+new=${2:?NEW.deb}
 prepare_debian bookworm "$new"
 create_hosts
 name_server "$(address "$user")"

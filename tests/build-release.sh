@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# Builds an earlier release once, in artifacts/releases, and prints the path of the result.
+# Usage: tests/build-release.sh COMMIT programs|package
+set -euo pipefail
+cd "$(dirname "$0")/.."
+commit=$(git rev-parse --verify --short=7 "${1:?COMMIT}^{commit}")
+kind=${2:?programs or package}
+tree=$PWD/artifacts/releases/$commit
+export RunAnalyzers=false
+
+build_programs() {
+  dotnet build "$tree/Node" -c Release -v q
+  dotnet build "$tree/Cli" -c Release -v q
+}
+build_package() { "$tree/package" linux-x64; }
+
+mkdir -p "$tree"
+if [ ! -e "$tree/$kind.built" ]; then
+  git archive "$commit" | tar -xC "$tree"
+  "build_$kind" >&2
+  touch "$tree/$kind.built"
+fi
+case $kind in
+  programs) echo "$tree/artifacts/bin" ;;
+  package) ls "$tree"/artifacts/packages/*_amd64.deb ;;
+esac
