@@ -171,7 +171,7 @@ internal static class NetworkCommands
             .Add("IPv6", spec.Ipv6Enabled ? "yes" : "").Add("Waits for", network.WaitsFor);
         if ((network.DriverState ?? spec.DriverConfig) is { } driver)
         {
-            driver.Options.OrderBy(o => o.Key, StringComparer.Ordinal).ToList().ForEach(o => summary.Add($"Option {o.Key}", o.Value));
+            summary.AddPairs("Option ", driver.Options);
         }
 
         var usage = network.Extra?.Is(AddressUsage.Descriptor) == true ? network.Extra.Unpack<AddressUsage>().Subnets : [];

@@ -137,7 +137,7 @@ internal static class NodeCommands
         if (node.Spec.Annotations is { Labels.Count: > 0 } annotations)
         {
             summary.Head("Labels");
-            annotations.Labels.OrderBy(l => l.Key, StringComparer.Ordinal).ToList().ForEach(l => summary.Add($"  {l.Key}", l.Value));
+            summary.AddPairs("  ", annotations.Labels);
         }
 
         summary.Head("Status").Add("  State", Text.Upper(node.Status?.State ?? NodeStatus.Types.State.Unknown)).Add("  Message", node.Status?.Message)

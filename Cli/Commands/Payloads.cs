@@ -42,11 +42,6 @@ internal static class Payloads
     public static Summary AddLabels(Summary summary, Annotations annotations)
     {
         summary.Head("Labels");
-        foreach (var (key, value) in annotations.Labels.OrderBy(l => l.Key, StringComparer.Ordinal))
-        {
-            summary.Add($"  {key}", value.Length == 0 ? "\"\"" : value);
-        }
-
-        return summary;
+        return summary.AddPairs("  ", annotations.Labels);
     }
 }

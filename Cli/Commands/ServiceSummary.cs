@@ -14,7 +14,7 @@ internal static class ServiceSummary
         if (spec.Annotations.Labels.Count > 0)
         {
             summary.Head("Labels");
-            spec.Annotations.Labels.OrderBy(l => l.Key, StringComparer.Ordinal).ToList().ForEach(l => summary.Add($"  {l.Key}", l.Value));
+            summary.AddPairs("  ", spec.Annotations.Labels);
         }
 
         summary.Add("Replicas", replicas).Add("Auto-rebalance", spec.Rebalance is null ? null : "enabled");

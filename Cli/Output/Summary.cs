@@ -15,6 +15,17 @@ internal sealed class Summary
         return this;
     }
 
+    /// <summary>Labels or options by key. One without a value, such as <c>encrypted</c>, is shown too.</summary>
+    public Summary AddPairs(string prefix, IEnumerable<KeyValuePair<string, string>> pairs)
+    {
+        foreach (var (key, value) in pairs.OrderBy(pair => pair.Key, StringComparer.Ordinal))
+        {
+            Add(prefix + key, value.Length == 0 ? "\"\"" : value);
+        }
+
+        return this;
+    }
+
     public Summary Head(string name)
     {
         _lines.Add((name, null));

@@ -59,6 +59,16 @@ public sealed class CommandTests : CommandLineTest
     }
 
     [Fact]
+    public async Task Inspect_ShowsOptionsAndLabelsWithoutAValue()
+    {
+        await DoAsync("network", "create", "--name", "safe", "--driver", "overlay", "--opts", "encrypted=");
+        await DoAsync("service", "create", "--name", "marked", "--image", "nginx", "--label", "public=");
+
+        Assert.Matches("Option encrypted +: \"\"", await DoAsync("network", "inspect", "safe"));
+        Assert.Matches("public +: \"\"", await DoAsync("service", "inspect", "marked"));
+    }
+
+    [Fact]
     [Covers("TestParseExternalCA")]
     public async Task ExternalCa_IsStored_OrRefusedWithItsField()
     {
