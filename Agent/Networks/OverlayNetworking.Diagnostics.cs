@@ -25,6 +25,7 @@ public sealed partial class OverlayNetworking
         await Task.WhenAll(links.Select(link => peers.Links.MeasureAsync(link.Key, self.Mtu, link.Value, cancellationToken)));
         (report.CarriesNetworks, report.UsesMacvlan) = (true, self.IsMacvlan);
         report.Links.AddRange(links.Values);
+        report.LacksOutboundNat = !self.IsMacvlan && await OutboundNat.IsMissingAsync(_shell, cancellationToken);
 
         // A task that has ended meanwhile proves nothing.
         report.TaskChecks.AddRange((await Task.WhenAll(checks)).Where(check => HasTask(check.TaskId)));

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks that swarmctl doctor finds a blocked VXLAN port, a path MTU below the interface MTU, and a hung engine.
+# Checks that swarmctl doctor finds a blocked VXLAN port, a path MTU below the interface MTU, a hung engine
+# and a flushed firewall.
 # Uses three test hosts, like run.sh. As root; a minute. Usage: tests/networks/doctor.sh
 set -euo pipefail
 . "$(dirname "$0")/hosts.sh"
@@ -26,3 +27,10 @@ kill -STOP "$(cat "$lab/engine2/pid")"
 found 'an engine that hangs is found' 'h2: container engine is not responding'
 kill -CONT "$(cat "$lab/engine2/pid")"
 until_true 60 'all is well again' lacks 'h2: container engine'
+
+swarm network create --name shop > /dev/null
+serve app --network shop --mode global
+until_true 60 'outbound NAT is in place' lacks 'no outbound NAT'
+on 1 nft flush ruleset
+until_true 30 'the agent has restored its rules' answers 1 8080
+found "the loss of Docker's rules is found" 'h1: no outbound NAT'

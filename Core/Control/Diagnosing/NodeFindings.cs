@@ -72,6 +72,15 @@ internal sealed class NodeFindings(FindingList findings, IReadOnlyList<Examinati
             findings.Add(node.NodeId, node.Hostname, $"overlay networking does not work: {node.OverlayProblem}", "fix the cause on the node; swarmd keeps retrying");
         }
 
+        if (node.LacksOutboundNat)
+        {
+            findings.Add(
+                node.NodeId,
+                node.Hostname,
+                "no outbound NAT: its tasks cannot reach hosts outside the swarm",
+                "if a firewall flush has deleted Docker's rules, drain the node and restart Docker");
+        }
+
         if (node.UsesMacvlan)
         {
             findings.Add(node.NodeId, node.Hostname, "not converted: its containers still use the macvlan networks of an earlier release", "drain the node, stop its standalone containers on overlay networks, then activate it again");
