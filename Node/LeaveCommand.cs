@@ -4,6 +4,7 @@ using SwarmOrleans.Agent.ClusterVolumes;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Daemon;
@@ -25,6 +26,13 @@ internal static class LeaveCommand
                 if (StateDirectory.ImageDirectoryOf(directory) is var images && Directory.Exists(images))
                 {
                     await output.WriteLineAsync($"Image layers were kept for a restore; delete {images} if you do not need them.");
+                }
+
+                if (PackagedUnit.StartsAtBootWith(directory))
+                {
+                    await Console.Error.WriteLineAsync(
+                        "Warning: swarmd starts at boot, and without join options creates a new swarm; "
+                        + "unless this node joins one now, run: systemctl disable swarmd");
                 }
 
                 return 0;

@@ -11,6 +11,7 @@ using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.Agents;
 using SwarmOrleans.Daemon.Certificates;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Daemon.Metrics;
 using SwarmOrleans.EngineApi.Membership;
@@ -36,6 +37,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var state = StateDirectory.Open(options.StateDirectory);
+        await using var stateWatch = StateDirectoryWatch.Start(state, TimeProvider.System);
         state.RollBackBootstrap();
 
         // Calls into Silo are conditional, so that a worker does not load Orleans or Raft.

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Footprint;
+using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Daemon.Migrating;
 using SwarmOrleans.Daemon.Standby;
 
@@ -11,6 +12,20 @@ internal static class NodeProcess
 {
     /// <summary>Runs until cancelled.</summary>
     public static async Task RunAsync(NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunNodeAsync(options, loggers, cancellationToken);
+        }
+        catch (Exception e) when (OperatorErrors.Includes(e))
+        {
+            new JoinWarningsFile(options.StateDirectory).Fail(e.Message);
+            throw;
+        }
+    }
+
+    private static async Task RunNodeAsync(
+        NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         using var trimmer = new MemoryTrimmer(TimeProvider.System);
         options = MigratedNode.Apply(options);

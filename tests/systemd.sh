@@ -115,6 +115,21 @@ halt
 boot
 until_true 120 "after another reboot too, with --restart always" works
 
+echo '== a disk that mounts late'
+halt
+mv "$root/var/lib/swarmd" "$root/srv/disk"
+echo '/srv/disk /var/lib/swarmd none bind,nofail,x-systemd.requires=slow.service' > "$root/etc/fstab"
+printf '%s\n' '[Unit]' DefaultDependencies=no '[Service]' Type=oneshot RemainAfterExit=yes 'ExecStart=sleep 10' \
+  > "$root/etc/systemd/system/slow.service"
+boot
+until_true 120 "the swarm is back" works
+halt
+is "nothing was written below the mount" "$(ls -A "$root/var/lib/swarmd")" ''
+rm "$root/etc/fstab"
+mv -T "$root/srv/disk" "$root/var/lib/swarmd"
+boot
+until_true 120 "the node is ready" ready 1
+
 echo '== supervision'
 serve proxy --mount type=bind,src=/var/run/docker.sock,dst=/docker.sock
 guest systemctl stop swarmd
@@ -145,6 +160,31 @@ until_true 60 "the tasks are gone" fails prints . engine 0 ps -q
 echo swarmorleans swarmorleans/remove-state boolean true | guest debconf-set-selections
 guest dpkg --purge swarmorleans > /dev/null
 is "nothing is left" "$(guest sh -c 'docker network ls; ip link; nft list tables; iptables -S; cat /proc/[0-9]*/comm; find /run /var/lib /var/cache /etc/systemd -maxdepth 3' | grep -E 'swarm[a-z-]|so-up')" ''
+
+echo '== unusual mounts and options'
+install_package "$new"
+echo 'SWARMD_OPTIONS="--state-dir /srv/other"' > "$root/etc/default/swarmd"
+is "join notices another state directory" "$(guest swarmd join --token x 127.0.0.1:1 2>&1)" '*--state-dir /srv/other;*'
+: > "$root/etc/default/swarmd"
+guest mount --mkdir -t tmpfs -o noexec tmpfs /var/cache/swarmd
+guest systemctl enable --quiet --now swarmd
+until_true 120 "a noexec cache is named" prints 'mounted noexec' guest journalctl -b -u swarmd
+echo DOTNET_BUNDLE_EXTRACT_BASE_DIR=/opt/cache > "$root/etc/default/swarmd"
+until_true 120 "and the remedy works" ready 1
+previous=$(daemon)
+guest mount -t tmpfs -o size=4k tmpfs /var/cache/swarmd
+fails install_package "$new" 2> /dev/null
+is "an upgrade with a full cache fails before it stops anything" "$(daemon)" "$previous"
+guest systemctl stop swarmd swarmd-net
+guest umount /var/cache/swarmd /var/cache/swarmd
+is "leave warns of the next boot" "$(guest swarmd leave --force 2>&1)" '*systemctl disable swarmd'
+install -D /dev/null "$root/srv/share/backup"
+guest mount --mkdir --bind /srv/share /var/lib/swarmd/backups
+echo swarmorleans swarmorleans/remove-state boolean true | guest debconf-set-selections
+is "a purge says what it keeps" "$(guest dpkg --purge swarmorleans 2>&1)" '*/var/lib/swarmd was NOT deleted*'
+is "a mounted share keeps its files" "$(ls "$root/srv/share")" backup
+guest umount /var/lib/swarmd/backups
+guest rm -r /var/lib/swarmd
 
 echo '== takeover'
 unit_state() { guest systemctl show -P ActiveState -P UnitFileState swarmd | sort | xargs; }

@@ -4,7 +4,7 @@ namespace SwarmOrleans.Agent;
 
 /// <summary>The node was removed from its swarm: no manager will ever serve it again.</summary>
 public sealed class NodeRemovedException(string reason)
-    : Exception($"{reason}; its tasks are stopped. To join again, use another state directory or remove this one")
+    : Exception($"{reason}; its tasks are stopped. To join again, stop swarmd and run swarmd leave first")
 {
     private const string Mark = "was removed from swarm";
 

@@ -104,8 +104,22 @@ public sealed class TaskDatabase : ITaskDatabase
         _connection.Dispose();
     }
 
-    private static SqliteConnection ConnectionTo(string source) =>
-        new(new SqliteConnectionStringBuilder { DataSource = source, Pooling = false }.ToString());
+    private static SqliteConnection ConnectionTo(string source)
+    {
+        try
+        {
+            return new(new SqliteConnectionStringBuilder { DataSource = source, Pooling = false }.ToString());
+        }
+        catch (TypeInitializationException e) when (e.GetBaseException() is DllNotFoundException)
+        {
+            const string Variable = "DOTNET_BUNDLE_EXTRACT_BASE_DIR";
+            var directory = Environment.GetEnvironmentVariable(Variable) ?? "~/.net";
+            throw new IOException(
+                $"cannot load SQLite, which needs glibc 2.34 and is unpacked in {directory}; "
+                + $"if that is mounted noexec, set {Variable} to another directory",
+                e);
+        }
+    }
 
     private static List<SwarmTask> Read(SqliteConnection connection)
     {

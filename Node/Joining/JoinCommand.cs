@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Daemon.Joining;
@@ -28,21 +29,26 @@ internal static class JoinCommand
                 var directory = Path.GetFullPath(result.GetValue(stateDirectory)!);
                 var secret = TokenInput.Resolve(token.Name, result.GetValue(token)!, Console.In);
                 var addresses = result.GetValue(managers)!;
+                var startsService = result.GetResult(stateDirectory) is not { Implicit: false };
+                if (startsService)
+                {
+                    PackagedUnit.RequireStateDirectory(directory);
+                }
+
+                var earlier = StateDirectory.PeerIn(directory);
                 var self = await JoinAsync(directory, addresses, secret, output, time, cancellationToken);
-                var joined = $"This node joined cluster {self.ClusterId} as a {(self.Role == NodeRole.Manager ? "manager" : "worker")}";
-                if (result.GetResult(stateDirectory) is { Implicit: false })
+                var joined = self.NodeId == earlier?.NodeId
+                    ? $"This node had already joined cluster {self.ClusterId} as a {RoleOf(self)}, and keeps its role"
+                    : $"This node joined cluster {self.ClusterId} as a {RoleOf(self)}";
+                if (!startsService)
                 {
                     await output.WriteLineAsync($"{joined}. Start it with: swarmd --state-dir {directory}");
                     return 0;
                 }
 
-                var warnings = new JoinWarningsFile(directory);
-                warnings.Request();
-                await StartServiceAsync(
-                    "the node has its certificate", "run swarmd without join options", cancellationToken);
-                await WaitUntilConnectedAsync(directory, self, time, cancellationToken);
+                var warnings = await ConnectAsync(directory, self, time, cancellationToken);
                 await output.WriteLineAsync($"{joined}.");
-                foreach (var warning in await warnings.TakeAsync(time, cancellationToken))
+                foreach (var warning in warnings)
                 {
                     await Console.Error.WriteLineAsync($"Warning: {warning}");
                 }
@@ -56,6 +62,24 @@ internal static class JoinCommand
             }
         });
         return command;
+    }
+
+    private static string RoleOf(PeerIdentity self) => self.Role == NodeRole.Manager ? "manager" : "worker";
+
+    private static IOException NotConnected() => new(
+        $"the swarmd service has not connected within {StartTimeout.TotalMinutes} minutes and keeps trying; "
+        + "see journalctl -u swarmd");
+
+    // Only the service's answer proves a session: the managers file may be from an earlier membership.
+    private static async Task<string[]> ConnectAsync(
+        string directory, PeerIdentity self, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var file = new JoinWarningsFile(directory);
+        file.Request();
+        await StartServiceAsync("the node has its certificate", "run swarmd without join options", cancellationToken);
+        var warnings = await file.TakeAsync(StartTimeout, time, cancellationToken) ?? throw NotConnected();
+        await WaitUntilConnectedAsync(directory, self, time, cancellationToken);
+        return warnings;
     }
 
     private static async Task<PeerIdentity> JoinAsync(string directory, string[] managers, string token, TextWriter output, TimeProvider time, CancellationToken cancellationToken)
@@ -77,6 +101,11 @@ internal static class JoinCommand
         }
         catch (IOException e) when (e.InnerException is IOException)
         {
+            if (StateDirectory.MatchesToken(directory, token) && StateDirectory.PeerIn(directory) is { } member)
+            {
+                throw new IOException($"{e.Message}; this node is already a {RoleOf(member)} of that cluster", e);
+            }
+
             throw new IOException($"{e.Message}; to move this node to another cluster, run systemctl stop swarmd and swarmd leave first", e);
         }
     }
@@ -109,7 +138,7 @@ internal static class JoinCommand
         {
             if (time.GetElapsedTime(begin) > StartTimeout)
             {
-                throw new IOException($"the swarmd service has not connected within {StartTimeout.TotalMinutes} minutes and keeps trying; see journalctl -u swarmd");
+                throw NotConnected();
             }
 
             await time.DelayAsync(PollInterval, cancellationToken);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
@@ -44,6 +45,11 @@ internal static class RecoverCommand
         CancellationToken cancellationToken)
     {
         var directory = options.StateDirectory;
+        if (startsService)
+        {
+            PackagedUnit.RequireStateDirectory(directory);
+        }
+
         var staging = new RecoveryStaging(options, new ResticRepositories(time), output, time);
         var recovery = await staging.RunAsync(cancellationToken);
         try

@@ -43,7 +43,9 @@ public sealed class JoinClient(TimeProvider time)
         {
             // A state directory belongs to one cluster; joining another with it would mix them up.
             throw new JoinException(
-                $"state directory {state.Path} belongs to another cluster than the join token; use another directory or remove it", isFinal: true);
+                $"state directory {state.Path} belongs to another cluster than the join token; "
+                + "use another directory, or run swarmd leave first",
+                isFinal: true);
         }
     }
 

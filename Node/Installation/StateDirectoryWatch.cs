@@ -1,0 +1,33 @@
+using SwarmOrleans.Security;
+
+namespace SwarmOrleans.Daemon.Installation;
+
+/// <summary>Ends the process when another node's state appears at the path of its state directory.</summary>
+internal static class StateDirectoryWatch
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    public static ITimer Start(StateDirectory state, TimeProvider time) =>
+        time.CreateTimer(_ => Check(state), null, Period, Period);
+
+    private static void Check(StateDirectory state)
+    {
+        try
+        {
+            if (!state.IsReplaced())
+            {
+                return;
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A failing disk is a node condition.
+            return;
+        }
+
+        // A graceful shutdown would write and delete files by path, which are now the other state's.
+        Console.Error.WriteLine(
+            $"swarmd: state directory {state.Path} was replaced or mounted over; mount it before swarmd starts");
+        Environment.Exit(1);
+    }
+}
