@@ -195,6 +195,15 @@ public sealed partial class ManagerHost : IAsyncDisposable
         }
     }
 
+    // Work that is done must not hide a later failure of the rest.
+    private static async Task FirstFailureAsync(Task[] work)
+    {
+        await foreach (var ended in Task.WhenEach(work))
+        {
+            await ended;
+        }
+    }
+
     // Each step needs the ones before it.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -209,7 +218,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         await EnterAsync(joiner, cancellationToken);
         StartFeatures(_api.Services);
         _running.Add(_silo.RunAsync(_stop.Token));
-        Failed = Task.WhenAny([.. _running, _group.RequireLog().Failed]).Unwrap();
+        Failed = FirstFailureAsync([.. _running, _group.RequireLog().Failed]);
         LogReady(_store.ManagerId, _options.AdvertiseRemoteApi.ToString());
     }
 

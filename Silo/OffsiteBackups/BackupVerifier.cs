@@ -21,12 +21,11 @@ internal sealed class BackupVerifier(
 
     private string ScratchPath => Path.Combine(Path.GetDirectoryName(blobs.Directory.BlobPath)!, "verify");
 
-    /// <summary>Deletes what a verification has left in a crash, then waits until cancelled.</summary>
+    /// <summary>Deletes what a verification has left in a crash.</summary>
     public async Task CleanUpAsync(CancellationToken cancellationToken)
     {
         // If it fails, the next verification tries again and reports why.
         await Task.WhenAny(_scratch.RunAsync("", () => Task.Run(RemoveScratch, cancellationToken), cancellationToken));
-        await time.DelayAsync(Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
     /// <exception cref="UseCaseException">It cannot be restored, or that could not be tried.</exception>

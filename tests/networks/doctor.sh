@@ -29,7 +29,7 @@ kill -CONT "$(cat "$lab/engine2/pid")"
 until_true 60 'all is well again' lacks 'h2: container engine'
 
 swarm network create --name shop > /dev/null
-serve app --network shop --mode global
+serve app --network shop --constraint node.hostname==h1
 until_true 60 'outbound NAT is in place' lacks 'no outbound NAT'
 on 1 nft flush ruleset
 until_true 30 'the agent has restored its rules' answers 1 8080
