@@ -128,7 +128,7 @@ is "nothing was written below the mount" "$(ls -A "$root/var/lib/swarmd")" ''
 rm "$root/etc/fstab"
 mv -T "$root/srv/disk" "$root/var/lib/swarmd"
 boot
-until_true 120 "the node is ready" ready 1
+until_true 120 "ports and DNS work" works
 
 echo '== supervision'
 serve proxy --mount type=bind,src=/var/run/docker.sock,dst=/docker.sock

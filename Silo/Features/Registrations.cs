@@ -9,7 +9,7 @@ internal sealed record RpcRegistration(Type Service, Action<IEndpointRouteBuilde
 /// <summary>A loop that runs while this manager is the leader.</summary>
 internal sealed record LeaderLoopRegistration(Type Loop, Func<IServiceProvider, ILeaderLoop> Create);
 
-/// <summary>Work that every manager does once it is in the cluster. The manager fails if it ends.</summary>
+/// <summary>Work that every manager does once it is in the cluster. The manager fails if it throws.</summary>
 internal sealed record BackgroundRegistration(Func<IServiceProvider, CancellationToken, Task> RunAsync);
 
 /// <summary>Work on every manager that needs no leader.</summary>

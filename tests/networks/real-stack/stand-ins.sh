@@ -7,6 +7,8 @@ import_images() {
   [ ! -d "$root" ] || return 0
   [ $# -gt 0 ] || set -- 0 1 2
   "$(dirname "${BASH_SOURCE[0]}")/image.sh" "$root"
+  # Half of the size, and no example uses it.
+  rm "$root/bin/traefik"
   for name in cat env wget; do ln -s busybox "$root/bin/$name"; done
   for name in initdb pg_isready postgres psql; do ln -s "/usr/lib/postgresql/15/bin/$name" "$root/bin/$name"; done
   install -d -o 999 -g 999 -m 700 "$root/var/lib/postgresql/data"
