@@ -189,7 +189,10 @@ part_cleanup() {
   end "$lab/agent1.pid"
   start_agent 1 --image-cleanup-threshold 0
   until_true 120 "h1 is back, under disk pressure" managers 3
-  for version in 3 4 5; do release $version > /dev/null; done
+  release 3 > /dev/null
+  is "prune keeps the images of releases" "$(ctl image prune | grep shop/web || true)" ''
+  compose down > /dev/null
+  for version in 4 5; do release $version > /dev/null; done
   is "prune removes what no revision names" "$(ctl image prune)" "*Removed shop/web@*"
   is "two versions are left on the managers" "$(copies shop/web | wc -l)" 2
   until_true 180 "and on h1" prints '^2$' images 1 shop/web

@@ -17,7 +17,7 @@ part_stats() {
   start_agent 1 --listen-metrics 127.0.0.1:9324
 
   # h2's agent sees no cgroups, as in a container, and has to ask the engine.
-  printf '#!/bin/sh\nexec unshare -m --propagation unchanged sh -c %s %s "$@"\n' \''mount -t tmpfs none /sys/fs/cgroup && exec "$0" "$@"'\' "$programs/Node/$build/swarmd" > "$lab/no-cgroups"
+  printf '#!/bin/sh\nexec unshare -m --propagation unchanged sh -c %s %s "$@"\n' \''mount --make-private /sys/fs/cgroup && mount -t tmpfs none /sys/fs/cgroup && exec "$0" "$@"'\' "$programs/Node/$build/swarmd" > "$lab/no-cgroups"
   chmod +x "$lab/no-cgroups"
   end "$lab/agent2.pid"
   SWARMD=$lab/no-cgroups start_agent 2
