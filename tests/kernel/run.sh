@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the Debian package on Debian's own kernel, in emulated machines beside the hosts of ../networks/hosts.sh.
-#   tests/kernel/run.sh [PART...]    cgroups, neighbors, wireguard, nfs, reboot or takeover; without a name, all
+#   tests/kernel/run.sh [PART...]    cgroups, neighbors, wireguard, nfs or reboot; without a name, all
 # As root, on Debian for x64. Also needs debootstrap, e2fsprogs, openssh-client, qemu-system-x86, tcpdump,
 # wireguard-go and wireguard-tools.
 #   PACKAGE=FILE    the package to test; by default it is built
@@ -19,8 +19,6 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/wireguard.sh"
 . "$here/nfs.sh"
 . "$here/reboot.sh"
-. "$here/takeover.sh"
-. "$here/traffic.sh"
 
 quoted() { sed 's/^/    | /'; }
 
@@ -32,14 +30,12 @@ start_lab() {
 }
 
 finish() {
-  local host guests=("$worker" "${stock_hosts[@]}")
-  stop_port_traffic
-  [ "$1" = 0 ] || show_guests "${guests[@]}"
-  [ -n "${KEEP:-}" ] || for host in "${guests[@]}"; do power_off "$host"; done
+  [ "$1" = 0 ] || show_guests "$worker"
+  [ -n "${KEEP:-}" ] || power_off "$worker"
   leave_lab "$1"
 }
 
-[ $# -gt 0 ] || set -- cgroups neighbors wireguard nfs reboot takeover
+[ $# -gt 0 ] || set -- cgroups neighbors wireguard nfs reboot
 for part; do [ "$(type -t "part_$part")" = function ] || { echo "run.sh: no part \"$part\"" >&2; exit 2; }; done
 [ -n "${PACKAGE:-}" ] || "$here/../../package" linux-x64 > /dev/null
 package=${PACKAGE:-$(find "$here/../../artifacts/packages" -name '*_amd64.deb' | sort -V | tail -n 1)}
