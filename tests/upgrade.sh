@@ -43,7 +43,7 @@ upgrade() { # NAME PORT
   start "$NEW" "$@"
 }
 ready() { [ "$(swarmctl node ls 2> /dev/null | grep -c ' READY ')" = 4 ] && [ "$(swarmctl cluster status 2> /dev/null | grep -c ' REACHABLE')" = 3 ]; }
-tasks() { for file in /proc/[0-9]*/cmdline; do [ "$( (tr '\0' ' ' < "$file") 2> /dev/null)" = 'sleep 86397 ' ] && basename "$(dirname "$file")" || true; done | sort -n; }
+tasks() { pgrep --ns $$ --nslist net -xf 'sleep 86397' | sort -n || true; }
 has() { [ "$(tasks | wc -l)" = "$1" ] && [ "$(swarmctl service ps "$2" 2> /dev/null | grep -c 'RUNNING *RUNNING')" = "$3" ]; }
 
 # Through each manager in turn: both versions have to serve it, and find the tasks that there were.
