@@ -42,7 +42,8 @@ public sealed class PostgresGuardTests : LabTest
 
         // Recovery from the write-ahead log shows what a second writer would have damaged.
         var container = (await client.ContainersAsync()).Single();
-        await Node.Engine.DockerAsync("kill", container);
+        var pid = await Node.Engine.DockerAsync("inspect", "--format", "{{.State.Pid}}", container);
+        await Node.RunAsync("kill", "-KILL", pid.Trim());
         await AssertWholeAsync(client, "a crash");
     }
 
