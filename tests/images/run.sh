@@ -190,7 +190,8 @@ part_cleanup() {
   start_agent 1 --image-cleanup-threshold 0
   until_true 120 "h1 is back, under disk pressure" managers 3
   release 3 > /dev/null
-  is "prune keeps the images of releases" "$(ctl image prune | grep shop/web || true)" ''
+  ctl image prune > "$lab/pruned"
+  is "prune keeps the images of releases" "$(grep shop/web "$lab/pruned" || true)" ''
   compose down > /dev/null
   for version in 4 5; do release $version > /dev/null; done
   is "prune removes what no revision names" "$(ctl image prune)" "*Removed shop/web@*"

@@ -88,8 +88,6 @@ visit 0 >> "$lab/visits"
 echo "  $(wc -l < "$lab/visits") visits were counted, $(wc -l < "$lab/failures") failed"
 is "no container has restarted" "$(containers)" "$before"
 is "no row is lost" "$(awk '$2 <= rows { print } { rows = $2 }' "$lab/visits")" ''
-# The proxy of format 3 cannot hand over its ports.
-is "no accepted request has failed" "$(grep -v '^curl: (7)' "$lab/failures")" ''
-is "connections were refused for a moment at most" $(($(wc -l < "$lab/failures") <= 5)) 1
+is "no request has failed" "$(cat "$lab/failures")" ''
 deploy
 is "the new client deploys the project, with its rows" "$(visit 0)" "$(awk 'END { print $1, $2 + 1 }' "$lab/visits")"
