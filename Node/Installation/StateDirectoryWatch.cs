@@ -7,8 +7,21 @@ internal static class StateDirectoryWatch
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    public static ITimer Start(StateDirectory state, TimeProvider time) =>
-        time.CreateTimer(_ => Check(state), null, Period, Period);
+    public static ITimer Start(StateDirectory state, TimeProvider time)
+    {
+        var isChecking = false;
+        return time.CreateTimer(_ => Tick(), null, Period, Period);
+
+        // On a disk that hangs, each tick would block one more thread.
+        void Tick()
+        {
+            if (!Interlocked.Exchange(ref isChecking, true))
+            {
+                Check(state);
+                Volatile.Write(ref isChecking, false);
+            }
+        }
+    }
 
     private static void Check(StateDirectory state)
     {

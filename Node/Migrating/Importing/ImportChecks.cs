@@ -40,7 +40,11 @@ internal static class ImportChecks
         foreach (var version in state.All<Node>().Where(n => !TaskFacts.IsDown(n)).GroupBy(n => n.Description?.Engine?.EngineVersion ?? "")
             .Where(v => v.Key.Length > 0 && !Array.Exists(TestedVersions, tested => v.Key.StartsWith(tested, StringComparison.Ordinal))))
         {
-            AddFor(allowsUntested ? report.Differences : report.Blockers, version, names => $"Docker {version.Key} on {names} is untested (20.10, 26.1, 28 and 29 are tested){(allowsUntested ? "" : "; --force accepts it")}");
+            var remedy = allowsUntested ? "" : "; --force accepts it";
+            AddFor(
+                allowsUntested ? report.Differences : report.Blockers,
+                version,
+                names => $"Docker {version.Key} on {names} is untested (20.10, 26.1, 28 and 29 are tested){remedy}");
         }
 
         AddDifferences(report, state);

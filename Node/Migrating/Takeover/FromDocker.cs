@@ -151,7 +151,14 @@ internal sealed class FromDocker(MigrationHost host)
     private async Task<IReadOnlyList<Node>> AwaitNodesAsync(ManagerClient manager, CancellationToken cancellationToken)
     {
         IReadOnlyList<Node>? nodes = null;
-        await host.WithinAsync(ReconnectTimeout, async () => !(nodes = await manager.NodesAsync(cancellationToken)).Any(MissingNodes.IsMissing), cancellationToken);
+        await host.WithinAsync(
+            ReconnectTimeout,
+            async () =>
+            {
+                nodes = await manager.NodesAsync(cancellationToken);
+                return !nodes.Any(MissingNodes.IsMissing);
+            },
+            cancellationToken);
         return nodes ?? throw new MigrationException("swarmd has stopped responding; see its log, and run the same command again");
     }
 
