@@ -15,9 +15,13 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
     private readonly TimeProvider _time = options.TimeProvider;
     private readonly ReschedulingHold _hold = new(options.TimeProvider, options.Logger);
     private long _unavailableAt = long.MinValue;
+    private long _electedAt = long.MinValue;
 
     /// <summary>This manager has turned agents away until now. They get a grace period to reconnect.</summary>
     public void NoteUnavailable() => Interlocked.Exchange(ref _unavailableAt, _time.GetTimestamp());
+
+    /// <summary>The leadership has changed. No agent could register while the old leader was gone.</summary>
+    public void NoteElection() => Interlocked.Exchange(ref _electedAt, _time.GetTimestamp());
 
     public async Task ExpireAsync(CancellationToken cancellationToken)
     {
@@ -75,7 +79,11 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
         var expiredAt = since;
         while (store.Current is var view && view.Find<NodeSession>(session.NodeId) is { } row && row.SessionId == session.SessionId && NodeStates.IsAwaited(view, row.Id))
         {
-            if (SessionMonitor.IsLost(store.Leadership) || IsRecovering(view) || MayBeRefused(view, expiredAt))
+            var isExcused = SessionMonitor.IsLost(store.Leadership)
+                || IsRecovering(view)
+                || MayBeRefused(view, expiredAt)
+                || IsDelayedByElection(session, expiredAt);
+            if (isExcused)
             {
                 since = _time.GetTimestamp();
             }
@@ -102,6 +110,14 @@ internal sealed class SessionExpiry(ISwarmStore store, SessionTable sessions, Di
     private bool MayBeRefused(StoreView view, long expiredAt) =>
         _time.GetElapsedTime(expiredAt) < MaxOverloadDelay
         && options.HasRefusedConnectionsWithin(options.ReconnectGrace ?? NodeStates.ReconnectGrace(view));
+
+    // The timeout starts again with a new leader, but a series of elections at most doubles it.
+    private bool IsDelayedByElection(AgentSession session, long expiredAt)
+    {
+        var electedAt = Interlocked.Read(ref _electedAt);
+        var timeout = options.ReconnectGrace ?? (session.Period * options.GraceMultiplier);
+        return electedAt > session.HeardAt && _time.GetElapsedTime(Math.Min(electedAt, expiredAt)) < timeout;
+    }
 
     private bool IsUnserved(StoreView view, string nodeId) => view.Find<NodeSession>(nodeId)?.ManagerId == store.ManagerId && sessions.Of(nodeId) is null;
 }

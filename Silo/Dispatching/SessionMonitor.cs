@@ -120,6 +120,7 @@ internal sealed class SessionMonitor(
             }
 
             await changed;
+            _expiry.NoteElection();
         }
     }
 

@@ -64,6 +64,30 @@ public sealed class SessionExpiryTests : IDisposable
     }
 
     [Fact]
+    public void Election_RestartsTheTimeout()
+    {
+        Pass(12, alive: "abcd");
+        _world.ChangeLeader();
+        Pass(12, alive: "abcd");
+        Assert.Equal("", In(State.Down));
+
+        Pass(4, alive: "abcd");
+        Assert.Equal("e", In(State.Down));
+    }
+
+    [Fact]
+    public void RepeatedElections_AtMostDoubleTheTimeout()
+    {
+        for (var elapsed = 0; elapsed < 36; elapsed += 4)
+        {
+            _world.ChangeLeader();
+            Pass(4, alive: "abcd");
+        }
+
+        Assert.Equal("e", In(State.Down));
+    }
+
+    [Fact]
     public void NodeThatWasLate_GetsLonger_UpToSixPeriods()
     {
         Pass(8, alive: "abcd");
