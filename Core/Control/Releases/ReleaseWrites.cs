@@ -32,12 +32,16 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     {
         var last = _history.Count > 0 ? _history[^1] : null;
         var entries = EntriesOf(written, last);
-        if (!hasChanges && last?.Outcome == Outcome.Running)
+        var isRetry = entries.Count > 0 && plan.RollbackTo == 0 && request.OneOffService is null;
+
+        // A failure is final within its release, so only a new one can find that the service has recovered.
+        var failed = last?.Services.Where(entry => entry.Outcome == Outcome.Failed) ?? [];
+        var retriesFailure = isRetry && failed.Any(entry => entries.ContainsKey(entry.Name));
+        if (!hasChanges && !retriesFailure && last?.Outcome == Outcome.Running)
         {
             return plan.RollbackTo == 0 || plan.RollbackTo == last.RollbackTo ? last : null;
         }
 
-        var isRetry = entries.Count > 0 && plan.RollbackTo == 0 && request.OneOffService is null;
         if (!hasChanges && !isRetry)
         {
             return null;

@@ -172,6 +172,20 @@ public sealed class ReleaseOutcomeTests
     }
 
     [Fact]
+    public async Task SameDeployment_DoesNotJoinARunningRelease_ThatHasAFailure()
+    {
+        ServiceSpec[] specs = [Spec("db", "missing:1"), Routed("deaf:1")];
+        await _world.StartAsync(specs);
+        await _world.PassAsync(60);
+        Assert.Equal([Outcome.Failed, Outcome.Running], _world.History[0].Services.Select(entry => entry.Outcome));
+
+        var retry = await _world.StartAsync(specs);
+        Assert.Equal([Outcome.Failed, Outcome.Running], _world.History.Select(release => release.Outcome));
+        Assert.Equal([Outcome.Running, Outcome.Running], retry.Release!.Services.Select(entry => entry.Outcome));
+        Assert.Equal(Outcome.Failed, (await _world.EndAsync(retry)).Outcome);
+    }
+
+    [Fact]
     public async Task LaterDeployment_SupersedesTheRelease_AndAnswersForItsRollout()
     {
         await _world.DeployAsync(Spec("db", "good:1"), Routed("good:1"));
