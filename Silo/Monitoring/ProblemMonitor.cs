@@ -15,33 +15,77 @@ internal sealed partial class ProblemMonitor(
 {
     // However many tasks change, assessing them takes a twentieth of a core at most.
     private const int PausePerWork = 20;
+    private const string StartSource = "start";
 
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpRetryInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CatchUpWait = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = logger;
     private readonly StoreProblems _stored = new(list);
     private readonly Lock _lock = new();
     private readonly KeyedGate _gate = new();
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _caughtUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes once the list has the problems of all stored objects.</summary>
     public Task Begun => _begun.Task;
 
     public (long Ready, long Desired) Replicas => (_stored.Ready, _stored.Desired);
 
-    public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
-        cancellationToken,
-        [
-            stop => store.FollowAsync(Begin, Notice, stop),
-            AssessAsync,
-            .. probes.Select(probe => (Func<CancellationToken, Task>)(stop => RepeatAsync(probe, stop))),
-        ]);
+    public Task RunAsync(CancellationToken cancellationToken)
+    {
+        list.Set(StartSource, [ManagerProblems.Starting()]);
+        return LoopGroup.RunAsync(
+            cancellationToken,
+            [
+                stop => store.FollowAsync(Begin, Notice, stop),
+                CatchUpAsync,
+                AssessAsync,
+                .. probes.Select(probe => (Func<CancellationToken, Task>)(stop => RepeatAsync(probe, stop))),
+            ]);
+    }
+
+    /// <summary>Gives a manager that has just started a moment to catch up. If it does not, the list says so.</summary>
+    public Task WaitForCatchUpAsync(CancellationToken cancellationToken) =>
+        _caughtUp.Task.WithinAsync(CatchUpWait, time, cancellationToken);
 
     /// <summary>Runs every probe now, and assesses what has changed.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll(probes.Select(probe => ProbeAsync(probe, cancellationToken)));
+        await WaitForCatchUpAsync(cancellationToken);
         Step();
+    }
+
+    private async Task CatchUpAsync(CancellationToken cancellationToken)
+    {
+        while (!await TryReadBarrierAsync(cancellationToken))
+        {
+            await time.DelayAsync(CatchUpRetryInterval, cancellationToken);
+        }
+
+        // The change feed may still be behind the replica.
+        Begin(store.Current);
+        list.Set(StartSource, []);
+        _caughtUp.TrySetResult();
+
+        // The first loop that ends stops the others.
+        await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
+    }
+
+    private async Task<bool> TryReadBarrierAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.ReadAsync(cancellationToken);
+            return true;
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Usually there is no leader. Whatever the cause, it must not stop the manager, and the problem stays.
+            return false;
+        }
     }
 
     private void Begin(StoreView view)

@@ -17,6 +17,7 @@ internal sealed class ProblemService(ISwarmStore store, ProblemList list, Proble
         ListProblemsRequest request, ServerCallContext context)
     {
         await monitor.Begun.WaitAsync(context.CancellationToken);
+        await monitor.WaitForCatchUpAsync(context.CancellationToken);
         var view = store.Current;
         var chosen = new ListProblemsResponse { Problems = { ProblemQueries.Select(view, request, list.List()) } };
         if (UserCall.Deployer is { } deployer)

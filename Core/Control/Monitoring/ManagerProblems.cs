@@ -46,6 +46,18 @@ public static class ManagerProblems
         };
     }
 
+    /// <summary>The problem of a manager that has only the state from before its start.</summary>
+    public static Symptom Starting()
+    {
+        const string Cause = "this manager has not caught up with a leader since it started, so its state may be stale";
+        const string Remedy = "wait a moment, or ask another manager";
+        return new Symptom(ProblemKinds.ManagerStarting, Severity.Warning, ProblemObjects.Cluster, Cause, Remedy)
+        {
+            // It qualifies this manager's answers, and is no reason for a notification.
+            IsQuiet = true,
+        };
+    }
+
     /// <summary>The problems of the probed managers.</summary>
     public static IEnumerable<Symptom> Of(StoreView view, IReadOnlyList<ManagerProbe> probes, DateTimeOffset now)
     {

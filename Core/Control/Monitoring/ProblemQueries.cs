@@ -6,8 +6,9 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>Chooses the problems that concern a stack or an object. Pure.</summary>
 public static class ProblemQueries
 {
-    /// <summary>Without quorum, the rest of the list is out of date, and so no part of it may look healthy.</summary>
-    public static bool AffectsAll(Problem problem) => problem?.Kind == ProblemKinds.QuorumLost;
+    /// <summary>The rest of the list is out of date, and so no part of it may look healthy.</summary>
+    public static bool AffectsAll(Problem problem) =>
+        problem?.Kind is ProblemKinds.QuorumLost or ProblemKinds.ManagerStarting;
 
     /// <summary>Whether the problem is one of the proxies, which serve all routes.</summary>
     public static bool AffectsRoutes(Problem problem) =>
