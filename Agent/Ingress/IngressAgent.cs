@@ -129,7 +129,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         // Without root, a proxy cannot open other ports.
         var mustRestart = _proxy is null || HasOtherPorts(_proxy.Status.Settings, settings);
         var reason = mustRestart ? null : _replacement.ReasonFor(_proxy!.Status);
-        if (mustRestart || (reason is not null && !_proxy!.Status.HandsOverPorts))
+        if (mustRestart)
         {
             using var old = _proxy;
             (_proxy, isNew) = (await _launcher.StartAsync(cancellationToken), true);
@@ -150,7 +150,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         SetStatus(new ProxyStatus { Problem = status.Problem, Settings = status.Settings, Build = status.Build });
     }
 
-    // The successor serves before its predecessor stops, and one that cannot leaves the predecessor serving.
+    // The successor is ready before its predecessor stops, and one that fails leaves the predecessor serving.
     private async Task TryReplaceAsync(string reason, CancellationToken cancellationToken)
     {
         LogReplacing(reason);

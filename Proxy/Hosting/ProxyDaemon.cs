@@ -13,6 +13,9 @@ public sealed class ProxyDaemon
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1), HandoverTimeout = TimeSpan.FromSeconds(1), BindInterval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan SettingsTimeout = TimeSpan.FromMinutes(1);
 
+    // A predecessor that cannot hand over its ports closes them two check intervals after it loses its PID file.
+    private static readonly TimeSpan PredecessorTimeout = TimeSpan.FromSeconds(5);
+
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ProxyState _state;
     private readonly uint[] _ids;
@@ -165,10 +168,12 @@ public sealed class ProxyDaemon
         var handoverPath = ProxyProtocol.HandoverSocketIn(_directory);
         var listeners = await PortHandover.TakeAsync(handoverPath, settings, _time);
         var server = listeners is null ? null : new RunningServer(_state, listeners, _time);
+        var pidPath = ProxyProtocol.PidFileIn(_directory);
+        var timeout = File.Exists(pidPath) && !File.Exists(handoverPath) ? PredecessorTimeout : HandoverTimeout;
 
         // Until here, a failure leaves the predecessor serving.
-        _pidFile ??= CreatePidFile(ProxyProtocol.PidFileIn(_directory));
-        if (server is null && await TryListenAsync(settings) is { } opened)
+        _pidFile ??= CreatePidFile(pidPath);
+        if (server is null && await TryListenAsync(settings, timeout) is { } opened)
         {
             server = new RunningServer(_state, opened, _time);
         }
@@ -192,7 +197,7 @@ public sealed class ProxyDaemon
     }
 
     // The first attempt waits for a predecessor to close the ports.
-    private async Task<Listeners?> TryListenAsync(ProxySettings settings)
+    private async Task<Listeners?> TryListenAsync(ProxySettings settings, TimeSpan timeout)
     {
         for (var start = _time.GetTimestamp(); ; await Task.Delay(BindInterval, _time))
         {
@@ -202,7 +207,7 @@ public sealed class ProxyDaemon
             }
             catch (IOException e)
             {
-                if (_problem.Length > 0 || _time.GetElapsedTime(start) > HandoverTimeout)
+                if (_problem.Length > 0 || _time.GetElapsedTime(start) > timeout)
                 {
                     _problem = e.Message;
                     return null;
