@@ -25,16 +25,8 @@ internal static class StateDirectoryWatch
 
     private static void Check(StateDirectory state)
     {
-        try
+        if (!state.IsReplaced())
         {
-            if (!state.IsReplaced())
-            {
-                return;
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A failing disk is a node condition.
             return;
         }
 

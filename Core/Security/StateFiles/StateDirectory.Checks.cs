@@ -1,3 +1,5 @@
+using SwarmOrleans.Contracts;
+
 namespace SwarmOrleans.Security;
 
 public sealed partial class StateDirectory
@@ -13,16 +15,8 @@ public sealed partial class StateDirectory
     /// <summary>Whether the path now leads to another state directory, as after a mount over it.</summary>
     public bool IsReplaced()
     {
-        if (_lock is null)
-        {
-            return false;
-        }
-
-        // The runtime shows no inode numbers. The second reading rules out a change of the held file in between.
-        var held = File.GetLastWriteTimeUtc(_lock.SafeFileHandle);
-        var atPath = new FileInfo(_lock.Name);
-        return atPath.Exists
-            && atPath.LastWriteTimeUtc != held
-            && File.GetLastWriteTimeUtc(_lock.SafeFileHandle) == held;
+        return _lockStatus is { } held
+            && FileStatus.Of(_lock!.Name) is { } atPath
+            && (held.Device != atPath.Device || held.Inode != atPath.Inode);
     }
 }

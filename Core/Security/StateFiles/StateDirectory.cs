@@ -16,6 +16,7 @@ public sealed partial class StateDirectory : IDisposable
     private const UnixFileMode Readable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private readonly FileStream? _lock;
+    private readonly FileStatus? _lockStatus;
     private readonly KeyFile _keys;
     private (UnlockKey? Key, ulong Version) _firstSeal;
     private bool _isWorker;
@@ -24,6 +25,7 @@ public sealed partial class StateDirectory : IDisposable
     {
         Path = path;
         _lock = held;
+        _lockStatus = held is not null && OperatingSystem.IsLinux() ? FileStatus.Of(held.Name) : null;
         _keys = new KeyFile(System.IO.Path.Combine(path, "certificates", "swarm-node.key"));
     }
 
