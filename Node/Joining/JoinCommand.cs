@@ -43,6 +43,13 @@ internal static class JoinCommand
                 if (!startsService)
                 {
                     await output.WriteLineAsync($"{joined}. Start it with: swarmd --state-dir {directory}");
+                    if (self.NodeId == earlier?.NodeId)
+                    {
+                        await Console.Error.WriteLineAsync(
+                            "Warning: its membership was not checked. If it has been removed from the cluster, "
+                            + $"run \"swarmd leave --state-dir {directory}\" and join again");
+                    }
+
                     return 0;
                 }
 
