@@ -28,7 +28,7 @@ internal static partial class PackagedUnit
 
     /// <summary>The last state directory that an environment file names outside comments; null for none.</summary>
     public static string? StateDirectoryIn(string options) =>
-        StateDirectoryOption().Matches(options).LastOrDefault()?.Groups[1].Value;
+        StateDirectoryOption().Matches(options.ReplaceLineEndings("\n")).LastOrDefault()?.Groups[1].Value;
 
     private static string? ReadStateDirectory() =>
         File.Exists(OptionsFile) ? StateDirectoryIn(File.ReadAllText(OptionsFile)) : null;

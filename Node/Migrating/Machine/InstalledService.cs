@@ -28,7 +28,11 @@ internal sealed partial class InstalledService(string stateDirectory, string fla
         ? $"{UnitOptions} sets {option}; remove it, because the node takes its state and addresses from Docker"
         : null;
 
-    public static string? ConflictIn(string options) => ConflictingOption().Match(options) is { Success: true } match ? match.Groups[1].Value : null;
+    public static string? ConflictIn(string options)
+    {
+        var match = ConflictingOption().Match(options.ReplaceLineEndings("\n"));
+        return match.Success ? match.Groups[1].Value : null;
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => RequireAsync(command ?? $"systemctl enable --now --quiet {Unit}", cancellationToken);
 

@@ -10,6 +10,7 @@ public sealed class PackagedUnitTests
     [InlineData("SWARMD_OPTIONS=-d /srv/s\r\n")]
     [InlineData("SWARMD_OPTIONS=\"--autolock \\\n--state-dir \\\n  /srv/s\"")]
     [InlineData("SWARMD_OPTIONS=\"-d /old\"\nSWARMD_OPTIONS=\"-d /srv/s\"\n# -d /comment\n")]
+    [InlineData("# Options\rSWARMD_OPTIONS=\"-d /srv/s\"\r")]
     public void StateDirectory_IsFound(string options) =>
         Assert.Equal("/srv/s", PackagedUnit.StateDirectoryIn(options));
 
