@@ -69,6 +69,9 @@ else
     (cd "$work/old" && dotnet publish $project -c Release -r "$platform" --self-contained -o "programs/$platform" -v q -p:RunAnalyzers=false \
       -p:PublishSingleFile=true -p:IncludeNativeLibrariesForSelfExtract=true -p:PublishReadyToRun=false -p:DebugType=none > /dev/null)
   done
+  # That commit has no unit of its own, and its swarmd refuses the later options.
+  sed -i 's|^ExecStart=.*|ExecStart=/usr/bin/swarmd --listen-control-api /run/swarmd.sock $SWARMD_OPTIONS|' \
+    "$work/new/deploy/debian/swarmd.service"
   "$work/new/deploy/debian/build" "$work/old/programs/$platform" 0.0.1 "$work" > /dev/null
   old=$(ls "$work"/*.deb)
 fi
