@@ -14,6 +14,11 @@ start_pebble() {
 }
 
 start_storage() {
+  # SeaweedFS's sockets in /tmp have fixed names: a second server would write into the first one's volumes.
+  if pgrep -x weed > /dev/null; then
+    echo "FAILED: another SeaweedFS server runs on this machine"
+    return 1
+  fi
   mkdir "$lab/storage" "$lab/safe"
   echo 'a long password' > "$lab/safe/backup.password"
   printf '%s\n' AWS_ACCESS_KEY_ID=tutorial AWS_SECRET_ACCESS_KEY=tutorial-secret > "$lab/safe/backup.env"
