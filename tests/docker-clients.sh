@@ -83,6 +83,11 @@ command -v traefik > /dev/null || { echo "not installed"; exit 0; }
 docker network create -d overlay front > /dev/null
 docker service create -d --name shop --network front --constraint node.labels.none==there --label traefik.swarm.lbswarm=true \
   --label traefik.http.services.shop.loadbalancer.server.port=80 --label 'traefik.http.routers.shop.rule=Host(`shop`)' busybox > /dev/null 2>&1
+# The allocator assigns the virtual IP after the service is stored.
+for _ in $(seq 50); do
+  [ "$(docker service inspect shop --format '{{len .Endpoint.VirtualIPs}}')" = 0 ] || break
+  sleep 0.1
+done
 address=$(docker service inspect shop --format '{{(index .Endpoint.VirtualIPs 0).Addr}}')
 traefik --global.checknewversion=false --global.sendanonymoususage=false --providers.swarm.endpoint="$DOCKER_HOST" --providers.swarm.network=front --api.insecure=true \
   --entrypoints.traefik.address="127.0.0.1:$((port + 2))" --entrypoints.web.address="127.0.0.1:$((port + 3))" > "$directory/traefik.log" 2>&1 &
