@@ -10,6 +10,7 @@ target=$(dirname "$0")/Testing/States/format-${2:?FORMAT}
 state=$work/state
 export SWARM_SOCKET=$work/control.sock
 
+hostname m1
 swarmd -d "$state" --hostname m1 --executor process --listen-remote-api 127.0.0.1:4242 --listen-control-api "$SWARM_SOCKET" --stop-tasks-on-exit > "$work/m1.log" 2>&1 &
 await 'the manager' prints 1 ' READY ' swarmctl node ls
 
@@ -33,10 +34,33 @@ swarmctl service create --name large "${sleeping[@]}" --memory-reservation 9999g
 swarmctl service create --name once --image none --command true --mode replicated-job --replicas 2
 swarmctl service create --name lost --image none --command false --restart-delay 1s --restart-max-attempts 2
 swarmctl service update web --env-add NEW=1 --detach=false
+
+# Two releases of a project, a stored image, and a notification channel on a port that nothing can listen on.
+mkdir /run/shop
+cat > /run/shop/compose.yaml << 'YAML'
+services:
+  api:
+    image: none
+    entrypoint: sleep 86398
+    network_mode: host
+    restart: always
+    environment: [RELEASE]
+  nightly:
+    image: none
+    entrypoint: "true"
+    network_mode: host
+    deploy: {mode: replicated-job, labels: {swarmorleans.schedule: "0 3 * * *"}}
+YAML
+for release in 1 2; do
+  RELEASE=$release env -C /run/shop swarmctl compose up --no-push-local --resolve-image never -m "release $release"
+done
+small_image | swarmctl image push --archive -
+swarmctl notify add team http://127.0.0.1:0/hook
 kill $!
 wait $!
 
-for kind in Cluster Config Extension Manager Network Node NodeSession Resource Secret Service ServiceProgress SiloMember SiloTable Task Volume; do
+for kind in Cluster Config Extension Manager Network Node NodeSession Resource Secret Service ServiceProgress SiloMember SiloTable Task Volume \
+  StoredImage Release ReleaseSpecs NotificationChannel; do
   options=()
   [ $kind != Cluster ] || options=(--redact)
   swarmd raft-tool dump-object $kind -d "$state" "${options[@]}" | sed "s/^/$kind /"

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Testing;
 /// The state directory of a manager as an earlier version has left it, and a list of the objects that are in it: every later version must read all of them. The
 /// node's certificate is valid until 2044.
 /// </summary>
-/// <param name="Format">Its format. Release 5c3830d wrote 1, 9e8eb36 wrote 2 and 092538e wrote 3.</param>
+/// <param name="Format">Its format. Release 5c3830d wrote 1, 9e8eb36 wrote 2, 092538e 3 and 53ae77b 4.</param>
 public sealed record StoredState(int Format)
 {
     private static readonly string Directory = Path.Combine(AppContext.BaseDirectory, "States");

@@ -22,7 +22,7 @@ public abstract class BackupLabTest : LabTest
     /// <summary>The flags that swarmctl and swarmd need for the target, besides the password.</summary>
     protected string Credentials { get; set; } = "";
 
-    private string PasswordFile => Path.Combine(Lab.Directory, "backup.password");
+    protected string PasswordFile => Path.Combine(Lab.Directory, "backup.password");
 
     private string Access => $"{Target} --password-file {PasswordFile} {Credentials}";
 

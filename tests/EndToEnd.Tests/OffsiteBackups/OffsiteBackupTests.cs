@@ -3,7 +3,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>One backup to a directory, and one recovery from it.</summary>
+/// <summary>Recovery from a directory: of a new backup, and of those that tests/record-backup.sh made.</summary>
 public sealed class OffsiteBackupTests : BackupLabTest
 {
     private const string Project = """
@@ -20,6 +20,37 @@ public sealed class OffsiteBackupTests : BackupLabTest
         volumes:
           data:
         """;
+
+    public static TheoryData<string> RecordedTargets =>
+        [.. new DirectoryInfo(States).GetFiles("backup-*.tar.gz").Select(file => file.Name)];
+
+    private static string States => Path.Combine(AppContext.BaseDirectory, "States");
+
+    [Theory]
+    [MemberData(nameof(RecordedTargets))]
+    public async Task TargetOfAnEarlierRelease_IsRecovered_AndTakesNewBackups(string archive)
+    {
+        await StartAsync(new LabOptions { Hosts = 1, Managers = 0 }, "restic");
+        var host = Hosts[0];
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await host.RunAsync("tar", "-C", Target, "-xzf", Path.Combine(States, archive));
+        await File.WriteAllTextAsync(PasswordFile, Password, TestContext.Current.CancellationToken);
+
+        await RecoverAsync(host);
+
+        await Wait.UntilAsync("db runs", async () => (await host.Engine.ContainersAsync("shop_db")).Length == 1);
+        Assert.Equal("Ada\nhunter2", await host.InsideAsync("shop_db", "cat /data/rows /run/secrets/token"));
+        Assert.Equal("70 640\n", await host.InsideAsync("shop_db", "stat -c '%u %a' /data/rows"));
+        Assert.Contains("notes", await CtlAsync("image ls"));
+        Assert.Equal(2, await NumberAsync(host, "find /var/lib/swarmd -path '*/blobs/*' -type f | wc -l"));
+
+        await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering);
+        await UntilIdleAsync();
+        await host.InsideAsync("shop_db", "echo Grace >> /data/rows");
+        await CtlAsync("backup run shop_data");
+        var restored = await RestoreAsync("shop_data", (await LastGoodAsync("shop_data")).Snapshot.Id);
+        Assert.Equal("Ada\nGrace\n", await host.ShellAsync($"cat {restored}/rows"));
+    }
 
     [Fact]
     public async Task Project_IsBackedUpWithoutARestart_AndRecoveredOnAnotherMachine()

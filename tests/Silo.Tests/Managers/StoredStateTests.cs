@@ -15,7 +15,16 @@ public sealed class StoredStateTests
         await using var manager = new RealManager { Former = new StoredState(format), Time = new LaterTime(TimeSpan.FromDays(366)) };
         await manager.InitializeAsync();
 
-        Assert.Equal(["large", "lost", "once", "web", "worker"], manager.Store.Current.All<Service>().Select(s => s.Spec.Annotations.Name).Order());
+        var view = manager.Store.Current;
+        string[] project = format >= 4 ? ["shop_api", "shop_nightly"] : [];
+        string[] services = ["large", "lost", "once", .. project, "web", "worker"];
+        Assert.Equal(services, view.All<Service>().Select(s => s.Spec.Annotations.Name).Order());
+        if (format >= 4)
+        {
+            Assert.Equal(2, view.Count<Release>());
+            Assert.Single(view.All<StoredImage>());
+        }
+
         await manager.Store.CommitAsync(new StoreTransaction().Create(Samples.NewService("new")), TestContext.Current.CancellationToken);
         await manager.Store.WaitForAsync(v => v.Tasks.OfService("new").Count == 1);
     }
