@@ -195,7 +195,7 @@ internal sealed partial class TaskRunner
             try
             {
                 // One that is to end, or has, needs no templates.
-                var isNeeded = _status.State <= TaskState.Running && Volatile.Read(ref _task).DesiredState <= TaskState.Running;
+                var isNeeded = _status.State <= TaskState.Running && Assigned.DesiredState <= TaskState.Complete;
                 if (isNeeded && _status.State < TaskState.Ready && _task.Spec?.Container?.PullOptions?.RegistryAuth == TaskDatabase.Withheld)
                 {
                     throw new TaskException("waiting for a manager to resend the registry credentials", isTemporary: true);

@@ -44,7 +44,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         foreach (var task in tasks)
         {
             var hasYetToStart = task.Status?.State is null or < TaskState.Running;
-            Run(task, hasYetToStart && task.DesiredState <= TaskState.Running ? firstSession : null);
+            Run(task, hasYetToStart && task.DesiredState <= TaskState.Complete ? firstSession : null);
         }
     }
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -77,7 +78,7 @@ internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool shows
 
         var current = tasks.Where(other => other.Slot == task.Slot && PlaceOf(other) == PlaceOf(task))
             .Append(task)
-            .MaxBy(other => (other.DesiredState <= TaskState.Running, other.Meta?.CreatedAt));
+            .MaxBy(other => (other.ShouldRun(), other.Meta?.CreatedAt));
         return current!.Id != task.Id;
     }
 

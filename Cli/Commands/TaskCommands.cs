@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands;
@@ -22,7 +23,7 @@ internal static class TaskCommands
         {
             var client = globals.Client(result);
             var tasks = TaskTable.Sort((await client.ListTasksAsync(new ListTasksRequest(), cancellationToken: cancellationToken)).Tasks)
-                .Where(t => result.GetValue(all) || (t.DesiredState <= TaskState.Running && !t.IsGuestRange())).ToList();
+                .Where(t => result.GetValue(all) || (t.ShouldRun() && !t.IsGuestRange())).ToList();
             if (globals.IsJson(result))
             {
                 globals.WriteJson(tasks);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -15,7 +16,7 @@ internal static class TaskTable
         var nodes = globals.ShowsIds(result)
             ? []
             : (await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, Lookup.NameOf);
-        var shown = Sort(tasks.Where(t => all || t.DesiredState <= TaskState.Running)).ToList();
+        var shown = Sort(tasks.Where(t => all || t.ShouldRun())).ToList();
 
         // SwarmKit's columns, unless there is something to show beside them.
         string[] more = shown.Any(t => t.Status?.PortStatus is { Ports.Count: > 0 }) ? ["Ports"] : [];

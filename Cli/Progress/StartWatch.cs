@@ -63,7 +63,7 @@ internal sealed class StartWatch(TimeProvider time)
         {
             TaskState.Complete => true,
             TaskState.Failed => task.Lifecycle() is not null || HasExited(task),
-            _ when task.DesiredState > TaskState.Running => false,
+            _ when !task.ShouldRun() => false,
             _ when task.LivePhase() == Phase.Restarting => task.Lifecycle()!.RestartAt is not null,
             _ => task.HasLiveContainer(),
         };

@@ -72,7 +72,7 @@ internal static class CopyCommand
             return [$"{service.Name}.{slot}"];
         }
 
-        var tasks = service.Latest.Where(task => task.Slot > 0 || task.DesiredState <= TaskState.Running).ToList();
+        var tasks = service.Latest.Where(task => task.Slot > 0 || task.ShouldRun()).ToList();
         if (source.Target is not null || tasks.Count <= 1)
         {
             return [service.Name];

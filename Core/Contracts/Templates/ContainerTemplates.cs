@@ -5,6 +5,8 @@ namespace SwarmOrleans.Contracts.Templates;
 /// <summary>Expands the templates of a container spec (TPL-2). Pure.</summary>
 public static class ContainerTemplates
 {
+    private const int MaxHostnameLength = 63;
+
     /// <summary>True when <see cref="Expand"/> would change anything.</summary>
     public static bool HasTemplates(ContainerSpec spec)
     {
@@ -41,6 +43,12 @@ public static class ContainerTemplates
             }
         });
         Try("hostname", () => expanded.Hostname = Expand(expanded.Hostname, data));
+        if (task.Spec.Project is { HasDefaultHostname: true } && expanded.Hostname.Length > MaxHostnameLength)
+        {
+            // The template leaves room for a number, but slot 0 of a replicated job expands to its node's id.
+            expanded.Hostname = expanded.Hostname[..MaxHostnameLength];
+        }
+
         return expanded;
     }
 

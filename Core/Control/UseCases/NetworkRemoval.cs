@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -11,7 +12,7 @@ public static class NetworkRemoval
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(network);
-        return view.Services.ReferencingNetwork(network.Id).Count == 0 && view.Tasks.UsingNetwork(network.Id).Count == 0
+        return view.Services.ReferencingNetwork(network.Id).Count == 0 && !TasksUsing(view, network.Id).Any()
             && (!network.Spec.Ingress || view.Services.HoldingKey(StoreKeys.UseOfIngress).Count == 0);
     }
 
@@ -21,5 +22,13 @@ public static class NetworkRemoval
         ArgumentNullException.ThrowIfNull(network);
         var transaction = new StoreTransaction().RequireUnreferenced(ObjectKind.Network, network.Id).Remove<Network>(network.Id);
         return network.Spec.Ingress ? transaction.RequireKeyFree(ObjectKind.Service, StoreKeys.UseOfIngress) : transaction;
+    }
+
+    // The index lacks the tasks of jobs. It decides transactions, so it must stay the same in every release.
+    internal static IEnumerable<SwarmTask> TasksUsing(StoreView view, string networkId)
+    {
+        var ofJobs = view.Tasks.ReferencingNetwork(networkId)
+            .Where(task => task.DesiredState == TaskState.Complete && !task.HasEnded());
+        return view.Tasks.UsingNetwork(networkId).Concat(ofJobs);
     }
 }

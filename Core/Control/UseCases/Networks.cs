@@ -94,7 +94,7 @@ public sealed class Networks(ISwarmStore store, IIdSource ids)
             throw UseCaseException.Precondition($"network {id} is in use by service {service.Id}");
         }
 
-        var users = view.Tasks.UsingNetwork(id)
+        var users = NetworkRemoval.TasksUsing(view, id)
             .Where(t => t is not { Spec.OneOff: not null, DesiredState: TaskState.Remove });
         if (users.FirstOrDefault(t => !IsOfRemovedService(view, t) && !t.IsGuestRange()) is { } task)
         {

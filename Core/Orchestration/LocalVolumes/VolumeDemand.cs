@@ -17,23 +17,28 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
 
     public static VolumeDemand Of(SwarmTask task, Cluster? cluster)
     {
-        var policy = PolicyOf(task.Spec, cluster);
+        var policy = PolicyOf(task.Spec, cluster, isJob: task.JobIteration is not null);
         var volumes = (task.Spec?.Container?.Mounts ?? []).Where(LocalMounts.IsLocal).GroupBy(mount => StableSource(mount, task)).Where(g => g.Key.Length > 0)
             .Select(g => (g.Key, policy == VolumeAffinity.None ? Role.Unpinned : task.JobIteration is not null || g.All(m => m.Readonly) ? Role.Follower : Role.Writer));
         return new VolumeDemand(task, policy, [.. volumes]);
     }
 
-    public static VolumeAffinity PolicyOf(TaskSpec? spec, Cluster? cluster)
+    public static VolumeAffinity PolicyOf(TaskSpec? spec, Cluster? cluster, bool isJob = false)
     {
         var policy = ConfiguredPolicyOf(spec, cluster);
-        var hasOnlyScratch = spec is { Project.PrefersAnonymousVolumes: true, Container.Mounts: { Count: > 0 } mounts }
+        var hasOnlyScratch = PrefersAnonymousVolumes(spec, isJob)
+            && spec is { Container.Mounts: { Count: > 0 } mounts }
             && mounts.Where(LocalMounts.IsLocal).All(AnonymousVolumes.IsAnonymous);
         return policy == VolumeAffinity.Require && hasOnlyScratch ? VolumeAffinity.Prefer : policy;
     }
 
     /// <summary>The task may start without this volume's data, even if it requires that of its others.</summary>
-    public bool IsOptional(string volume) => Task.Spec is { Project.PrefersAnonymousVolumes: true } spec
-        && spec.Container.Mounts.Where(AnonymousVolumes.IsAnonymous).Any(mount => StableSource(mount, Task) == volume);
+    public bool IsOptional(string volume) => PrefersAnonymousVolumes(Task.Spec, Task.JobIteration is not null)
+        && Task.Spec.Container.Mounts.Where(AnonymousVolumes.IsAnonymous).Any(m => StableSource(m, Task) == volume);
+
+    // A nightly dump must not wait for a dead node because its image declares a volume.
+    private static bool PrefersAnonymousVolumes(TaskSpec? spec, bool isJob) =>
+        spec?.Project is { } project && (isJob || project.PrefersAnonymousVolumes);
 
     private static VolumeAffinity ConfiguredPolicyOf(TaskSpec? spec, Cluster? cluster) =>
         spec?.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own

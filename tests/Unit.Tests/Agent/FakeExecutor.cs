@@ -28,6 +28,9 @@ internal sealed class FakeExecutor : IExecutor
 
     public SwarmOrleans.Agent.Conditions.IEngineHealth? EngineHealth { get; set; }
 
+    /// <summary>The task of the newest controller.</summary>
+    public SwarmTask? LastTask { get; private set; }
+
     public List<Node> Configured { get; } = [];
 
     /// <summary>What the runtime says of each task.</summary>
@@ -75,7 +78,16 @@ internal sealed class FakeExecutor : IExecutor
         return Task.CompletedTask;
     }
 
-    public ITaskController CreateController(SwarmTask task, TaskFiles files) => Refusal is null ? new Controller(this, task.Id) : throw Refusal;
+    public ITaskController CreateController(SwarmTask task, TaskFiles files)
+    {
+        if (Refusal is not null)
+        {
+            throw Refusal;
+        }
+
+        LastTask = task;
+        return new Controller(this, task.Id);
+    }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

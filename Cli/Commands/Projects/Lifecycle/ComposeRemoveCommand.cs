@@ -41,7 +41,7 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
     private static bool IsActive(SwarmTask task) =>
         task.Status.State <= TaskState.Running
         && task.LivePhase() != Phase.Stopped
-        && (task.DesiredState <= TaskState.Running || task.Status.State >= TaskState.Starting);
+        && (task.ShouldRun() || task.Status.State >= TaskState.Starting);
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {

@@ -89,6 +89,36 @@ public sealed class WorkerTests : IDisposable
         Assert.Equal(["over shutdown", "over remove"], CallsOf("over"));
     }
 
+    [Theory]
+    [InlineData(TaskState.Running)]
+    [InlineData(TaskState.Complete)]
+    public void AdoptedTask_StartsOnlyWithTheFirstSession(TaskState desired)
+    {
+        var session = new TaskCompletionSource();
+        _database.Save([Assignments.Task("a", desired)]);
+        _worker.Adopt(session.Task);
+        _thread.Settle();
+        Assert.Empty(_executor.Calls);
+        session.SetResult();
+        _thread.Settle();
+        Assert.Equal(["a prepare", "a start", "a wait"], _executor.Calls);
+    }
+
+    [Theory]
+    [InlineData(TaskState.Ready)]
+    [InlineData(TaskState.Running)]
+    [InlineData(TaskState.Complete)]
+    public void Templates_AreExpanded_AndADefaultHostNameFitsItsLimit(TaskState desired)
+    {
+        var name = new string('a', 52);
+        var task = Assignments.Task("a", desired);
+        task.NodeId = "0123456789abcdefghijklmno";
+        task.Spec.Project = new ProjectService { HasDefaultHostname = true };
+        task.Spec.Container.Hostname = name + "-{{.Task.Slot}}";
+        Apply(Assignments.Complete(task));
+        Assert.Equal($"{name}-0123456789", _executor.LastTask?.Spec.Container.Hostname);
+    }
+
     [Fact]
     public void StoppedWorker_LeavesItsTasks_AndTheNextOneTakesThemUp()
     {

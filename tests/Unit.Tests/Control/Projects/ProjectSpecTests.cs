@@ -74,6 +74,10 @@ public sealed class ProjectSpecTests : IAsyncDisposable
         var single = Stored.Spec.Task;
         Assert.Equal(VolumeAffinity.Require, VolumeDemand.PolicyOf(single, null));
 
+        var ofJob = VolumeDemand.Of(new SwarmTask { Spec = single, Slot = 1, JobIteration = new() }, null);
+        Assert.Equal(VolumeAffinity.Prefer, ofJob.Policy);
+        Assert.True(ofJob.IsOptional(ofJob.Volumes[0].Name));
+
         await _world.UpdateServiceAsync(Stored, spec => spec.Replicated.Replicas = 2);
         Assert.Equal(VolumeAffinity.Prefer, VolumeDemand.PolicyOf(Stored.Spec.Task, null));
         Assert.True(NormalSpec.Equal(single, Stored.Spec.Task));

@@ -149,14 +149,17 @@ public sealed class NetworkTests : IAsyncDisposable
         await _world.Networks.RemoveAsync(network.Id, Stop);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(TaskState.Running)]
+    [InlineData(TaskState.Complete)]
     [Covers("AT-API-28")]
-    public async Task NetworkOfALiveTask_IsNotRemoved_OfADeadOneItIs()
+    public async Task NetworkOfALiveTask_IsNotRemoved_OfADeadOneItIs(TaskState desired)
     {
         var network = await CreateAsync();
         var service = await _world.CreateServiceAsync();
         var task = TaskOf(service, "t1", TaskState.Running);
         task.Networks.Add(new NetworkAttachment { Network = network });
+        task.DesiredState = desired;
         await _world.CreateAsync(task);
         await RefusedAsync(UseCaseError.FailedPrecondition, "is in use by task t1", () => _world.Networks.RemoveAsync(network.Id, Stop));
         var ended = _world.Store.Current.Find<SwarmTask>("t1")!.Clone();
