@@ -60,11 +60,9 @@ public sealed class StandbyTests
         Assert.DoesNotContain(streams, s => s.IsCompleted);
         await SwarmctlAsync("login", "revoke", "alice");
         await Task.WhenAll(streams).WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
-        var watch = TimeProvider.System.GetTimestamp();
-        while (!(await AsAsync("alice", "config", "ls")).Errors.Contains("revoked", StringComparison.Ordinal))
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(watch) < TimeSpan.FromSeconds(20), "a revoked login goes on");
-        }
+        await Wait.UntilAsync(
+            "the revoked login is refused",
+            async () => (await AsAsync("alice", "config", "ls")).Errors.Contains("revoked", StringComparison.Ordinal));
 
         await node.DoAsync("swarm", "leave", "--force");
 

@@ -106,7 +106,13 @@ public sealed class DockerControllerTests : IAsyncLifetime
     {
         (_engine.Status, _engine.Health) = ("created", "starting");
         var start = Controller().StartAsync(Stop);
-        Assert.NotSame(start, await Task.WhenAny(start, Task.Delay(TimeSpan.FromMilliseconds(300), Stop)));
+
+        // A second poll shows that the first answer did not end the wait.
+        for (var poll = 0; poll < 2; poll++)
+        {
+            Assert.NotSame(start, await Task.WhenAny(start, _engine.InspectionsWhileRunning.WaitAsync(Stop)));
+        }
+
         _engine.Health = "healthy";
         await start;
     }

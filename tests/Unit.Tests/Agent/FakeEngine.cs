@@ -41,6 +41,9 @@ internal sealed partial class FakeEngine : IAsyncDisposable
     /// <summary>What its health check says; null where nothing is checked.</summary>
     public string? Health { get; set; }
 
+    /// <summary>Released each time that the running container is inspected.</summary>
+    public SemaphoreSlim InspectionsWhileRunning { get; } = new(0);
+
     public bool HasImage { get; set; }
 
     /// <summary>What follows on the success of a pull.</summary>
@@ -166,6 +169,11 @@ internal sealed partial class FakeEngine : IAsyncDisposable
     {
         lock (_ended)
         {
+            if (Status == "running")
+            {
+                InspectionsWhileRunning.Release();
+            }
+
             return JsonSerializer.Serialize(new
             {
                 Id = "c1",

@@ -9,8 +9,8 @@ namespace SwarmOrleans.Tests.Unit.Silo;
 
 public sealed class ConnectionTrustTests : IDisposable
 {
-    private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
-    private readonly DefaultConnectionContext _connection = new();
+    private readonly ObservedTime _time = new(TimeProvider.System.GetUtcNow());
+    private readonly Connection _connection = new();
     private readonly RootCa _root;
     private readonly SecurityConfig _security;
     private readonly NodeIdentity _peer;
@@ -29,23 +29,26 @@ public sealed class ConnectionTrustTests : IDisposable
     [Fact]
     public async Task Connection_EndsWithItsCertificate_NotBefore()
     {
-        var serving = ServeAsync();
+        var serving = await ServeAsync();
         _time.Advance(TimeSpan.FromDays(89));
-        await Task.Delay(50, Stop);
-        Assert.False(serving.IsCompleted);
-        await EndsAsync(serving, TimeSpan.FromHours(1));
+        await AssertKeepsWaitingAsync(serving);
+        _time.Advance(TimeSpan.FromDays(2));
+        await AssertEndsAsync(serving);
     }
 
     [Fact]
     public async Task Connection_OfARootThatIsGone_EndsSoon_ARenewalOfThisNodeIsNoReason()
     {
-        var serving = ServeAsync();
+        var serving = await ServeAsync();
         _security.Replace(Identities.Issue("m1", NodeRole.Manager, _root).Identity);
-        _time.Advance(TimeSpan.FromMinutes(10));
-        await Task.Delay(50, Stop);
-        Assert.False(serving.IsCompleted);
+        await AssertKeepsWaitingAsync(serving);
+        _time.Advance(TimeSpan.FromDays(1));
+        await AssertKeepsWaitingAsync(serving);
+
         _security.Replace(Identities.Issue("m1", NodeRole.Manager).Identity);
-        await EndsAsync(serving, TimeSpan.FromSeconds(1));
+        await Task.WhenAny(serving, _time.Timers.WaitAsync(Stop));
+        _time.Advance(TimeSpan.FromSeconds(30));
+        await AssertEndsAsync(serving);
     }
 
     [Fact]
@@ -53,20 +56,40 @@ public sealed class ConnectionTrustTests : IDisposable
     {
         await ConnectionTrust.ServeAsync(_connection, _peer.Certificate, _ => Task.CompletedTask, _security);
         _time.Advance(TimeSpan.FromDays(91));
-        Assert.False(_connection.ConnectionClosed.IsCancellationRequested);
+        Assert.False(_connection.Aborted.Task.IsCompleted);
     }
 
-    private Task ServeAsync() => ConnectionTrust.ServeAsync(
-        _connection, _peer.Certificate, c => Task.Delay(Timeout.Infinite, c.ConnectionClosed).ContinueWith(_ => { }, TaskScheduler.Default), _security);
+    private static Task AssertEndsAsync(Task serving) => serving.WaitAsync(TimeSpan.FromMinutes(2), Stop);
 
-    private async Task EndsAsync(Task serving, TimeSpan step)
+    private async Task<Task> ServeAsync()
     {
-        for (var i = 0; i < 100 && !serving.IsCompleted; i++)
-        {
-            _time.Advance(step);
-            await Task.Delay(10, Stop);
-        }
+        var serving = ConnectionTrust.ServeAsync(
+            _connection, _peer.Certificate, _ => _connection.Aborted.Task, _security);
+        await AssertKeepsWaitingAsync(serving);
+        return serving;
+    }
 
-        Assert.True(serving.IsCompletedSuccessfully);
+    // After each event, the watcher either aborts the connection or sets its next timer.
+    private async Task AssertKeepsWaitingAsync(Task serving) =>
+        Assert.NotSame(serving, await Task.WhenAny(serving, _time.Timers.WaitAsync(Stop)));
+
+    private sealed class Connection : DefaultConnectionContext
+    {
+        public TaskCompletionSource Aborted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override void Abort(ConnectionAbortedException abortReason) => Aborted.TrySetResult();
+    }
+
+    private sealed class ObservedTime(DateTimeOffset start) : FakeTimeProvider(start)
+    {
+        /// <summary>Released for each new timer.</summary>
+        public SemaphoreSlim Timers { get; } = new(0);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Timers.Release();
+            return timer;
+        }
     }
 }
