@@ -4,5 +4,6 @@
 set -e
 cd "$(dirname "$0")/.."
 dotnet build tests/Specifications.Tests -c Release -v q
+dotnet build tests/Unit.Tests -c Release -v q
 dotnet build tests/Mutations -c Release -v q
 exec artifacts/bin/Mutations/release/Mutations "$@"

@@ -2,12 +2,17 @@ namespace SwarmOrleans.Tests.Mutations;
 
 /// <summary>One mistake made on purpose.</summary>
 /// <param name="Name">What it is called.</param>
-/// <param name="Specification">The test class that must fail.</param>
+/// <param name="Specification">The test class that must fail, as PROJECT/CLASS outside the specifications.</param>
 /// <param name="File">The file that it is made in.</param>
 /// <param name="Old">Text that occurs there once.</param>
 /// <param name="New">What stands in its place.</param>
 internal sealed record Mutation(string Name, string Specification, string File, string Old, string New)
 {
+    /// <summary>The project of the test class.</summary>
+    public string TestProject => Specification.Split('/') is [var project, _] ? project : "Specifications.Tests";
+
+    public string TestClass => Specification.Split('/')[^1];
+
     /// <summary>The project that it is built with.</summary>
     public string Project => Path.GetFileName(Folder);
 

@@ -12,12 +12,12 @@ while (!File.Exists(Path.Combine(root, "SwarmOrleans.sln")))
 var chosen = Mutation.Read(Path.Combine(root, "tests", "Mutations", "mutations.txt"))
     .Where(m => args.Length == 0 || Array.Exists(args, a => $"{m.Specification}/{m.Name}".Contains(a, StringComparison.Ordinal)))
     .ToList();
-using var workshop = new Workshop(root, Path.Combine(root, "artifacts", "bin", "Specifications.Tests", "release"));
-foreach (var specification in chosen.Select(m => m.Specification).Distinct())
+using var workshop = new Workshop(root, chosen.Select(m => m.TestProject).Distinct());
+foreach (var mutation in chosen.DistinctBy(m => m.Specification))
 {
-    if (workshop.Test($"-class *.{specification}").Code != 0)
+    if (workshop.Test(mutation).Code != 0)
     {
-        Console.Error.WriteLine($"{specification} fails without any mutation");
+        Console.Error.WriteLine($"{mutation.Specification} fails without any mutation");
         return 1;
     }
 }

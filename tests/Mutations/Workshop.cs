@@ -2,16 +2,18 @@ using System.Diagnostics;
 
 namespace SwarmOrleans.Tests.Mutations;
 
-/// <summary>A copy of the sources and of the built specifications, in which mutations are made one after the other.</summary>
+/// <summary>A copy of the sources and of the built tests, in which mutations are made one after the other.</summary>
 internal sealed class Workshop : IDisposable
 {
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(20);
+    private static readonly string Configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
     private static readonly string[] Sources = ["Agent", "Core", "Silo"];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mutations-").FullName;
     private readonly HashSet<string> _built = [];
 
-    public Workshop(string root, string specifications)
+    public Workshop(string root, IEnumerable<string> testProjects)
     {
         foreach (var file in Directory.EnumerateFiles(root).Where(f => Path.GetExtension(f) is ".props" or ".targets" or ".txt" or ".json"))
         {
@@ -23,10 +25,11 @@ internal sealed class Workshop : IDisposable
             Copy(Path.Combine(root, project), Path.Combine(_folder, project));
         }
 
-        Copy(specifications, TestFolder);
+        foreach (var project in testProjects)
+        {
+            Copy(OutputOf(root, project), OutputOf(_folder, project));
+        }
     }
-
-    private string TestFolder => Path.Combine(_folder, "specifications");
 
     /// <summary>Makes the mutation, holds it to its specification, and takes it back.</summary>
     /// <returns>How it was caught; null when it was not.</returns>
@@ -34,7 +37,7 @@ internal sealed class Workshop : IDisposable
     {
         var path = Path.Combine(_folder, mutation.File);
         var original = File.ReadAllText(path);
-        var assembly = Path.Combine(TestFolder, $"{mutation.Project}.dll");
+        var assembly = Path.Combine(OutputOf(_folder, mutation.TestProject), $"{mutation.Project}.dll");
         var unchanged = File.ReadAllBytes(assembly);
         if (_built.Add(mutation.Project))
         {
@@ -45,8 +48,9 @@ internal sealed class Workshop : IDisposable
         try
         {
             Build(mutation.Folder, "--no-dependencies --no-restore");
-            File.Copy(Path.Combine(_folder, "artifacts", "bin", mutation.Project, "release", $"{mutation.Project}.dll"), assembly, overwrite: true);
-            var (code, output) = Test($"-class *.{mutation.Specification} -stopOnFail");
+            var mutated = Path.Combine(OutputOf(_folder, mutation.Project), $"{mutation.Project}.dll");
+            File.Copy(mutated, assembly, overwrite: true);
+            var (code, output) = Test(mutation);
             return code switch
             {
                 null => "it never ends",
@@ -61,27 +65,32 @@ internal sealed class Workshop : IDisposable
         }
     }
 
-    /// <summary>Runs specifications as they are; null when they take too long.</summary>
-    public (int? Code, string Output) Test(string arguments) => Run(Path.Combine(TestFolder, "Specifications.Tests"), $"-noColor {arguments}");
+    /// <summary>Runs the mutation's test class on the code as it is; null when it takes too long.</summary>
+    public (int? Code, string Output) Test(Mutation mutation)
+    {
+        var program = Path.Combine(OutputOf(_folder, mutation.TestProject), mutation.TestProject);
+        return Run(program, $"-noColor -class *.{mutation.TestClass} -stopOnFail", TestTimeout);
+    }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private void Build(string project, string arguments)
     {
-        var (code, output) = Run("dotnet", $"build {project} -c Release -v q -m:1 -p:UseSharedCompilation=false -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false {arguments}");
+        var flags = "-v q -m:1 -p:UseSharedCompilation=false -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false";
+        var (code, output) = Run("dotnet", $"build {project} -c {Configuration} {flags} {arguments}", BuildTimeout);
         if (code != 0)
         {
             throw new InvalidOperationException($"{project} does not build:\n{output}");
         }
     }
 
-    private (int? Code, string Output) Run(string program, string arguments)
+    private (int? Code, string Output) Run(string program, string arguments, TimeSpan timeout)
     {
         using var process = Process.Start(new ProcessStartInfo(program, arguments) { WorkingDirectory = _folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
         process.ErrorDataReceived += (_, _) => { };
         process.BeginErrorReadLine();
         var output = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(WaitTimeout))
+        if (!process.WaitForExit(timeout))
         {
             process.Kill(entireProcessTree: true);
             return (null, "");
@@ -90,6 +99,9 @@ internal sealed class Workshop : IDisposable
         process.WaitForExit();
         return (process.ExitCode, output.Result);
     }
+
+    private static string OutputOf(string root, string project) =>
+        Path.Combine(root, "artifacts", "bin", project, Configuration);
 
     private static void Copy(string from, string to)
     {
