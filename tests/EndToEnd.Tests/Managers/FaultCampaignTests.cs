@@ -12,7 +12,8 @@ public sealed class FaultCampaignTests
 
     [Fact]
     [Covers("TestRaftStress")]
-    public Task RandomFaults_LoseNoAcknowledgedWrite_AndEveryAnswerWasRight() => RunAsync("faults", "--minutes", "0.5");
+    public Task RandomFaults_LoseNoAcknowledgedWrite_AndEveryAnswerWasRight() =>
+        RunAsync("faults", "--minutes", "0.5", "--seed", "1");
 
     [Fact]
     [Covers("TestRaftWedgedManager")]

@@ -173,7 +173,7 @@ public sealed class AccessLogFileTests : IDisposable
     }
 
     [Fact]
-    public void AnyTail_InAnyPages_IsTheEndOfTheLog() => Gen.Int.Sample(
+    public void AnyTail_InAnyPages_IsTheEndOfTheLog() => Gen.Int.Seeded().Sample(
         seed =>
         {
             var random = new Random(seed);
@@ -190,7 +190,7 @@ public sealed class AccessLogFileTests : IDisposable
         iter: 30);
 
     [Fact]
-    public void AnyDamage_LosesOnlyTheLinesThatItTouches_AndIsReported() => Gen.Int.Sample(
+    public void AnyDamage_LosesOnlyTheLinesThatItTouches_AndIsReported() => Gen.Int.Seeded().Sample(
         seed =>
         {
             var random = new Random(seed);

@@ -70,7 +70,7 @@ public sealed class LinearizabilityTests
     public void EveryShortHistory_GetsTheVerdictOfTryingAllOrders()
     {
         var operation = Gen.Select(Gen.Int[0, 2], Gen.Long[0, 3], Gen.Long[0, 12], Gen.Long[0, 6], Gen.Int[0, 3]);
-        operation.Array[1, 6].Sample(
+        operation.Array[1, 6].Seeded().Sample(
             drawn =>
             {
                 var history = drawn.Select((d, i) => d.Item1 switch

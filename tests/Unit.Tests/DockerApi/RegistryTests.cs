@@ -104,7 +104,7 @@ public sealed class RegistryTests : IDisposable
         Assert.Equal(expected, new RegistryTransport(["192.0.2.0/24", "http://registry.example:5000"]).IsInsecure(host));
 
     [Fact]
-    public void ChallengeParameters_SurviveQuoting() => Gen.String[Gen.Char["a ,=\"\\"]].Array[1, 4].Sample(values =>
+    public void ChallengeParameters_SurviveQuoting() => Gen.String[Gen.Char["a ,=\"\\"]].Array[1, 4].Seeded().Sample(values =>
     {
         var quoted = values.Select(v => string.Concat(v.Select(c => c is '"' or '\\' ? $"\\{c}" : $"{c}")));
         Assert.Equal(values, RegistrySession.ParametersOf(string.Join(", ", quoted.Select((v, i) => $"p{i}=\"{v}\""))).Values);

@@ -19,7 +19,7 @@ public sealed class ResponseParserTests
     public void Chunks_DecodeTheSame_HoweverTheyArrive()
     {
         var chunk = Gen.String[Gen.Char["a0\r\n;"], 1, 40];
-        Gen.Select(chunk.Array[0, 6], Gen.Int[1, 50]).Sample((chunks, step) =>
+        Gen.Select(chunk.Array[0, 6], Gen.Int[1, 50]).Seeded().Sample((chunks, step) =>
         {
             var framed = string.Concat(chunks.Select(data => $"{data.Length:X};e=1\r\n{data}\r\n"));
             Assert.Equal(string.Concat(chunks), Decode($"{Chunked}{framed}0\r\nT: 1\r\n\r\nnext", step));
@@ -30,7 +30,7 @@ public sealed class ResponseParserTests
     [Fact]
     public void AnyBytes_AreRefused_OrGiveHeadersThatCannotSplitAResponse()
     {
-        Gen.Int[0, Pieces.Length - 1].Select(i => Pieces[i]).Array[0, 12].Sample(
+        Gen.Int[0, Pieces.Length - 1].Select(i => Pieces[i]).Array[0, 12].Seeded().Sample(
             parts =>
             {
                 var text = $"HTTP/1.1 200 OK\r\n{string.Concat(parts)}\r\n\r\n";

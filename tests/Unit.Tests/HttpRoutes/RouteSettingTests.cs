@@ -43,7 +43,7 @@ public sealed class RouteSettingTests : CommandLineTest
 
     [Fact]
     public void AnyText_IsRefused_OrReadsBackTheSame() =>
-        Gen.Int[0, Pieces.Length - 1].Select(i => Pieces[i]).Array[0, 5].Sample(parts =>
+        Gen.Int[0, Pieces.Length - 1].Select(i => Pieces[i]).Array[0, 5].Seeded().Sample(parts =>
         {
             List<ServiceRoute> routes = [];
             Assert.True(Record.Exception(() => routes.AddRange(Routes.Parse("route", string.Concat(parts)))) is null or InvalidValueException);

@@ -80,7 +80,7 @@ public sealed class ImageArchiveTests
         var whole = Archives.Legacy("app:1", Layers);
         var end = Array.FindLastIndex(whole, b => b != 0);
 
-        Gen.Int[0, end].Sample(length => Assert.Contains("truncated", Assert.Throws<InvalidDataException>(() => Read(whole[..length])).Message, StringComparison.Ordinal), iter: 500);
+        Gen.Int[0, end].Seeded().Sample(length => Assert.Contains("truncated", Assert.Throws<InvalidDataException>(() => Read(whole[..length])).Message, StringComparison.Ordinal), iter: 500);
     }
 
     [Theory]
@@ -91,7 +91,7 @@ public sealed class ImageArchiveTests
         var whole = isOci ? Archives.Oci("app:1", Layers) : Archives.Legacy("app:1", Layers);
         var used = Enumerable.Range(0, whole.Length).Where(i => whole[i] != 0).ToArray();
 
-        Gen.Select(Gen.Int[0, used.Length - 1].Select(i => used[i]), Gen.Byte).Array[1, 3].Sample(
+        Gen.Select(Gen.Int[0, used.Length - 1].Select(i => used[i]), Gen.Byte).Array[1, 3].Seeded().Sample(
             changes =>
             {
                 var damaged = whole.ToArray();

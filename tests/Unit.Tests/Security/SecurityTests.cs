@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.RegularExpressions;
 using CsCheck;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
@@ -47,16 +48,30 @@ public sealed class SecurityTests
     }
 
     [Fact]
-    public void AnyText_ParsesOrIsRefused_ButNeverBreaks() => Gen.String.Sample(text =>
+    public void AlmostValidToken_IsAcceptedOnlyIfItMatchesTheGrammar()
     {
-        try
-        {
-            _ = JoinToken.ParseDigest(text);
-        }
-        catch (FormatException)
-        {
-        }
-    });
+        var heads = Gen.OneOf("SWMTKN-1", "SWMTKN-2-0", "SWMTKN-2-1", "SWMTKN-2", "SWMTKN-1-0", "SWMTKN", "swmtkn-1");
+        var digits = Gen.Char["019az"];
+        var tokens = Gen.Select(heads, Gen.String[digits, 49, 51], Gen.String[digits, 24, 26], Gen.Int[0, 3]);
+        var accepted = 0;
+        tokens.Seeded().Sample(
+            (head, digest, secret, count) =>
+            {
+                string[] parts = [digest, secret, secret];
+                var token = string.Join('-', parts.Take(count).Prepend(head));
+                if (Regex.IsMatch(token, "^SWMTKN-(1|2-0)-[0-9a-z]{50}-[0-9a-z]{25}$"))
+                {
+                    Assert.Equal(digest, JoinToken.ParseDigest(token));
+                    Interlocked.Increment(ref accepted);
+                }
+                else
+                {
+                    Assert.Throws<FormatException>(() => JoinToken.ParseDigest(token));
+                }
+            },
+            iter: 5000);
+        Assert.NotEqual(0, accepted);
+    }
 
     [Fact]
     public void Root_IsAsSwarmKitMakesIt()

@@ -102,7 +102,7 @@ public sealed class CanaryTests : ReconciledTest
     }
 
     [Fact]
-    public Task AnySequence_RunsAnUnpromotedImageOnlyInCanarySlots() => Gen.Int[0, 5].Array[12].SampleAsync(
+    public Task AnySequence_RunsAnUnpromotedImageOnlyInCanarySlots() => Gen.Int[0, 5].Array[12].Seeded().SampleAsync(
         async steps =>
         {
             await using var test = new CanaryTests();

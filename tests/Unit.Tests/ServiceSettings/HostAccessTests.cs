@@ -84,7 +84,7 @@ public sealed class HostAccessTests : ReconciledTest
 
     [Fact]
     public void AnyText_IsParsedOrRefused() =>
-        Gen.OneOf("/dev/a", ":", ",", "=", "\"", "rw", "all", "1", "device", "options", "healthy", "[", "]", "::1", "127.0.0.1", "é").Array[0, 6].Select(parts => string.Concat(parts)).Sample(
+        Gen.OneOf("/dev/a", ":", ",", "=", "\"", "rw", "all", "1", "device", "options", "healthy", "[", "]", "::1", "127.0.0.1", "é").Array[0, 6].Select(parts => string.Concat(parts)).Seeded().Sample(
             text => new Func<string, string, object>[] { Devices.Parse, Gpus.Parse, Dependencies.Parse, Ports.Parse }
                 .All(parse => Record.Exception(() => parse("field", text)) is null or InvalidValueException),
             iter: 2000);

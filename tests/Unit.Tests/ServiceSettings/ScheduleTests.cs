@@ -102,7 +102,7 @@ public sealed class ScheduleTests : ReconciledTest
 
     [Fact]
     public void AnyExpression_IsRefused_OrHasALatestDueTime() =>
-        Gen.Select(Gen.Frequency((9, Gen.OneOf("*", "2", "*/5", "1-3", "1,6")), (1, Gen.String[Gen.Char["019*/-,?LWH#é"], 1, 4])).Array[5], Gen.Int[0, int.MaxValue]).Sample(
+        Gen.Select(Gen.Frequency((9, Gen.OneOf("*", "2", "*/5", "1-3", "1,6")), (1, Gen.String[Gen.Char["019*/-,?LWH#é"], 1, 4])).Array[5], Gen.Int[0, int.MaxValue]).Seeded().Sample(
             (fields, seconds) =>
             {
                 var schedule = new JobSchedule { Cron = string.Join(' ', fields), TimeZone = "Europe/Berlin" };

@@ -162,7 +162,7 @@ public sealed class ReplicaTests
     public void AnyTransactions_AgreeWithAPlainDictionary()
     {
         var operation = Gen.Select(Gen.Int[0, 2], Gen.Int[0, 9], Gen.Int[0, 4], Gen.Int[0, 3]);
-        operation.List[1, 60].Sample(operations =>
+        operation.List[1, 60].Seeded().Sample(operations =>
         {
             var test = TestStore.Create(options: Options("a"));
             var model = new Dictionary<string, (string Name, ulong Version)>();

@@ -24,7 +24,7 @@ public sealed class StoreModelTests
     }
 
     [Fact]
-    public void AnyTransactions_AreDecidedAsByADictionary() => Steps.Array[1, 4].Array[1, 4].Array[1, 10].Sample(commands =>
+    public void AnyTransactions_AreDecidedAsByADictionary() => Steps.Array[1, 4].Array[1, 4].Array[1, 10].Seeded().Sample(commands =>
     {
         var test = TestStore.Create();
         var model = new StoreModel();

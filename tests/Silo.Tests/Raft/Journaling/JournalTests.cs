@@ -189,7 +189,7 @@ public sealed class JournalTests : IDisposable
     public async Task AnyHistoryOfAppendsReplacementsAndRestarts_IsWhatAListHolds()
     {
         var step = Gen.Select(Gen.Int[0, 3], Gen.Int[1, 6], Gen.Int[0, 40]);
-        await step.List[1, 30].SampleAsync(async steps =>
+        await step.List[1, 30].Seeded().SampleAsync(async steps =>
         {
             var directory = Directory.CreateTempSubdirectory("journal-").FullName;
             var model = new List<string>();

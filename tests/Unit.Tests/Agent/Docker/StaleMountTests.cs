@@ -6,7 +6,7 @@ namespace SwarmOrleans.Tests.Unit.Agent;
 public sealed class StaleMountTests
 {
     [Fact]
-    public void Find_ReturnsOnlyDeletedMountsOfThatSocket_WithTheirPathUnescaped() => Gen.Select(Gen.String[Gen.Char["ab04 \t\n\\"], 1, 12], Gen.Bool).Sample((directory, isReadOnly) =>
+    public void Find_ReturnsOnlyDeletedMountsOfThatSocket_WithTheirPathUnescaped() => Gen.Select(Gen.String[Gen.Char["ab04 \t\n\\"], 1, 12], Gen.Bool).Seeded().Sample((directory, isReadOnly) =>
     {
         var escaped = string.Concat(directory.Select(c => char.IsAsciiLetterOrDigit(c) ? $"{c}" : "\\" + Convert.ToString(c, 8).PadLeft(3, '0')));
         var mountInfo = $"""

@@ -47,14 +47,13 @@ public sealed class DnsTests
     }
 
     [Fact]
-    public void DamagedQuery_IsRefusedOrAnsweredWithItsQuestion() => Gen.Select(Gen.Int[0, Question.Length - 1], Gen.Byte, Gen.Byte.Array[0, 80]).Sample(
+    public void DamagedQuery_IsRefusedOrAnsweredWithItsQuestion() => Gen.Select(Gen.Int[0, Question.Length - 1], Gen.Byte, Gen.Byte.Array[0, 80]).Seeded().Sample(
         (at, value, tail) =>
         {
             byte[] query = [.. Question, .. tail];
             query[at] = value;
             return DnsQuestion.TryParse(query) is not { } question || question.Answer(query, ["10.1.0.5"], isTcp: false).AsSpan(12).StartsWith(query.AsSpan(12..question.End));
         },
-        seed: "0N0XIzNsQ0O2",
         iter: 5000);
 
     [Fact]

@@ -66,15 +66,14 @@ public sealed class OverlayDriverTests : IEndpointLinks, IDisposable
     }
 
     [Fact]
-    public Task PluginMessage_IsReadWhole_OrRefused() => Gen.Select(Gen.Byte.Array[0, 20_000], Gen.Double.Unit).SampleAsync(
+    public Task PluginMessage_IsReadWhole_OrRefused() => Gen.Select(Gen.Byte.Array[0, 20_000], Gen.Double.Unit).Seeded().SampleAsync(
         async (body, part) =>
         {
             using var stream = new MemoryStream();
             await new PluginMessage("POST /X HTTP/1.1", body).WriteAsync(stream, Stop);
             Assert.Equal(body, (await PluginMessage.ReadAsync(new MemoryStream(stream.ToArray()), Stop)).Body);
             await Assert.ThrowsAnyAsync<IOException>(() => PluginMessage.ReadAsync(new MemoryStream(stream.ToArray(), 0, (int)((stream.Length - 1) * part)), Stop));
-        },
-        seed: "0N0XIzNsQ0O2");
+        });
 
     [Theory]
     [InlineData("-1")]

@@ -58,7 +58,7 @@ public sealed class TaskStateMachineTests
 
     [Fact]
     public void AnyGrowingWishes_TheWalkNeverGoesBack_Ends_AndIsWhereTheLastWishLeads() =>
-        Gen.Select(Gen.OneOf(States), Wishes.Array[1, 5]).Sample((from, wishes) =>
+        Gen.Select(Gen.OneOf(States), Wishes.Array[1, 5]).Seeded().Sample((from, wishes) =>
         {
             var state = from;
             foreach (var wish in wishes.Order())

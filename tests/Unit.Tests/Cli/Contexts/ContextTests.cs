@@ -44,7 +44,7 @@ public sealed class ContextTests : IDisposable
         "-l ana -p 2222 -- ::1 swarmctl --socket /run/s.sock context dial-stdio", string.Join(' ', SshUrl.ArgumentsOf("ssh://ana@[::1]:2222/run/s.sock")), StringComparison.Ordinal);
 
     [Fact]
-    public void SshUrl_NeverYieldsAnOptionOrShellSyntax() => Gen.String[Gen.Char["aaa1@:/-; $'\n"], 0, 8].Sample(
+    public void SshUrl_NeverYieldsAnOptionOrShellSyntax() => Gen.String[Gen.Char["aaa1@:/-; $'\n"], 0, 8].Seeded().Sample(
         text =>
         {
             string[] arguments = [];

@@ -23,7 +23,7 @@ public sealed class ImageReferenceTests
 
     [Fact]
     public void AcceptedReferences_RoundTrip_AndAreSafeInAUrl() =>
-        Gen.OneOf("a", "b.c", "docker.io/", "library/", "/", ":", ":1", "..", "?", "#", "%2f", "é", "A", "\n", $"@sha256:{Id}").Array[1, 6].Sample(
+        Gen.OneOf("a", "b.c", "docker.io/", "library/", "/", ":", ":1", "..", "?", "#", "%2f", "é", "A", "\n", $"@sha256:{Id}").Array[1, 6].Seeded().Sample(
             parts =>
             {
                 if (ImageReference.TryParse(string.Concat(parts)) is { } image)

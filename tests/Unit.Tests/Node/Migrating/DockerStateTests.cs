@@ -15,7 +15,7 @@ public sealed class DockerStateTests
     private static readonly Gen<DockerDirectory> Directories = Gen.Int.Select(seed => new DockerDirectory(seed));
 
     [Fact]
-    public void AnyHistory_IsReplayedToItsLastEntry() => Directories.Sample(directory =>
+    public void AnyHistory_IsReplayedToItsLastEntry() => Directories.Seeded().Sample(directory =>
     {
         var state = directory.Read();
 
@@ -24,7 +24,7 @@ public sealed class DockerStateTests
     });
 
     [Fact]
-    public void AnyFlippedBitInTheLog_IsRefusedWithFileAndOffset_OrChangesNothing() => Gen.Select(Directories, Gen.Int.Positive, Gen.Int.Positive, Gen.Int[0, 7]).Sample(
+    public void AnyFlippedBitInTheLog_IsRefusedWithFileAndOffset_OrChangesNothing() => Gen.Select(Directories, Gen.Int.Positive, Gen.Int.Positive, Gen.Int[0, 7]).Seeded().Sample(
         (directory, file, place, bit) =>
         {
             var (name, length) = directory.LogFiles[file % directory.LogFiles.Count];
@@ -42,7 +42,7 @@ public sealed class DockerStateTests
         iter: 1000);
 
     [Fact]
-    public void DamagedEntry_IsRefusedAtItsFrame() => Directories.Sample(directory =>
+    public void DamagedEntry_IsRefusedAtItsFrame() => Directories.Seeded().Sample(directory =>
     {
         // The checksum and metadata records take 56 bytes.
         var name = directory.LogFiles[0].Name;
@@ -54,7 +54,7 @@ public sealed class DockerStateTests
     });
 
     [Fact]
-    public void AnyFlippedBitInTheSnapshot_IsRefused() => Gen.Select(Directories.Where(d => d.SnapshotName is not null), Gen.Int.Positive, Gen.Int[0, 3]).Sample(
+    public void AnyFlippedBitInTheSnapshot_IsRefused() => Gen.Select(Directories.Where(d => d.SnapshotName is not null), Gen.Int.Positive, Gen.Int[0, 3]).Seeded().Sample(
         (directory, place, bit) =>
         {
             var content = directory.Files[directory.SnapshotName!];
@@ -65,7 +65,7 @@ public sealed class DockerStateTests
         iter: 300);
 
     [Fact]
-    public void MissingLogFile_IsAGap() => Gen.Select(Directories, Gen.Int.Positive).Sample((directory, file) =>
+    public void MissingLogFile_IsAGap() => Gen.Select(Directories, Gen.Int.Positive).Seeded().Sample((directory, file) =>
     {
         var missing = 1 + (file % (directory.LogFiles.Count - 2));
         directory.Files.Remove(directory.LogFiles[missing].Name);
@@ -75,7 +75,7 @@ public sealed class DockerStateTests
     });
 
     [Fact]
-    public void MissingStart_IsAGap() => Directories.Sample(directory =>
+    public void MissingStart_IsAGap() => Directories.Seeded().Sample(directory =>
     {
         directory.Files.Remove(directory.LogFiles[0].Name);
         directory.Files.Remove(directory.SnapshotName ?? "");
@@ -89,7 +89,7 @@ public sealed class DockerStateTests
         Assert.Throws<InvalidDataException>(() => WalReader.Read([("log", new WalWriter().Add(Kind.HardState, new HardState { Commit = 9 }).ToArray())], 7)).Message);
 
     [Fact]
-    public void TornLastFrame_IsLeftOutAndReported() => Gen.Int[600, 3000].Sample(size =>
+    public void TornLastFrame_IsLeftOutAndReported() => Gen.Int[600, 3000].Seeded().Sample(size =>
     {
         var writer = new WalWriter().Add(Kind.Entry, new Entry { Index = 1, Data = ByteString.CopyFromUtf8("whole") });
         var offset = writer.Length;
@@ -103,12 +103,12 @@ public sealed class DockerStateTests
     });
 
     [Fact]
-    public void AnyBytes_AreReadOrRefused() => Gen.Byte.Array[0, 64].Sample(
+    public void AnyBytes_AreReadOrRefused() => Gen.Byte.Array[0, 64].Seeded().Sample(
         bytes => Assert.True(Record.Exception(() => WalReader.Read([("log", [.. new WalWriter().ToArray(), .. bytes])], 0)) is null or InvalidDataException),
         iter: 1000);
 
     [Fact]
-    public void WrongKeys_AreRefusedWithFileAndOffset() => Directories.Sample(directory =>
+    public void WrongKeys_AreRefusedWithFileAndOffset() => Directories.Seeded().Sample(directory =>
     {
         Assert.Equal(
             "/swarm/certificates/swarm-node.key at offset 28: wrong unlock key", Assert.Throws<InvalidDataException>(() => directory.Read(new UnlockKey(new byte[32]))).Message);

@@ -14,7 +14,7 @@ public sealed class NetworkModelTests
     private static readonly Gen<(int What, int Number)> AddressSteps = Gen.Select(Gen.Int[0, 4], Gen.Int[0, 40]);
 
     [Fact]
-    public void Subnets_NeverOverlap_AndARebuiltAllocatorRefusesTheSame() => NetworkSteps.Array[1, 40].Sample(steps =>
+    public void Subnets_NeverOverlap_AndARebuiltAllocatorRefusesTheSame() => NetworkSteps.Array[1, 40].Seeded().Sample(steps =>
     {
         var allocator = new NetworkAllocator();
         var cluster = new Cluster { DefaultAddressPool = { "10.0.0.0/26" }, SubnetSize = 28 };
@@ -51,7 +51,7 @@ public sealed class NetworkModelTests
     });
 
     [Fact]
-    public void Addresses_AreThoseOfAModel() => Gen.Select(Gen.Int[26, 30], Gen.Bool, AddressSteps.Array[1, 80]).Sample((prefix, hasRange, steps) =>
+    public void Addresses_AreThoseOfAModel() => Gen.Select(Gen.Int[26, 30], Gen.Bool, AddressSteps.Array[1, 80]).Seeded().Sample((prefix, hasRange, steps) =>
     {
         var config = new IPAMConfig { Subnet = $"10.0.0.0/{prefix}", Gateway = "10.0.0.1", Range = hasRange ? $"10.0.0.0/{prefix + 1}" : "" };
         var (pool, used) = (new AddressPool(config), new HashSet<uint>());
@@ -90,7 +90,7 @@ public sealed class NetworkModelTests
     });
 
     [Fact]
-    public void Bits_AreThoseOfASet() => Gen.Select(Gen.Long[0, 2999], Gen.Bool).Array[1, 200].Sample(steps =>
+    public void Bits_AreThoseOfASet() => Gen.Select(Gen.Long[0, 2999], Gen.Bool).Array[1, 200].Seeded().Sample(steps =>
     {
         var (bits, model) = (new AddressBits(3000), new SortedSet<long>());
         foreach (var (at, isSet) in steps)

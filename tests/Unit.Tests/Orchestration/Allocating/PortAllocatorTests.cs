@@ -153,7 +153,7 @@ public sealed class PortAllocatorTests
     }
 
     [Fact]
-    public void AnyHistory_PortsAreHeldOnce_AndRefusedOnlyWhenTheyMustBe() => Steps.Array[1, 25].Sample(steps =>
+    public void AnyHistory_PortsAreHeldOnce_AndRefusedOnlyWhenTheyMustBe() => Steps.Array[1, 25].Seeded().Sample(steps =>
     {
         var range = new PortRange(10, 13);
         var swarm = new Swarm(range);

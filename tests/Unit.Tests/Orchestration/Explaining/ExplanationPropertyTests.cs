@@ -10,7 +10,7 @@ public sealed class ExplanationPropertyTests
 {
     [Fact]
     public void ANode_IsExplainedAsFitting_ExactlyWhenTheSchedulerPlacesTheTaskThere_WhenNoOtherNodeIsThere() =>
-        Gen.Int[0, int.MaxValue - 1].Sample(
+        Gen.Int[0, int.MaxValue - 1].Seeded().Sample(
             seed =>
             {
                 var random = new Random(seed);

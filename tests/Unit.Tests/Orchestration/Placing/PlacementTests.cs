@@ -105,7 +105,7 @@ public sealed class PlacementTests
 
     [Fact]
     public void AnyLoad_ReservationsNeverExceedTheNode() =>
-        Gen.Select(Gen.Int[1, 6], Gen.Int[0, 40], Gen.Int[1, 5]).Sample((nodes, tasks, cpu) =>
+        Gen.Select(Gen.Int[1, 6], Gen.Int[0, 40], Gen.Int[1, 5]).Seeded().Sample((nodes, tasks, cpu) =>
         {
             var scheduler = With(nodes);
             for (var i = 0; i < tasks; i++)

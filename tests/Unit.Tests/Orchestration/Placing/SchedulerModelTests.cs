@@ -12,7 +12,7 @@ public sealed class SchedulerModelTests
 
     [Fact]
     public void AnyHistory_EachDecision_IsTheBestThereIs_AndEachReasonTrue() =>
-        Gen.Int[0, int.MaxValue - 1].Sample(seed => new History(seed).Run(), iter: 200);
+        Gen.Int[0, int.MaxValue - 1].Seeded().Sample(seed => new History(seed).Run(), iter: 200);
 
     private sealed class History(int seed)
     {

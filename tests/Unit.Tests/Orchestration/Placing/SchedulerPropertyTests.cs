@@ -30,7 +30,7 @@ public sealed class SchedulerPropertyTests
 
     [Fact]
     public void AnyLife_EveryPlacementKeepsLimitsAndConstraints_AndWhatIsNotPlacedFitsNowhere() =>
-        Gen.Select(Shapes.Array[0, 5], Demands.Array[1, 3], Happenings.Array[1, 20]).Sample((shapes, demands, happenings) =>
+        Gen.Select(Shapes.Array[0, 5], Demands.Array[1, 3], Happenings.Array[1, 20]).Seeded().Sample((shapes, demands, happenings) =>
         {
             var world = new PlacementWorld();
             for (var i = 0; i < shapes.Length; i++)
@@ -48,7 +48,7 @@ public sealed class SchedulerPropertyTests
 
     [Fact]
     public void EqualNodes_EveryServiceIsSpread_ByAtMostOneTask() =>
-        Gen.Select(Gen.Int[1, 7], Gen.Select(Gen.Int[0, 2], Gen.Int[1, 9]).Array[1, 8]).Sample((nodes, batches) =>
+        Gen.Select(Gen.Int[1, 7], Gen.Select(Gen.Int[0, 2], Gen.Int[1, 9]).Array[1, 8]).Seeded().Sample((nodes, batches) =>
         {
             var world = new PlacementWorld();
             for (var i = 0; i < nodes; i++)

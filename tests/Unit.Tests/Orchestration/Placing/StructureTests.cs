@@ -8,7 +8,7 @@ public sealed class StructureTests
 {
     [Fact]
     public void MinTree_FindsTheFirstSmallest_OfAnyRange() =>
-        Gen.Select(Gen.Int[1, 70], Gen.Select(Gen.Int[0, 69], Gen.Long[0, 20]).Array[0, 100], Gen.Int[0, 69], Gen.Int[0, 70]).Sample((size, sets, from, to) =>
+        Gen.Select(Gen.Int[1, 70], Gen.Select(Gen.Int[0, 69], Gen.Long[0, 20]).Array[0, 100], Gen.Int[0, 69], Gen.Int[0, 70]).Seeded().Sample((size, sets, from, to) =>
         {
             var tree = new MinTree(size);
             var plain = Enumerable.Repeat(MinTree.Absent, size).ToArray();
@@ -24,7 +24,7 @@ public sealed class StructureTests
 
     [Fact]
     public void NodeCounts_CountLikeADictionary() =>
-        Gen.Select(Gen.Int[0, 30], Gen.Bool).Array[0, 200].Sample(steps =>
+        Gen.Select(Gen.Int[0, 30], Gen.Bool).Array[0, 200].Seeded().Sample(steps =>
         {
             var counts = new NodeCounts();
             var plain = new Dictionary<int, int>();
@@ -48,7 +48,7 @@ public sealed class StructureTests
 
     [Fact]
     public void LoadLevels_KeepTheOrderOfLevelsAndArrival() =>
-        Gen.Select(Gen.Int[0, 20], Gen.Int[-1, 12]).Array[0, 100].Sample(steps =>
+        Gen.Select(Gen.Int[0, 20], Gen.Int[-1, 12]).Array[0, 100].Seeded().Sample(steps =>
         {
             var (levels, links) = (new LoadLevels(), new NodeLinks());
             var plain = new List<(int Node, int Level)>();

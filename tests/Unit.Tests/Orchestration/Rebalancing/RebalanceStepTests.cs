@@ -167,7 +167,7 @@ public sealed class RebalanceStepTests
     [Fact]
     public void AnyLife_NeverMoreThanTheBudgetMissing_AndItEndsEvenly() =>
         Gen.Select(Gen.Int[1, 9], Gen.Int[1, 3], Gen.Int[0, 3], Gen.Bool, Gen.Int[0, 2], Gen.Int[0, 5].Array[1, 8])
-            .Sample((replicas, budget, coolDown, isStartFirst, slowness, happenings) =>
+            .Seeded().Sample((replicas, budget, coolDown, isStartFirst, slowness, happenings) =>
             {
                 var policy = new RebalancePolicy { MaxMoving = (uint)budget, CoolDown = Duration.FromTimeSpan(coolDown * Second) };
                 var world = World(policy, isStartFirst ? Order.StartFirst : Order.StopFirst, nodes: 2, replicas: (ulong)replicas);

@@ -17,7 +17,7 @@ public sealed class RebalancerTests
 
     [Fact]
     public void AnyPlan_EveryMoveIsAllowed_AndMakesTheSpreadMoreEven_UntilNoneIsLeft() =>
-        Gen.Select(Shapes.Array[0, 8], Demands).Sample((shapes, demand) =>
+        Gen.Select(Shapes.Array[0, 8], Demands).Seeded().Sample((shapes, demand) =>
         {
             var world = new BalanceWorld(shapes, demand);
             for (var round = 0; ; round++)
@@ -44,7 +44,7 @@ public sealed class RebalancerTests
 
     [Fact]
     public void ALimitedPlan_IsTheBeginningOfTheWholeOne() =>
-        Gen.Select(Shapes.Array[0, 8], Demands, Gen.Int[0, 4]).Sample((shapes, demand, max) =>
+        Gen.Select(Shapes.Array[0, 8], Demands, Gen.Int[0, 4]).Seeded().Sample((shapes, demand, max) =>
         {
             var input = new BalanceWorld(shapes, demand).Input();
             var whole = Rebalancer.Plan(input).Moves;

@@ -90,7 +90,7 @@ public sealed class DrainTests
 
     [Fact]
     public void DrainAndUpdateTogether_ShareTheParallelism() =>
-        Gen.Select(Gen.Int[2, 9], Gen.Int[1, 3], Gen.Bool).Sample((replicas, parallelism, startFirst) =>
+        Gen.Select(Gen.Int[2, 9], Gen.Int[1, 3], Gen.Bool).Seeded().Sample((replicas, parallelism, startFirst) =>
         {
             var world = World(
                 new UpdateConfig { Parallelism = (ulong)parallelism, Order = startFirst ? Order.StartFirst : Order.StopFirst }, (ulong)replicas, nodes: 3);

@@ -34,7 +34,7 @@ public sealed class ServicePropertyTests
 
     [Fact]
     public void AnyScenario_OneWantedTaskASlot_NothingLeftToDecide_AndItConverges() =>
-        Gen.Select(AnySettings, Happenings.Array[1, 12]).Sample((settings, happenings) =>
+        Gen.Select(AnySettings, Happenings.Array[1, 12]).Seeded().Sample((settings, happenings) =>
         {
             var world = World(settings);
             world.Invariant = w =>
@@ -58,7 +58,7 @@ public sealed class ServicePropertyTests
 
     [Fact]
     public void AnyWishes_NeverMoreThanParallelismSlotsDown() =>
-        Gen.Select(AnySettings, Wishes.Array[1, 12]).Sample((settings, wishes) =>
+        Gen.Select(AnySettings, Wishes.Array[1, 12]).Seeded().Sample((settings, wishes) =>
         {
             var world = World(settings);
             var ran = new HashSet<string>();

@@ -240,7 +240,7 @@ public sealed class UpdateTests
 
     [Fact]
     public void StopFirst_NeverMoreThanParallelismDown() =>
-        Gen.Select(Gen.Int[1, 8], Gen.Int[1, 4], Gen.Int[0, 20]).Sample((replicas, parallelism, delay) =>
+        Gen.Select(Gen.Int[1, 8], Gen.Int[1, 4], Gen.Int[0, 20]).Seeded().Sample((replicas, parallelism, delay) =>
         {
             var world = World(
                 new UpdateConfig { Parallelism = (ulong)parallelism, Delay = Duration.FromTimeSpan(TimeSpan.FromSeconds(delay)) }, (ulong)replicas);

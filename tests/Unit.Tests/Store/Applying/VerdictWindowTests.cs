@@ -10,7 +10,7 @@ public sealed class VerdictWindowTests
 
     /// <summary>Sequences come nearly in order, and the floor follows them: whatever happens, it is what a dictionary would be.</summary>
     [Fact]
-    public void AnyRecords_AreRememberedAsByADictionary() => Steps.Array[1, 200].Sample(steps =>
+    public void AnyRecords_AreRememberedAsByADictionary() => Steps.Array[1, 200].Seeded().Sample(steps =>
     {
         var (draft, model) = (new VerdictWindow.Draft(VerdictWindow.Empty), new SortedDictionary<ulong, CommitResult[]>());
         var (highest, floor) = (1ul, 1ul);

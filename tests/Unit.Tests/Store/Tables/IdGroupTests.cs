@@ -8,7 +8,7 @@ public sealed class IdGroupTests
     private static readonly Gen<List<(int Id, bool Add)>> Operations = Gen.Select(Gen.Int[0, 300], Gen.Frequency((3, Gen.Const(true)), (1, Gen.Const(false)))).List[0, 900];
 
     [Fact]
-    public void AnyChanges_AgreeWithASortedSet() => Operations.Sample(operations =>
+    public void AnyChanges_AgreeWithASortedSet() => Operations.Seeded().Sample(operations =>
     {
         object? group = null;
         var model = new SortedSet<string>(StringComparer.Ordinal);

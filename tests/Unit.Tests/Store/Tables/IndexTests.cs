@@ -15,7 +15,7 @@ public sealed class IndexTests
 
     [Fact]
     [Covers("TestStoreTask")]
-    public void AnyTransactions_IndexesAgreeWithAScan() => Writes.List[1, 4].List[1, 6].List[1, 12].Sample(commands =>
+    public void AnyTransactions_IndexesAgreeWithAScan() => Writes.List[1, 4].List[1, 6].List[1, 12].Seeded().Sample(commands =>
     {
         var test = TestStore.Create();
         foreach (var command in commands)

@@ -8,7 +8,7 @@ public sealed class PersistentMapTests
     private static readonly Gen<List<(int Key, bool Set)>> Operations = Gen.Select(Gen.Int[0, 400], Gen.Bool).List[0, 600];
 
     [Fact]
-    public void AnyChanges_AgreeWithADictionary() => Operations.Sample(operations =>
+    public void AnyChanges_AgreeWithADictionary() => Operations.Seeded().Sample(operations =>
     {
         var map = PersistentMap<int>.Empty;
         var model = new Dictionary<string, int>();
@@ -34,7 +34,7 @@ public sealed class PersistentMapTests
     });
 
     [Fact]
-    public void SameContent_IsEnumeratedAlike_WhateverItsHistory() => Operations.Sample(operations =>
+    public void SameContent_IsEnumeratedAlike_WhateverItsHistory() => Operations.Seeded().Sample(operations =>
     {
         var grown = PersistentMap<int>.Empty;
         foreach (var (key, set) in operations)
@@ -47,7 +47,7 @@ public sealed class PersistentMapTests
     });
 
     [Fact]
-    public void MadeAtOnce_IsWhatChangesLeadTo() => Gen.Int[0, 5000].Array[0, 3000].Select(a => a.Distinct().ToArray()).Sample(keys =>
+    public void MadeAtOnce_IsWhatChangesLeadTo() => Gen.Int[0, 5000].Array[0, 3000].Select(a => a.Distinct().ToArray()).Seeded().Sample(keys =>
     {
         var built = PersistentMap<int>.Of([.. keys.Select(k => KeyValuePair.Create($"key{k}", k))]);
         var grown = keys.Aggregate(PersistentMap<int>.Empty, (map, k) => map.Set($"key{k}", k));
@@ -58,7 +58,7 @@ public sealed class PersistentMapTests
     });
 
     [Fact]
-    public void ChangesOfOneOwner_DoNotReachTheMapBeforeThem() => Operations.Sample(operations =>
+    public void ChangesOfOneOwner_DoNotReachTheMapBeforeThem() => Operations.Seeded().Sample(operations =>
     {
         var before = operations.Aggregate(PersistentMap<int>.Empty, (map, o) => map.Set($"key{o.Key}", 1));
         var content = before.ToDictionary(e => e.Key, e => e.Value);

@@ -13,7 +13,7 @@ public sealed class SpliceTests
         string[] parts = ["a", "b", "<i>", "\U0001F600", "\U0001F601", "\U0001FA00"];
         var text = Gen.Int[0, parts.Length - 1].Array[0, 12].Select(picked => string.Concat(picked.Select(i => parts[i])));
 
-        Gen.Select(text, text).Sample((old, next) =>
+        Gen.Select(text, text).Seeded().Sample((old, next) =>
         {
             var change = Splice.Between(old, next);
             return old[..change.From] + change.Text + old[(change.From + change.Cut)..] == next

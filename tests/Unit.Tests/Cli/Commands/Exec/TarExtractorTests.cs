@@ -16,7 +16,7 @@ public sealed class TarExtractorTests : IDisposable
         var names = Gen.OneOf("top", "top/a", "top/a/kept", "top/a/new", "top/kept", "top/../outside/kept", "/a");
         var types = Gen.OneOf(TarEntryType.Directory, TarEntryType.RegularFile, TarEntryType.SymbolicLink, TarEntryType.HardLink);
         var links = Gen.OneOf("../outside", "outside", "../outside/kept", "top/a", "top/a/kept");
-        return Gen.Select(types, names, links).Array[1, 4].SampleAsync(
+        return Gen.Select(types, names, links).Array[1, 4].Seeded().SampleAsync(
             async entries =>
             {
                 var outside = Directory.CreateDirectory($"{_directory}/{Path.GetRandomFileName()}/outside");
