@@ -251,7 +251,8 @@ internal static class NodeCommand
     {
         var option = new Option<int>("--image-cleanup-threshold")
         {
-            Description = "disk usage in percent above which unused images that swarmd has pulled are removed; 100 for never",
+            Description = "usage of disk space or inodes, in percent, above which unused images that were pulled "
+                + "or built for the swarm are removed; 100 for never",
             DefaultValueFactory = _ => Agent.Docker.DockerExecutor.DefaultCleanupThreshold,
         };
         option.Validators.Add(given =>

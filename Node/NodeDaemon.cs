@@ -14,6 +14,7 @@ using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Daemon.Metrics;
+using SwarmOrleans.Disks;
 using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
@@ -28,6 +29,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     private static readonly TimeSpan ManagerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _logger = loggers.CreateLogger<NodeDaemon>();
+    private readonly DiskBudget _disks = new(TimeProvider.System);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when the node is ready for tasks.</summary>
@@ -71,7 +73,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal));
         var managers = new RemoteManagers(state.ManagersFile, security, random, options.JoinAddresses);
         using var plugins = new CsiPlugins(options.CsiPlugins, TimeProvider.System);
-        var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, loggers);
+        var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, _disks, loggers);
         await using var metrics = options.ListenMetrics is null ? null : await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
         authority.Supervisor = duty;
@@ -188,7 +190,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         executor.Routing?.ChecksPorts = !options.DisablesPortChecks;
         executor.Routing?.DrainsRequests = !options.DisablesRequestDraining;
         await using var ingress = new IngressAgent(state.Path, TimeProvider.System, loggers.CreateLogger<IngressAgent>());
-        await using var docker = new DockerFeatures(options, state, security, loggers);
+        await using var docker = new DockerFeatures(options, state, security, _disks, loggers);
         docker.Attach(executor, managers, plugins, ingress);
         var files = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         using var database = new TaskDatabase(state.TaskDatabase);

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Control;
 using SwarmOrleans.Csi;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo;
@@ -47,6 +48,9 @@ public sealed class ManagerOptions
 
     /// <summary>The plugins that the leader calls for cluster volumes; none by default.</summary>
     public ICsiPlugins CsiPlugins { get; init; } = new CsiPlugins([], TimeProvider.System);
+
+    /// <summary>The node's disks, which it shares with its agent.</summary>
+    public DiskBudget Disks { get; init; } = new(TimeProvider.System);
 
     /// <summary>Asks registries for images; null when this manager asks none.</summary>
     public ImageResolver? ResolveImage { get; init; }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using Type = SwarmOrleans.Contracts.NodeCondition.Types.Type;
 
 namespace SwarmOrleans.Agent.Conditions;

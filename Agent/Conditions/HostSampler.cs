@@ -1,4 +1,5 @@
 using System.Globalization;
+using SwarmOrleans.Disks;
 using Type = SwarmOrleans.Contracts.NodeCondition.Types.Type;
 
 namespace SwarmOrleans.Agent.Conditions;

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using Type = SwarmOrleans.Contracts.NodeCondition.Types.Type;
 
 namespace SwarmOrleans.Agent.Conditions;
@@ -25,8 +26,8 @@ internal sealed record Reading(Type Type, string Subject, string Name, long Free
     // A share suits small resources. The upper bounds keep large ones from counting as full with plenty left.
     private long LowMark => Type switch
     {
-        Type.DiskPressure => Math.Min(Total / 10, 50 * GiB),
-        Type.InodePressure => Math.Min(Total / 20, 1_000_000),
+        Type.DiskPressure => DiskLimits.PressureBytes(Total),
+        Type.InodePressure => DiskLimits.PressureInodes(Total),
         Type.MemoryPressure => Math.Min(Total / 20, 512 * MiB),
         _ => Total / 10,
     };

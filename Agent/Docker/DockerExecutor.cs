@@ -75,7 +75,7 @@ public sealed partial class DockerExecutor : IExecutor
 
     /// <summary>Gives managers access to the engine's volumes. The engine must be on this machine.</summary>
     public LocalVolumes.LocalVolumeAgent CreateLocalVolumes(string nodeId, TimeProvider time, ILogger logger) =>
-        new(new DockerVolumes(_engine, time), nodeId, time, logger) { Identities = GuardedEngine };
+        new(new DockerVolumes(_engine, time), Disks, nodeId, time, logger) { Identities = GuardedEngine };
 
     /// <summary>Whether the agent runs in a container of this engine.</summary>
     internal async Task<bool> ContainsAgentAsync(CancellationToken cancellationToken) => await OwnContainer.InspectAsync(_engine.Client, cancellationToken) is not null;
@@ -93,6 +93,7 @@ public sealed partial class DockerExecutor : IExecutor
         var info = await _engine.GetInfoAsync(cancellationToken);
         var description = EngineFacts.Describe(info, await _engine.ListPluginsAsync(cancellationToken), Overlay is null ? null : await Overlay.OfferAsync(cancellationToken));
         description.EngineConfinement = EngineTraits.ConfinementOf(info);
+        description.CleanedEngineId = _cleansUp ? info.ID ?? "" : "";
         description.HostAccess = _engine.Allowed is { } allowed ? HostDevices.Offer(allowed, HostDevices.HostRoot()) : null;
         description.MemberEngine = info.Swarm?.NodeID is { Length: > 0 } id ? new MemberEngine { NodeId = id, ApiSocket = MemberEngineSocket } : null;
         return description;

@@ -23,9 +23,14 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     private readonly KeyedGate _storePulls = new();
     private readonly ConcurrentDictionary<string, long> _prefetched = new(StringComparer.Ordinal);
     private (StorePull Store, PulledImages Pulled, TimeProvider Time)? _node;
+    private PullBudget? _budget;
 
     /// <summary>Enables the image store, and records pulls for the clean-up.</summary>
-    public void Use(IImageSource source, PulledImages pulled, TimeProvider time) => _node = (new StorePull(client, source), pulled, time);
+    public void Use(IImageSource source, PulledImages pulled, PullBudget budget, TimeProvider time)
+    {
+        _budget = budget;
+        _node = (new StorePull(client, source, budget), pulled, time);
+    }
 
     /// <summary>Pulls for a task that is about to start. That task then does not ask the registry again while its predecessor is down.</summary>
     public async Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken)
@@ -111,14 +116,20 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 
         try
         {
-            if (await PullAsync(client, spec.Image, RegistryAuth.Parse(spec.PullOptions?.RegistryAuth), cancellationToken) is { } error)
-            {
-                throw new TaskException($"cannot pull image {spec.Image}: {error}");
-            }
+            await (_budget?.RunAsync(bytes: 0, PullOnceAsync, cancellationToken) ?? PullOnceAsync(cancellationToken));
         }
         catch (TaskException e) when (hasCopy && spec.PullPolicy != PullPolicy.Always)
         {
             LogOldImage(spec.Image, e.Message);
+        }
+
+        async Task PullOnceAsync(CancellationToken stop)
+        {
+            var credentials = RegistryAuth.Parse(spec.PullOptions?.RegistryAuth);
+            if (await PullAsync(client, spec.Image, credentials, stop) is { } error)
+            {
+                throw new TaskException($"cannot pull image {spec.Image}: {error}");
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.Images;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.Docker;
 
@@ -8,7 +9,12 @@ namespace SwarmOrleans.Agent.Docker;
 public sealed partial class DockerExecutor
 {
     /// <summary>The disk usage, in percent, above which unused images are removed.</summary>
-    public const int DefaultCleanupThreshold = 85;
+    public const int DefaultCleanupThreshold = DiskLimits.DefaultCleanupThreshold;
+
+    private bool _cleansUp;
+
+    /// <summary>The node's disks, which its manager uses too.</summary>
+    public DiskBudget Disks { get; set; } = new(TimeProvider.System);
 
     /// <summary>A directory on the disk that the clean-up watches; null to ask the engine.</summary>
     public string? CleanupDirectory { get; set; }
@@ -28,7 +34,8 @@ public sealed partial class DockerExecutor
         _imageDirectory = imageDirectory;
         var images = new DockerImages(_engine.Client, imageDirectory);
         var pulled = new PulledImages(Path.Combine(directory, "pulled-images"), time);
-        _engine.Images.Use(source, pulled, time);
-        return new ImageCleanup(images, pulled, source, threshold, time, logger).Start();
+        _cleansUp = threshold < DiskLimits.NoCleanup;
+        _engine.Images.Use(source, pulled, new PullBudget(Disks, _isLocal ? images : null), time);
+        return new ImageCleanup(images, pulled, source, Disks, threshold, time, logger).Start();
     }
 }

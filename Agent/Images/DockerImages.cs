@@ -2,6 +2,7 @@ using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Images;
 
@@ -10,21 +11,30 @@ namespace SwarmOrleans.Agent.Images;
 /// <param name="directory">Is needed only to measure the disk.</param>
 internal sealed class DockerImages(DockerClient client, ImageDirectory? directory = null) : IEngineImages
 {
-    public async Task<double> MeasureDiskAsync(CancellationToken cancellationToken)
+    public Task<string> FindDirectoryAsync(CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(directory);
-        var path = await directory.FindAsync(cancellationToken);
-        if (!Directory.Exists(path))
+        return directory.FindAsync(cancellationToken);
+    }
+
+    public async Task<IReadOnlyList<string>> ListBuiltAsync(CancellationToken cancellationToken)
+    {
+        var parameters = new ImagesListParameters
         {
-            throw new TaskException(
-                $"swarmd cannot see the engine's directory {path}; name one on the same disk with --image-cleanup-dir");
-        }
+            Filters = new Dictionary<string, IDictionary<string, bool>>
+            {
+                ["reference"] = new Dictionary<string, bool> { [$"{BuildTag.Prefix}*/*"] = true },
+            },
+        };
+        var images = await Errors.TranslateAsync(() => client.Images.ListImagesAsync(parameters, cancellationToken));
+        return [.. images.OrderBy(image => image.Created).Select(image => image.ID)];
+    }
 
-        var drive = new DriveInfo(path);
-
-        // As df counts: blocks that are reserved for root are neither used nor available.
-        var used = drive.TotalSize - drive.TotalFreeSpace;
-        return 100.0 * used / Math.Max(1, used + drive.AvailableFreeSpace);
+    public async Task<IReadOnlyList<string>> ListInUseAsync(CancellationToken cancellationToken)
+    {
+        var containers = await Errors.TranslateAsync(
+            () => client.Containers.ListContainersAsync(new() { All = true }, cancellationToken));
+        return [.. containers.Select(container => container.ImageID)];
     }
 
     public async Task<EngineImage?> InspectAsync(string image, CancellationToken cancellationToken)
@@ -46,7 +56,8 @@ internal sealed class DockerImages(DockerClient client, ImageDirectory? director
     {
         try
         {
-            await Errors.TranslateAsync(() => client.Images.DeleteImageAsync(image, new ImageDeleteParameters { NoPrune = true }, cancellationToken));
+            // Its parents without a name go too: after a classic build, they hold all of its layers.
+            await Errors.TranslateAsync(() => client.Images.DeleteImageAsync(image, new(), cancellationToken));
             return true;
         }
         catch (TaskException e) when (e.InnerException is DockerApiException { StatusCode: HttpStatusCode.Conflict or HttpStatusCode.NotFound })

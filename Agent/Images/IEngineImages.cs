@@ -3,8 +3,14 @@ namespace SwarmOrleans.Agent.Images;
 /// <summary>What the clean-up needs of an engine. Failures are <see cref="TaskException"/>s.</summary>
 internal interface IEngineImages
 {
-    /// <summary>The used percentage of the file system with the images.</summary>
-    Task<double> MeasureDiskAsync(CancellationToken cancellationToken);
+    /// <summary>A directory on the file system with the images.</summary>
+    Task<string> FindDirectoryAsync(CancellationToken cancellationToken);
+
+    /// <summary>The IDs of the images with a <see cref="Contracts.BuildTag"/>, oldest first.</summary>
+    Task<IReadOnlyList<string>> ListBuiltAsync(CancellationToken cancellationToken);
+
+    /// <summary>The IDs of the images of all containers, running or not.</summary>
+    Task<IReadOnlyList<string>> ListInUseAsync(CancellationToken cancellationToken);
 
     /// <summary>The image with that name or id; null if there is none.</summary>
     Task<EngineImage?> InspectAsync(string image, CancellationToken cancellationToken);

@@ -1,30 +1,49 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.Images;
 
-/// <summary>Frees disk space by removing images that this agent has pulled and that no spec or revision names, least recently used first.</summary>
-internal sealed partial class ImageCleanup(IEngineImages engine, PulledImages pulled, IImageSource managers, int threshold, TimeProvider time, ILogger logger) : IAsyncDisposable
+/// <summary>
+/// Removes pulled and built images that nothing uses, least recently used first: when the engine's disk is above the
+/// threshold, and when an operation needs room.
+/// </summary>
+internal sealed partial class ImageCleanup(
+    IEngineImages engine,
+    PulledImages pulled,
+    IImageSource managers,
+    DiskBudget disks,
+    int threshold,
+    TimeProvider time,
+    ILogger logger) : IDiskReclaimer, IAsyncDisposable
 {
-    private const int Hysteresis = 5;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    // An image may have been pulled for a container that is not created yet.
-    private static readonly TimeSpan MinimumIdleTime = TimeSpan.FromMinutes(1);
+    // An image may have been pulled for a new service, and the managers' list of uses is a few seconds old.
+    private static readonly TimeSpan MinimumIdleTime = TimeSpan.FromSeconds(10);
 
     private readonly ILogger _logger = logger;
     private readonly CancellationTokenSource _stop = new();
+    private readonly KeyedGate _removing = new();
     private Task _running = Task.CompletedTask;
     private string? _lastError;
 
+    public bool IsClusterWide => false;
+
     public ImageCleanup Start()
     {
-        _running = threshold < 100 ? RunAsync(_stop.Token) : Task.CompletedTask;
+        if (threshold < DiskLimits.NoCleanup)
+        {
+            disks.Add(this);
+            _running = RunAsync(_stop.Token);
+        }
+
         return this;
     }
 
     public async ValueTask DisposeAsync()
     {
+        disks.Remove(this);
         await _stop.CancelAsync();
         await Task.WhenAny(_running);
         _stop.Dispose();
@@ -32,37 +51,31 @@ internal sealed partial class ImageCleanup(IEngineImages engine, PulledImages pu
 
     public async Task StepAsync(CancellationToken cancellationToken)
     {
-        if (pulled.IdleFor(MinimumIdleTime) is not { Count: > 0 } idle || await engine.MeasureDiskAsync(cancellationToken) <= threshold)
+        var directory = await engine.FindDirectoryAsync(cancellationToken);
+        if (IsAbove(threshold))
         {
-            return;
+            await RemoveWhileAsync(
+                directory, () => IsAbove(threshold - DiskLimits.CleanupHysteresis), cancellationToken);
         }
 
-        var candidates = new List<(PulledImage Pulled, EngineImage Image)>();
-        foreach (var image in idle)
-        {
-            if (await engine.InspectAsync(image.Id, cancellationToken) is { } found)
-            {
-                candidates.Add((image, found));
-            }
-            else
-            {
-                await pulled.RemoveAsync(image);
-            }
-        }
-
-        var used = await managers.FindUsedAsync(candidates.SelectMany(c => NamesOf(c.Image)).Distinct(), cancellationToken);
-        foreach (var (image, found) in candidates.Where(c => !NamesOf(c.Image).Intersect(used).Any()))
-        {
-            if (await engine.MeasureDiskAsync(cancellationToken) <= threshold - Hysteresis)
-            {
-                return;
-            }
-
-            await RemoveAsync(image, found, cancellationToken);
-        }
+        bool IsAbove(int percent) => DiskLimits.ShortageAbove(percent, Measure(directory)).Exists;
     }
 
-    private static IEnumerable<string> NamesOf(EngineImage image) => [image.Id, .. image.Tags, .. image.Digests];
+    public async Task ReclaimAsync(ulong device, Func<DiskShortage> shortage, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var directory = await engine.FindDirectoryAsync(cancellationToken);
+            if (Measure(directory).Device == device)
+            {
+                await RemoveWhileAsync(directory, () => shortage().Exists, cancellationToken);
+            }
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            Report(e);
+        }
+    }
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -72,35 +85,148 @@ internal sealed partial class ImageCleanup(IEngineImages engine, PulledImages pu
             try
             {
                 await StepAsync(cancellationToken);
-                _lastError = null;
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {
-                if (e.Message != _lastError)
+                Report(e);
+            }
+        }
+    }
+
+    private FileSystemUsage Measure(string directory) => disks.Measure(directory) ?? throw new TaskException(
+        $"swarmd cannot see the engine's directory {directory}; name one on the same disk with --image-cleanup-dir");
+
+    private Task RemoveWhileAsync(string directory, Func<bool> isShort, CancellationToken cancellationToken)
+    {
+        return _removing.RunAsync("", RemoveEachAsync, cancellationToken);
+
+        async Task RemoveEachAsync()
+        {
+            foreach (var image in await FindUnusedAsync(cancellationToken))
+            {
+                if (!isShort())
                 {
-                    LogFailed(_lastError = e.Message);
+                    return;
+                }
+
+                var before = Measure(directory).FreeBytes;
+                if (await TryRemoveAsync(image, cancellationToken))
+                {
+                    disks.RecordRemoval();
+                    _lastError = null;
+                    var freed = Math.Max(0, Measure(directory).FreeBytes - before);
+                    LogRemoved(image.NamesToRemove.FirstOrDefault(image.Image.Id), freed >> 20);
                 }
             }
         }
     }
 
-    private async Task RemoveAsync(PulledImage image, EngineImage found, CancellationToken cancellationToken)
+    private async Task<List<OwnedImage>> FindUnusedAsync(CancellationToken cancellationToken)
     {
-        // Once its tag has moved on, an image is ours only while nobody has given it another.
-        var name = (await engine.InspectAsync(image.Reference, cancellationToken))?.Id == image.Id ? image.Reference : found.Tags.Count == 0 ? image.Id : null;
-        if (name is null)
+        var pulls = pulled.IdleFor(TimeSpan.MinValue).ToLookup(pull => pull.Id);
+        var built = await engine.ListBuiltAsync(cancellationToken);
+        var ids = built.Where(id => !pulls.Contains(id)).Concat(pulls.Select(group => group.Key));
+        var candidates = new List<OwnedImage>();
+        foreach (var id in ids.Except(await engine.ListInUseAsync(cancellationToken)))
         {
-            await pulled.RemoveAsync(image);
+            if (await engine.InspectAsync(id, cancellationToken) is not { } image)
+            {
+                await pulled.RemoveAsync(id);
+                continue;
+            }
+
+            var owned = new OwnedImage(image, await StillNamingAsync(pulls[id], cancellationToken));
+            if (!owned.HasForeignTag)
+            {
+                candidates.Add(owned);
+            }
+            else if (owned.Pulls.Count == 0)
+            {
+                await pulled.RemoveAsync(id);
+            }
         }
-        else if (pulled.IdleFor(MinimumIdleTime).Contains(image) && await engine.RemoveAsync(name, cancellationToken))
+
+        if (candidates.Count == 0)
         {
-            LogRemoved(image.Reference);
-            await pulled.RemoveAsync(image);
+            return [];
+        }
+
+        var references = candidates.SelectMany(image => image.References).Distinct();
+        var used = (await managers.FindUsedAsync(references, cancellationToken)).ToHashSet();
+        return candidates.FindAll(image => !used.Overlaps(image.References));
+    }
+
+    private async Task<List<PulledImage>> StillNamingAsync(
+        IEnumerable<PulledImage> pulls, CancellationToken cancellationToken)
+    {
+        var naming = new List<PulledImage>();
+        foreach (var pull in pulls)
+        {
+            if ((await engine.InspectAsync(pull.Reference, cancellationToken))?.Id == pull.Id)
+            {
+                naming.Add(pull);
+            }
+        }
+
+        return naming;
+    }
+
+    // An image that the engine cannot remove must not keep the others.
+    private async Task<bool> TryRemoveAsync(OwnedImage owned, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RemoveAsync(owned, cancellationToken);
+        }
+        catch (TaskException e) when (!e.IsTemporary)
+        {
+            Report(e);
+            return false;
         }
     }
 
-    [LoggerMessage(6111, LogLevel.Information, "removed unused image {Image} to free disk space")]
-    private partial void LogRemoved(string image);
+    private async Task<bool> RemoveAsync(OwnedImage owned, CancellationToken cancellationToken)
+    {
+        var id = owned.Image.Id;
+        foreach (var name in owned.NamesToRemove)
+        {
+            // A build or a pull may have moved the name meanwhile.
+            if ((await engine.InspectAsync(name, cancellationToken))?.Id != id)
+            {
+                continue;
+            }
+
+            if (pulled.WasUsedWithin(id, MinimumIdleTime) || !await engine.RemoveAsync(name, cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        var left = await engine.InspectAsync(id, cancellationToken);
+        var isGone = left is null;
+        if (left is { Tags.Count: 0 } && !pulled.WasUsedWithin(id, MinimumIdleTime))
+        {
+            isGone = await engine.RemoveAsync(id, cancellationToken);
+        }
+
+        if (isGone)
+        {
+            await pulled.RemoveAsync(id);
+        }
+
+        return isGone;
+    }
+
+    private void Report(Exception error)
+    {
+        if (Interlocked.Exchange(ref _lastError, error.Message) != error.Message)
+        {
+            LogFailed(error.Message);
+        }
+    }
+
+    [LoggerMessage(6111, LogLevel.Information, "removed unused image {Image}, which has freed {Mebibytes} MiB")]
+    private partial void LogRemoved(string image, long mebibytes);
 
     [LoggerMessage(6112, LogLevel.Warning, "cannot clean up images: {Reason}")]
     private partial void LogFailed(string reason);

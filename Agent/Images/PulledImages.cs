@@ -19,17 +19,23 @@ internal sealed class PulledImages
     public PulledImages(string file, TimeProvider time)
     {
         (_file, _time) = (file, time);
+
+        // An operation may need room straight after a restart.
+        var idleSince = time.GetTimestamp() - (60 * time.TimestampFrequency);
         foreach (var (line, index) in (File.Exists(file) ? File.ReadAllLines(file) : []).Select((line, index) => (line.Split(' '), index)))
         {
             if (line is [var id, var reference])
             {
-                _usedAt[new PulledImage(id, reference)] = time.GetTimestamp() + index;
+                _usedAt[new PulledImage(id, reference)] = idleSince + index;
             }
         }
     }
 
     /// <summary>The images that no task has asked for within that time, least recently used first.</summary>
     public IReadOnlyList<PulledImage> IdleFor(TimeSpan time) => [.. _usedAt.ToArray().Where(e => _time.GetElapsedTime(e.Value) >= time).OrderBy(e => e.Value).Select(e => e.Key)];
+
+    public bool WasUsedWithin(string id, TimeSpan time) =>
+        _usedAt.Any(entry => entry.Key.Id == id && _time.GetElapsedTime(entry.Value) < time);
 
     public void Touch(PulledImage image)
     {
@@ -45,7 +51,16 @@ internal sealed class PulledImages
         return SaveAsync();
     }
 
-    public Task RemoveAsync(PulledImage image) => _usedAt.TryRemove(image, out _) ? SaveAsync() : Task.CompletedTask;
+    public Task RemoveAsync(string id)
+    {
+        var hasChanged = false;
+        foreach (var image in _usedAt.Keys.Where(image => image.Id == id))
+        {
+            hasChanged |= _usedAt.TryRemove(image, out _);
+        }
+
+        return hasChanged ? SaveAsync() : Task.CompletedTask;
+    }
 
     private Task SaveAsync() => _saving.RunAsync(
         _file,

@@ -2,25 +2,38 @@ using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.Images;
 
 /// <summary>Pulls an image from the managers into the engine, which checks every digest, and names it as <see cref="SwarmImage.EngineNameOf"/> says.</summary>
-internal sealed class StorePull(DockerClient client, IImageSource source)
+internal sealed class StorePull(DockerClient client, IImageSource source, PullBudget budget)
 {
     public async Task RunAsync(SwarmImage reference, CancellationToken cancellationToken)
     {
         try
         {
             var image = await source.GetAsync(reference.Id, cancellationToken);
-            if (await TryAsync(reference, image, verifies: false, cancellationToken) is not null && await TryAsync(reference, image, verifies: true, cancellationToken) is { } error)
-            {
-                throw error;
-            }
+            await budget.RunAsync(
+                PullBudget.EstimateOf(image), stop => PullAsync(reference, image, stop), cancellationToken);
         }
         catch (TaskException e)
         {
             throw new TaskException($"cannot pull image {reference}: {e.Message}", e.IsTemporary, inner: e);
+        }
+    }
+
+    private async Task PullAsync(SwarmImage reference, StoredImage image, CancellationToken cancellationToken)
+    {
+        var error = await TryAsync(reference, image, verifies: false, cancellationToken);
+        if (error is not null && !DiskFullException.IsCauseOf(error))
+        {
+            error = await TryAsync(reference, image, verifies: true, cancellationToken);
+        }
+
+        if (error is not null)
+        {
+            throw error;
         }
     }
 

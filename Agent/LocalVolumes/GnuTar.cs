@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.LocalVolumes;
 
@@ -42,7 +43,8 @@ internal static class GnuTar
 
     /// <summary>Extracts an archive into an empty directory. There, tar follows no link that leads outside.</summary>
     /// <exception cref="IOException">The archive is invalid, is truncated or has a path outside the directory, or the disk is full.</exception>
-    public static async Task<ArchiveSummary> ReceiveAsync(string directory, NodeStream stream, CancellationToken cancellationToken)
+    public static async Task<ArchiveSummary> ReceiveAsync(
+        string directory, DiskClaim claim, NodeStream stream, CancellationToken cancellationToken)
     {
         await using var tar = new ToolProcess("tar", [.. Extract, .. Common, $"--directory={directory}"], stopsAtWarning: true);
         VolumeFiles.EnlargePipe(tar.Input);
@@ -53,6 +55,7 @@ internal static class GnuTar
 
         async ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken stop)
         {
+            await claim.MakeRoomAsync(stop);
             try
             {
                 await tar.Input.WriteAsync(data, stop);

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.LocalVolumes;
 
@@ -14,22 +15,30 @@ public sealed partial class LocalVolumeAgent : IDisposable
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly IEngineVolumes _engine;
+    private readonly DiskBudget _disks;
     private readonly StagingArea _staging;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private string _lastError = "";
     private string? _root;
 
-    internal LocalVolumeAgent(IEngineVolumes engine, string nodeId, TimeProvider time, ILogger logger) =>
-        (_engine, _staging, _time, _logger) = (engine, new StagingArea(engine, nodeId), time, logger);
+    internal LocalVolumeAgent(IEngineVolumes engine, DiskBudget disks, string nodeId, TimeProvider time, ILogger logger)
+    {
+        _engine = engine;
+        _disks = disks;
+        _staging = new StagingArea(engine, nodeId);
+        _time = time;
+        _logger = logger;
+    }
 
     /// <summary>Stores identities; null for an agent that keeps none.</summary>
     internal IGuardedEngine? Identities { get; init; }
 
-    internal OffsiteBackups.VolumeAccess CreateAccess() => new(_engine, _staging, _time);
+    internal OffsiteBackups.VolumeAccess CreateAccess() => new(_engine, _staging, _disks, _time);
 
     /// <summary>The handler of <see cref="VolumeStreams.Protocol"/>.</summary>
-    public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken) => new VolumeServer(_engine, _staging, _time).ServeAsync(stream, cancellationToken);
+    public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        new VolumeServer(_engine, _staging, _disks, _time).ServeAsync(stream, cancellationToken);
 
     /// <summary>Reports for the duration of one session.</summary>
     public async Task ReportAsync(CallInvoker manager, CancellationToken cancellationToken)

@@ -20,6 +20,20 @@ internal static partial class VolumeFiles
     public static async Task<long?> MeasureAsync(string directory, CancellationToken cancellationToken) =>
         long.TryParse((await ToolProcess.OutputOfAsync("du", ["-sk", directory], cancellationToken)).Split('\t')[0], CultureInfo.InvariantCulture, out var kib) ? kib << 10 : null;
 
+    /// <summary>Empties a staging directory. Its files may have names that .NET cannot represent.</summary>
+    public static async Task ClearAsync(string directory, CancellationToken cancellationToken)
+    {
+        foreach (var entry in Directory.GetFileSystemEntries(directory))
+        {
+            await ToolProcess.OutputOfAsync("rm", ["-rf", "--", entry], cancellationToken);
+        }
+
+        if (HasData(directory))
+        {
+            throw new IOException($"cannot empty {directory}");
+        }
+    }
+
     /// <summary>Opens a directory for <see cref="SyncAsync"/>, which reports the write errors that occur from now on.</summary>
     public static SafeFileHandle OpenDirectory(string path) => new(Check(Open(path, ReadOnlyCloseOnExec), $"open {path}"), ownsHandle: true);
 

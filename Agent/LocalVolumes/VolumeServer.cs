@@ -1,11 +1,12 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using Verb = SwarmOrleans.Contracts.VolumeCommand.Types.Verb;
 
 namespace SwarmOrleans.Agent.LocalVolumes;
 
 /// <summary>The agent's side of the volume protocol. It checks again what the manager has checked, because containers start without the swarm too.</summary>
-internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, TimeProvider time)
+internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, DiskBudget disks, TimeProvider time)
 {
     private static readonly TimeSpan SyncInterval = TimeSpan.FromMilliseconds(500);
 
@@ -15,7 +16,7 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
         switch (command.Verb, command.Volumes.Where(LocalMounts.IsVolumeName).ToList())
         {
             case (Verb.Inspect, var names):
-                await stream.SendAsync(await InspectAsync(names, command.Measure, cancellationToken), cancellationToken);
+                await stream.SendAsync(await InspectAsync(names, command, cancellationToken), cancellationToken);
                 break;
             case (Verb.Export, [var name]):
                 await ExportAsync(name, command.Force, stream, cancellationToken);
@@ -36,10 +37,16 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
         }
     }
 
-    private async Task<NodeVolumes> InspectAsync(List<string> names, bool measure, CancellationToken cancellationToken)
+    private async Task<NodeVolumes> InspectAsync(
+        List<string> names, VolumeCommand command, CancellationToken cancellationToken)
     {
         var (root, userMapping) = await engine.DescribeAsync(cancellationToken);
-        var node = new NodeVolumes { UserMapping = userMapping, FreeBytes = Directory.Exists(root) ? new DriveInfo(root).AvailableFreeSpace : 0 };
+        if (command.NeededBytes > 0)
+        {
+            await disks.MakeRoomAsync(root, DiskUse.Move, command.NeededBytes, cancellationToken);
+        }
+
+        var node = new NodeVolumes { UserMapping = userMapping, FreeBytes = disks.UnclaimedBytes(root) };
         node.Problem = !Directory.Exists(root) ? $"swarmd cannot access {root}; run it as root, and in a container with -v {root}:{root}"
             : await GnuTar.IsInstalledAsync(cancellationToken) ? ""
             : "GNU tar is not installed";
@@ -49,7 +56,8 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
             {
                 node.Volumes.Add(volume);
                 volume.Containers.AddRange((await engine.UsersAsync(name, cancellationToken)).Where(u => u.IsRunning && !u.IsTask).Select(u => u.Name));
-                if (measure && volume.Problem.Length == 0 && await VolumeFiles.MeasureAsync(volume.Mountpoint, cancellationToken) is { } size)
+                var measures = command.Measure && volume.Problem.Length == 0;
+                if (measures && await VolumeFiles.MeasureAsync(volume.Mountpoint, cancellationToken) is { } size)
                 {
                     volume.SizeBytes = size;
                 }
@@ -77,7 +85,7 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
 
     private async Task ImportAsync(string name, VolumeCommand command, string staged, NodeStream stream, CancellationToken cancellationToken)
     {
-        var summary = await ExtractAsync(staged, stream, cancellationToken);
+        var summary = await ExtractAsync(staged, command.NeededBytes, stream, cancellationToken);
 
         // A move notes that it may overwrite the volume once this reply arrives.
         await FindReplaceableAsync(name, command.Force, cancellationToken);
@@ -130,12 +138,15 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, T
     }
 
     // Syncing meanwhile keeps the disk busy, so that little is left for the final sync.
-    private async Task<ArchiveSummary> ExtractAsync(string staged, NodeStream stream, CancellationToken cancellationToken)
+    private async Task<ArchiveSummary> ExtractAsync(
+        string staged, long neededBytes, NodeStream stream, CancellationToken cancellationToken)
     {
+        using var claim = await disks.ClaimAsync(staged, DiskUse.Move, neededBytes, cancellationToken);
+
         // Each descriptor is told of a write error once, so only the final sync uses the first.
         using var final = VolumeFiles.OpenDirectory(staged);
         using var interim = VolumeFiles.OpenDirectory(staged);
-        var extraction = GnuTar.ReceiveAsync(staged, stream, cancellationToken);
+        var extraction = GnuTar.ReceiveAsync(staged, claim, stream, cancellationToken);
         while (!await Task.WhenAny(extraction).WithinAsync(SyncInterval, time, CancellationToken.None))
         {
             await Task.WhenAny(VolumeFiles.SyncAsync(interim));

@@ -28,9 +28,9 @@ public sealed class BackupAgent : IAsyncDisposable
         _repositories = repositories;
         _pauser = pauser;
         _commands = new TaskCommands(containers, time);
-        var pausedCopy = new PausedCopy(volumes.Engine, containers, pauser, time);
+        var pausedCopy = new PausedCopy(volumes.Engine, volumes.Disks, containers, pauser, time);
         _uploader = new VolumeUploader(volumes, repositories, pausedCopy, _commands, time);
-        _downloader = new VolumeDownloader(volumes, time);
+        _downloader = new VolumeDownloader(volumes);
     }
 
     /// <summary>The handler of <see cref="BackupNames.Protocol"/>.</summary>

@@ -1,13 +1,16 @@
 using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
 /// <summary>What backups share with the volume protocol.</summary>
-internal sealed class VolumeAccess(IEngineVolumes engine, StagingArea staging, TimeProvider time)
+internal sealed class VolumeAccess(IEngineVolumes engine, StagingArea staging, DiskBudget disks, TimeProvider time)
 {
     public IEngineVolumes Engine => engine;
 
-    public VolumeServer Server { get; } = new(engine, staging, time);
+    public DiskBudget Disks => disks;
+
+    public VolumeServer Server { get; } = new(engine, staging, disks, time);
 
     /// <summary>Runs work in an empty staging volume, which is removed even if the work is cancelled.</summary>
     public Task StageAsync(string key, Func<string, CancellationToken, Task> work, CancellationToken cancellationToken)

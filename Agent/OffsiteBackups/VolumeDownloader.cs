@@ -1,14 +1,13 @@
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
 /// <summary>Restores snapshots into staging volumes.</summary>
-internal sealed class VolumeDownloader(VolumeAccess volumes, TimeProvider time)
+internal sealed class VolumeDownloader(VolumeAccess volumes)
 {
-    private const int RestoreReservePercent = 1;
-
     private readonly KeyedGate _verifications = new();
 
     /// <summary>Restores a snapshot, which compares its checksums, and removes it again.</summary>
@@ -20,13 +19,9 @@ internal sealed class VolumeDownloader(VolumeAccess volumes, TimeProvider time)
 
         async Task RestoreAsync(string directory, CancellationToken stop)
         {
-            const string Advice = "free some, or verify the backup on another node";
-            var reserve = new DiskReserve(directory, DiskReserve.ScratchPercent, Advice, isTransient: true);
-            reserve.Require(item.Snapshot.SizeBytes);
-            var id = item.Snapshot.Id;
             try
             {
-                await reserve.WatchAsync(token => repository.RestoreAsync(id, directory, token), time, stop);
+                await WriteAsync(item, repository, directory, DiskUse.Staging, stop);
             }
             catch (ResticException e)
             {
@@ -51,9 +46,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes, TimeProvider time)
         }
         else
         {
-            var reserve = new DiskReserve(directory, RestoreReservePercent, "free some, or restore on another node");
-            staged = await reserve.WatchAsync(
-                stop => repository.RestoreAsync(id, directory, stop), time, cancellationToken);
+            staged = await WriteAsync(item, repository, directory, DiskUse.Restore, cancellationToken);
         }
 
         if (new DirectoryInfo(staged) is not { Exists: true, LinkTarget: null })
@@ -64,5 +57,32 @@ internal sealed class VolumeDownloader(VolumeAccess volumes, TimeProvider time)
         await VolumeFiles.SyncAsync(disk);
         await volumes.Server.FindReplaceableAsync(item.Volume, force, cancellationToken);
         return staged;
+    }
+
+    private async Task<string> WriteAsync(
+        BackupItem item, IRepository repository, string directory, DiskUse use, CancellationToken cancellationToken)
+    {
+        var restored = "";
+        try
+        {
+            var size = item.Snapshot.SizeBytes;
+            using var claim = await volumes.Disks.ClaimAsync(directory, use, size, cancellationToken);
+            await claim.RetryIfFullAsync(() => AttemptAsync(claim), cancellationToken);
+            return restored;
+        }
+        catch (Exception e) when (DiskFullException.IsCauseOf(e))
+        {
+            var isVerification = use == DiskUse.Staging;
+            var action = isVerification ? "verify the backup" : "restore";
+            throw new BackupException($"{e.Message}; free some, or {action} on another node", isVerification);
+        }
+
+        async Task AttemptAsync(DiskClaim claim)
+        {
+            await VolumeFiles.ClearAsync(directory, cancellationToken);
+            await claim.WatchAsync(
+                async stop => restored = await repository.RestoreAsync(item.Snapshot.Id, directory, stop),
+                cancellationToken);
+        }
     }
 }

@@ -25,6 +25,9 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     /// <summary>The platform to take from an image; null if the image must have only one.</summary>
     public ImagePlatform? Platform { get; init; } = ImagePlatform.OfEngine;
 
+    /// <summary>The image is pushed for a deployment, and goes when none uses it any more.</summary>
+    public bool Expires { get; init; }
+
     /// <summary>Pushes an image of the local engine.</summary>
     public async Task<PushImageResponse> PushLocalAsync(string image, string id, SwarmImage target, CancellationToken cancellationToken)
     {
@@ -130,6 +133,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
 
     private async Task<PushImageResponse> CommitAsync(PushImageRequest request, long sent, CancellationToken cancellationToken)
     {
+        request.Expires = Expires;
         var response = await _client.PushImageAsync(request, cancellationToken: cancellationToken);
         await globals.Error.WriteLineAsync($"Pushed {request.Name}:{request.Tag}: sent {Text.Size(sent)} of {Text.Size(request.Blobs.Sum(blob => blob.Size))}");
         StackReport.Warn(globals, response.Warnings);

@@ -74,7 +74,21 @@ internal sealed partial class LocalDocker(TextWriter progress)
         }
     }
 
-    public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
+    /// <summary>Null if the engine does not answer.</summary>
+    public static async Task<string?> TryGetEngineIdAsync(CancellationToken cancellationToken)
+    {
+        var (isOk, output, _) = await RunAsync(["info", "--format={{.ID}}"], ReadTextAsync, cancellationToken);
+        return isOk ? output.Trim() : null;
+    }
+
+    /// <summary>The engine's error; null after a success.</summary>
+    public static async Task<string?> TryTagAsync(string image, string tag, CancellationToken cancellationToken)
+    {
+        var (isOk, _, error) = await RunAsync(["tag", "--", image, tag], ReadTextAsync, cancellationToken);
+        return isOk ? null : error;
+    }
+
+    public async Task BuildAsync(ImageBuild build, BuildStages stages, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo("docker", ["build", .. build.Arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         if (await NeedsLoadAsync(cancellationToken))
@@ -88,6 +102,7 @@ internal sealed partial class LocalDocker(TextWriter progress)
         var input = WriteAsync(process.StandardInput, build.Input);
         while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
         {
+            stages.Read(line);
             await progress.WriteLineAsync(line);
         }
 

@@ -10,6 +10,7 @@ using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
 
@@ -20,11 +21,9 @@ namespace SwarmOrleans.Daemon.Agents;
 /// and API sockets for tasks. With another executor it has none of them.
 /// </summary>
 internal sealed class DockerFeatures(
-    NodeOptions options, StateDirectory state, SecurityConfig security, ILoggerFactory loggers)
+    NodeOptions options, StateDirectory state, SecurityConfig security, DiskBudget disks, ILoggerFactory loggers)
     : IAsyncDisposable
 {
-    private const int NeverCleanUp = 100;
-
     private readonly ILogger _logger = loggers.CreateLogger<DockerFeatures>();
     private readonly TimeProvider _time = TimeProvider.System;
     private DockerExecutor? _localEngine;
@@ -46,8 +45,9 @@ internal sealed class DockerFeatures(
         }
 
         var isLocal = options.Engine.Scheme == "unix";
-        var threshold = isLocal ? options.ImageCleanupThreshold : NeverCleanUp;
+        var threshold = isLocal ? options.ImageCleanupThreshold : DiskLimits.NoCleanup;
         docker.Allow(options.HostAccess);
+        docker.Disks = disks;
         docker.CleanupDirectory = options.ImageCleanupDirectory;
         _images = docker.ManageImages(
             new ManagerImages(managers.Each, _time), state.WorkerDirectory, threshold, _time, _logger);

@@ -4,6 +4,7 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.Consoles;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Disks;
 using SwarmOrleans.EngineApi.Registries;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo;
@@ -16,7 +17,14 @@ namespace SwarmOrleans.Daemon;
 
 /// <summary>Runs a manager in this process while the node's certificate has that role. Promotion and demotion affect neither the agent nor its tasks.</summary>
 internal sealed partial class ManagerSupervisor(
-    NodeOptions options, StateDirectory state, SecurityConfig security, RemoteManagers managers, LocalNode local, ICsiPlugins plugins, ILoggerFactory loggers)
+    NodeOptions options,
+    StateDirectory state,
+    SecurityConfig security,
+    RemoteManagers managers,
+    LocalNode local,
+    ICsiPlugins plugins,
+    DiskBudget disks,
+    ILoggerFactory loggers)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
 
@@ -141,6 +149,7 @@ internal sealed partial class ManagerSupervisor(
             ElectionTimeoutMs = options.ElectionTimeoutMs,
             Managers = [.. managers.Addresses.Where(a => a != own)],
             CsiPlugins = plugins,
+            Disks = disks,
             ResolveImage = ResolveImageAsync,
             LoggerFactory = loggers,
         };

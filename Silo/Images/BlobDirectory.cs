@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Silo.Images;
 
@@ -11,8 +12,8 @@ namespace SwarmOrleans.Silo.Images;
 /// <c>.parts</c> file has a byte for each part. Callers validate digests, and run one operation at a time for each.
 /// </summary>
 /// <param name="path">The directory; it is created on first use.</param>
-/// <param name="measureDisk">The total and free bytes of a directory's file system.</param>
-internal sealed class BlobDirectory(string path, Func<string, (long Total, long Free)> measureDisk)
+/// <param name="disks">The node's budget.</param>
+internal sealed class BlobDirectory(string path, DiskBudget disks)
 {
     /// <summary>The unit of uploads and downloads.</summary>
     public const int PartSize = 256 << 10;
@@ -23,11 +24,6 @@ internal sealed class BlobDirectory(string path, Func<string, (long Total, long 
 
     private readonly DirectoryInfo _blobs = new(Path.Combine(path, "blobs"));
     private readonly DirectoryInfo _uploads = new(Path.Combine(path, "uploads"));
-
-    public BlobDirectory(string path)
-        : this(path, directory => new DriveInfo(directory) is var drive ? (drive.TotalSize, drive.AvailableFreeSpace) : default)
-    {
-    }
 
     /// <summary>The directory of the complete blobs.</summary>
     public string BlobPath => _blobs.FullName;
@@ -45,15 +41,40 @@ internal sealed class BlobDirectory(string path, Func<string, (long Total, long 
 
     public DateTime ModifiedAt(ImageBlob blob) => File.GetLastWriteTimeUtc(FileOf(blob));
 
-    public void Delete(ImageBlob blob) => File.Delete(FileOf(blob));
-
-    /// <summary>Refuses to add bytes that the Raft log may need.</summary>
-    public void RequireSpace(long bytes)
+    public void Delete(ImageBlob blob)
     {
-        var (total, free) = measureDisk(Directory.CreateDirectory(_uploads.FullName).FullName);
-        if (ImageQuota.DiskRefusal(total, free, bytes) is { } refusal)
+        File.Delete(FileOf(blob));
+        disks.RecordRemoval();
+    }
+
+    /// <summary>Its file system; null before its first use.</summary>
+    public FileSystemUsage? Measure() => disks.Measure(path);
+
+    /// <summary>Makes room for blobs. Refuses bytes that the Raft log or another operation may need.</summary>
+    public async Task<DiskClaim> ClaimAsync(long bytes, CancellationToken cancellationToken)
+    {
+        Directory.CreateDirectory(_uploads.FullName);
+        try
         {
-            throw UseCaseException.Precondition(refusal);
+            return await disks.ClaimAsync(path, DiskUse.ImageStore, bytes, cancellationToken);
+        }
+        catch (DiskFullException e)
+        {
+            throw UseCaseException.Precondition(e.Message);
+        }
+    }
+
+    /// <summary>What the uploads that were active since then have yet to write.</summary>
+    public long UnwrittenBytes(DateTimeOffset activeSince) => FilesIn(_uploads)
+        .Where(file => file.Extension == PartsSuffix && file.LastWriteTimeUtc >= activeSince.UtcDateTime)
+        .Sum(UnwrittenBytesOf);
+
+    /// <summary>Has unused images removed if the next part of an upload would not fit.</summary>
+    public async Task MakeRoomForPartAsync(CancellationToken cancellationToken)
+    {
+        if (Measure() is { } usage && DiskLimits.AvailableFor(DiskUse.ImageStore, usage) < PartSize)
+        {
+            await disks.MakeRoomAsync(path, DiskUse.ImageStore, PartSize, cancellationToken);
         }
     }
 
@@ -106,10 +127,9 @@ internal sealed class BlobDirectory(string path, Func<string, (long Total, long 
         return isIntact;
     }
 
-    /// <summary>Stores a blob from another manager. False if the content has another digest.</summary>
+    /// <summary>Stores a blob from another manager, under a claim. False if the content has another digest.</summary>
     public async Task<bool> ReceiveAsync(ImageBlob blob, IAsyncEnumerable<ReadOnlyMemory<byte>> content)
     {
-        RequireSpace(blob.Size);
         var temporary = UploadOf(blob) + ".copy";
         try
         {
@@ -164,6 +184,34 @@ internal sealed class BlobDirectory(string path, Func<string, (long Total, long 
         }
 
         return ImageManifest.DigestFrom(hash.GetHashAndReset()) == blob.Digest;
+    }
+
+    private static long UnwrittenBytesOf(FileInfo parts)
+    {
+        try
+        {
+            using var file = File.OpenHandle(parts.FullName, share: FileShare.ReadWrite);
+            var written = new byte[parts.Length];
+            RandomAccess.Read(file, written, 0);
+            return (long)written.AsSpan().Count((byte)0) * PartSize;
+        }
+        catch (IOException)
+        {
+            // The upload has ended meanwhile.
+            return 0;
+        }
+    }
+
+    private void RequireSpace(long bytes)
+    {
+        try
+        {
+            disks.Require(path, DiskUse.ImageStore, bytes);
+        }
+        catch (DiskFullException e)
+        {
+            throw UseCaseException.Precondition(e.Message);
+        }
     }
 
     private void Publish(string file, ImageBlob blob)

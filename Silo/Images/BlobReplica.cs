@@ -100,9 +100,36 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
         }
     }
 
+    /// <summary>Deletes the blobs that no image names and no push has leased.</summary>
+    public async Task DeleteUnusedAsync(CancellationToken cancellationToken)
+    {
+        var files = directory.List().ToDictionary(blob => blob.Digest, StringComparer.Ordinal);
+        if (Leases.Sweep(files.Keys.ToHashSet(), ReferencedIn(store.Current)) is not { Count: > 0 } unused)
+        {
+            return;
+        }
+
+        // A replica that is behind must not delete the blobs of an image that it has not seen.
+        foreach (var digest in unused.Except(ReferencedIn(await store.ViewAsync(cancellationToken))))
+        {
+            await Gate.RunAsync(digest, () =>
+            {
+                if (!Leases.IsLeased(digest))
+                {
+                    directory.Delete(files[digest]);
+                }
+
+                return Task.CompletedTask;
+            }, cancellationToken);
+        }
+    }
+
     public void DeleteUploadsIdleFor(TimeSpan idle) => directory.DeleteUploadsBefore(time.GetUtcNow() - idle);
 
     public string NameOf(string managerId) => store.Current.Find<Node>(managerId)?.Description?.Hostname ?? managerId;
+
+    private static HashSet<string> ReferencedIn(StoreView view) =>
+        [.. view.All<StoredImage>().SelectMany(image => image.Blobs).Select(blob => blob.Digest)];
 
     private bool IsVerified(ImageBlob blob) => Verified.Contains(blob.Digest, directory.ModifiedAt(blob));
 
@@ -152,6 +179,7 @@ internal sealed partial class BlobReplica(ISwarmStore store, BlobDirectory direc
 
     private async Task CopyAsync(ImageBlob blob, CancellationToken cancellationToken)
     {
+        using var claim = await directory.ClaimAsync(blob.Size, cancellationToken);
         var errors = new List<string>();
         foreach (var manager in Others)
         {

@@ -12,11 +12,12 @@ namespace SwarmOrleans.Silo.Images;
 /// <param name="store">The store of the use cases.</param>
 /// <param name="replica">This manager's blobs.</param>
 /// <param name="catalog">Records the image.</param>
+/// <param name="eviction">Makes room for it.</param>
 /// <param name="lifetime">Ends with the manager.</param>
-internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageCatalog catalog, CancellationToken lifetime)
+internal sealed class ImagePushes(
+    ISwarmStore store, BlobReplica replica, ImageCatalog catalog, ImageEviction eviction, CancellationToken lifetime)
 {
     private const string QuotaKey = "quota";
-    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(2);
 
     private readonly BlobDirectory _directory = replica.Directory;
 
@@ -30,7 +31,11 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
         var response = new PreparePushResponse { PartSize = BlobDirectory.PartSize };
         await replica.Gate.RunAsync(QuotaKey, async () =>
         {
-            MakeRoom(view, lacking);
+            await eviction.FitQuotaAsync(lacking, cancellationToken);
+
+            // Once an upload has begun, its unwritten parts take the place of the claim.
+            var added = lacking.ExceptBy(_directory.ListUploads().Select(blob => blob.Digest), blob => blob.Digest);
+            using var claim = await _directory.ClaimAsync(added.Sum(blob => blob.Size), cancellationToken);
             foreach (var blob in lacking.Where(blob => !holders.Any(holder => holder.Has(blob))))
             {
                 await OnBlobAsync(blob, () => response.Uploads.Add(new PreparePushResponse.Types.Upload { Blob = blob, Written = ByteString.CopyFrom(_directory.BeginUpload(blob)) }), cancellationToken);
@@ -49,6 +54,8 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
         {
             throw UseCaseException.Invalid($"data: part {request.Part} is outside the blob, or has another length");
         }
+
+        await _directory.MakeRoomForPartAsync(cancellationToken);
 
         // A concurrent push of the same layer may have finished it.
         await OnBlobAsync(request.Blob, () =>
@@ -97,31 +104,4 @@ internal sealed class ImagePushes(ISwarmStore store, BlobReplica replica, ImageC
             return Task.CompletedTask;
         },
         cancellationToken);
-
-    // Abandoned uploads are kept for resuming only while nothing else needs their room.
-    private void MakeRoom(StoreView view, List<ImageBlob> lacking)
-    {
-        try
-        {
-            RequireQuota(view, lacking);
-        }
-        catch (UseCaseException)
-        {
-            replica.DeleteUploadsIdleFor(AbandonedAfter);
-            RequireQuota(view, lacking);
-        }
-    }
-
-    // Images count even if this manager has yet to copy them. Files that only await deletion do not.
-    private void RequireQuota(StoreView view, List<ImageBlob> lacking)
-    {
-        var uploads = _directory.ListUploads().ToList();
-        var used = Inventory.Of("", view.All<StoredImage>().SelectMany(image => image.Blobs).Concat(uploads).Concat(_directory.List().Where(b => replica.Leases.IsLeased(b.Digest))));
-        if (ImageQuota.Refusal(view.Cluster, used.Blobs.Sum(blob => blob.Size), lacking.Where(blob => !used.Has(blob)).Sum(blob => blob.Size)) is { } refusal)
-        {
-            throw UseCaseException.Precondition(refusal);
-        }
-
-        _directory.RequireSpace(lacking.ExceptBy(uploads.Select(blob => blob.Digest), blob => blob.Digest).Sum(blob => blob.Size));
-    }
 }

@@ -28,7 +28,7 @@ internal sealed class ImageService(ISwarmStore store, ImageCatalog catalog, Imag
         AnswerAsync(() => catalog.RemoveAsync(request.Reference, context.CancellationToken));
 
     public override Task<RemoveImagesResponse> PruneImages(PruneImagesRequest request, ServerCallContext context) =>
-        AnswerAsync(() => catalog.PruneAsync(request.All, TimeSpan.Zero, context.CancellationToken));
+        AnswerAsync(() => catalog.PruneAsync(request.All, context.CancellationToken));
 
     public override Task<ListImagesResponse> ListImages(ListImagesRequest request, ServerCallContext context) => AnswerAsync(async () =>
     {

@@ -18,17 +18,41 @@ internal static class ImageServices
         services.AddKeyedSingleton(ChannelsKey, (s, _) => new PeerChannels(s.Get<SecurityConfig>()));
         services.AddSingleton(ReplicaOf);
         services.AddSingleton<ImageCatalog>();
+        services.AddSingleton(s =>
+            new ImageEviction(s.Serving(), s.Get<BlobReplica>(), s.Time(), s.Logger<ImageEviction>()));
         services.AddSingleton(s => new ImagePushes(
-            s.Store(), s.Get<BlobReplica>(), s.Get<ImageCatalog>(), s.Get<ManagerContext>().Stopping));
+            s.Store(),
+            s.Get<BlobReplica>(),
+            s.Get<ImageCatalog>(),
+            s.Get<ImageEviction>(),
+            s.Get<ManagerContext>().Stopping));
         services.AddRpc<ImageService>(LargestRequest);
         services.AddRpc<ImageTransferService>(LargestRequest);
+        services.AddBackground(KeepBlobsAsync);
         services.AddBackground((s, stop) =>
-            new ImageUpkeep(s.Serving(), s.Get<BlobReplica>(), s.Time(), s.Logger<ImageUpkeep>()).RunAsync(stop));
+            new ImageExpiryLoop(s.Serving(), s.Time(), s.Logger<ImageExpiryLoop>()).RunAsync(stop));
+    }
+
+    private static async Task KeepBlobsAsync(IServiceProvider s, CancellationToken cancellationToken)
+    {
+        var disks = s.Get<ManagerOptions>().Disks;
+        var eviction = s.Get<ImageEviction>();
+        var upkeep = new ImageUpkeep(s.Serving(), s.Get<BlobReplica>(), eviction, s.Time(), s.Logger<ImageUpkeep>());
+        disks.Add(eviction);
+        try
+        {
+            await upkeep.RunAsync(cancellationToken);
+        }
+        finally
+        {
+            disks.Remove(eviction);
+        }
     }
 
     private static BlobReplica ReplicaOf(IServiceProvider s)
     {
-        var directory = new BlobDirectory(s.Get<ManagerOptions>().State.ImageDirectory);
+        var options = s.Get<ManagerOptions>();
+        var directory = new BlobDirectory(options.State.ImageDirectory, options.Disks);
         var peers = new GrpcBlobPeers(s.GetRequiredKeyedService<PeerChannels>(ChannelsKey), s.Time());
         return new BlobReplica(s.Serving(), directory, peers, s.Time(), s.Logger<BlobReplica>());
     }

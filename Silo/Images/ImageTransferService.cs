@@ -50,7 +50,9 @@ internal sealed class ImageTransferService(ISwarmStore store, BlobReplica replic
             _uses = uses = Tuple.Create(new ImageUses(await store.ViewAsync(context.CancellationToken)), time.GetTimestamp());
         }
 
-        return new ImageReferences { References = { request.References.Where(uses.Item1.Includes) } };
+        var used = request.References.Where(
+            name => uses.Item1.Includes(name) || ImageUses.IsDeployedName(store.Current, name, time.GetUtcNow()));
+        return new ImageReferences { References = { used } };
     });
 
     public override Task<BlobList> ListBlobs(ListBlobsRequest request, ServerCallContext context) => AnswerAsync(() => Task.FromResult(new BlobList { Blobs = { replica.Directory.List() } }));
@@ -58,7 +60,13 @@ internal sealed class ImageTransferService(ISwarmStore store, BlobReplica replic
     public override Task<BlobResponse> ReplicateBlobs(BlobList request, ServerCallContext context) => AnswerAsync(async () =>
     {
         request.Blobs.ToList().ForEach(ImageCatalog.Validate);
-        replica.Leases.Renew(request.Blobs.Select(blob => blob.Digest));
+
+        // The push of an image that is already recorded would never end its lease here.
+        if (!store.Current.All<StoredImage>().Any(image => image.Blobs.SequenceEqual(request.Blobs)))
+        {
+            replica.Leases.Renew(request.Blobs.Select(blob => blob.Digest));
+        }
+
         await replica.FetchAsync(request.Blobs, context.CancellationToken);
         return new BlobResponse();
     });

@@ -6,16 +6,15 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Images;
 
 /// <summary>Keeps a manager's blobs in step with the recorded images: copies missing ones, deletes unused ones, and verifies all once a day.</summary>
-internal sealed partial class ImageUpkeep(ISwarmStore store, BlobReplica replica, TimeProvider time, ILogger<ImageUpkeep> logger)
+internal sealed partial class ImageUpkeep(
+    ISwarmStore store, BlobReplica replica, ImageEviction eviction, TimeProvider time, ILogger<ImageUpkeep> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan ScrubInterval = TimeSpan.FromDays(1);
 
     private readonly ILogger _logger = logger;
     private readonly AsyncSignal _changed = new();
-    private long _prunedAt = time.GetTimestamp();
     private string? _lastError;
 
     public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(cancellationToken, WatchAsync, KeepAsync, ScrubAsync);
@@ -27,12 +26,6 @@ internal sealed partial class ImageUpkeep(ISwarmStore store, BlobReplica replica
         foreach (var blob in store.Current.All<StoredImage>().OrderByDescending(image => image.PushedAt).SelectMany(image => image.Blobs).DistinctBy(blob => blob.Digest))
         {
             error = await TryAsync(() => replica.FetchAsync([blob], cancellationToken), cancellationToken) ?? error;
-        }
-
-        if (store.Leadership.IsLeader && store.Current.Count<StoredImage>() > 0 && time.GetElapsedTime(_prunedAt) >= PruneInterval)
-        {
-            _prunedAt = time.GetTimestamp();
-            error = await TryAsync(() => PruneAsync(cancellationToken), cancellationToken) ?? error;
         }
 
         if (error is not null && error != _lastError)
@@ -57,14 +50,17 @@ internal sealed partial class ImageUpkeep(ISwarmStore store, BlobReplica replica
         }
     }
 
-    private static HashSet<string> ReferencedIn(StoreView view) => [.. view.All<StoredImage>().SelectMany(image => image.Blobs).Select(blob => blob.Digest)];
-
     private Task WatchAsync(CancellationToken cancellationToken) => store.FollowAsync(
         _ => _changed.Set(),
         batch =>
         {
-            if (batch.Changes.Any(change => change.Kind == ObjectKind.StoredImage))
+            foreach (var change in batch.Changes.Where(change => change.Kind == ObjectKind.StoredImage))
             {
+                if (change is { Old: null, New: StoredImage recorded })
+                {
+                    replica.Leases.Release(recorded.Blobs.Select(blob => blob.Digest));
+                }
+
                 _changed.Set();
             }
         },
@@ -97,38 +93,10 @@ internal sealed partial class ImageUpkeep(ISwarmStore store, BlobReplica replica
     {
         replica.Verified.RemoveExpired();
         replica.DeleteUploadsIdleFor(ImageCatalog.GracePeriod);
-        var files = replica.Directory.List().ToDictionary(blob => blob.Digest, StringComparer.Ordinal);
-        if (replica.Leases.Sweep(files.Keys.ToHashSet(), ReferencedIn(store.Current)) is not { Count: > 0 } unused)
-        {
-            return;
-        }
-
-        // A replica that is behind must not delete the blobs of an image that it has not seen.
-        foreach (var digest in unused.Except(ReferencedIn(await store.ViewAsync(cancellationToken))))
-        {
-            await replica.Gate.RunAsync(digest, () =>
-            {
-                if (!replica.Leases.IsLeased(digest))
-                {
-                    replica.Directory.Delete(files[digest]);
-                }
-
-                return Task.CompletedTask;
-            }, cancellationToken);
-        }
-    }
-
-    private async Task PruneAsync(CancellationToken cancellationToken)
-    {
-        foreach (var image in (await new ImageCatalog(store, time).PruneAsync(all: false, ImageCatalog.GracePeriod, cancellationToken)).Removed)
-        {
-            LogPruned(image);
-        }
+        await replica.DeleteUnusedAsync(cancellationToken);
+        await eviction.RelieveDiskAsync(cancellationToken);
     }
 
     [LoggerMessage(5271, LogLevel.Warning, "cannot bring this manager's images up to date: {Reason}")]
     private partial void LogBehind(string reason);
-
-    [LoggerMessage(5272, LogLevel.Information, "removed image {Image}, which has no tag and is not in use")]
-    private partial void LogPruned(string image);
 }

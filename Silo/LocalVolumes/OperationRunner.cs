@@ -63,10 +63,12 @@ internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, T
 
     private async Task MoveAsync(OperationHandle handle, VolumeOperation move, CancellationToken cancellationToken)
     {
+        var remaining = move.TotalBytes;
         foreach (var volume in move.Volumes)
         {
             var overwrite = move.Force || move.Installed.Contains(volume);
-            using var staged = await agents.CopyAsync(move.SourceNodeId, move.TargetNodeId, volume, overwrite, handle.AddProgress, cancellationToken);
+            using var staged = await agents.CopyAsync(
+                move.SourceNodeId, move.TargetNodeId, volume, remaining, overwrite, AddProgress, cancellationToken);
 
             // A deposed leader fails here, or else its successor's import has discarded this staged copy.
             await handle.CommitAsync((view, operation) => OperationWrites.BeforeInstall(view, operation, volume), cancellationToken);
@@ -80,6 +82,12 @@ internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, T
             {
                 await agents.SupersedeAsync(move.SourceNodeId, volume, mark, cancellationToken);
             }
+        }
+
+        void AddProgress(int bytes)
+        {
+            remaining = Math.Max(0, remaining - bytes);
+            handle.AddProgress(bytes);
         }
     }
 }

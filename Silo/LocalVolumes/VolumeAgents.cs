@@ -16,6 +16,12 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
     public Task<NodeVolumes> InspectAsync(string nodeId, IEnumerable<string> volumes, bool measure, CancellationToken cancellationToken) =>
         AskAsync<NodeVolumes>(nodeId, new VolumeCommand { Verb = Verb.Inspect, Volumes = { volumes }, Measure = measure }, cancellationToken);
 
+    public async Task<long> MakeRoomAsync(string nodeId, long bytes, CancellationToken cancellationToken)
+    {
+        var command = new VolumeCommand { Verb = Verb.Inspect, NeededBytes = bytes };
+        return (await AskAsync<NodeVolumes>(nodeId, command, cancellationToken)).FreeBytes;
+    }
+
     public Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken) =>
         AskAsync<Empty>(nodeId, new VolumeCommand { Verb = Verb.Remove, Volumes = { volume } }, cancellationToken);
 
@@ -25,11 +31,19 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
         return AskAsync<Empty>(nodeId, command, cancellationToken);
     }
 
-    public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
+    public async Task<IStagedVolume> CopyAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        string volume,
+        long neededBytes,
+        bool overwrite,
+        Action<int> progress,
+        CancellationToken cancellationToken)
     {
         using var source = await streams.OpenAsync(sourceNodeId, VolumeStreams.Protocol, cancellationToken);
         var exported = await BeginExportAsync(source, volume, isLive: false, cancellationToken);
-        return await ImportAsync(targetNodeId, new NodeVolume(exported) { Name = volume }, overwrite, source, progress, cancellationToken);
+        var copy = new NodeVolume(exported) { Name = volume, SizeBytes = neededBytes };
+        return await ImportAsync(targetNodeId, copy, overwrite, source, progress, cancellationToken);
     }
 
     /// <summary>Sends a volume's archive to <paramref name="destination"/>.</summary>
@@ -46,7 +60,15 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
         var target = await streams.OpenAsync(nodeId, VolumeStreams.Protocol, cancellationToken);
         try
         {
-            await target.SendAsync(new VolumeCommand { Verb = Verb.Import, Volumes = { volume.Name }, Labels = { volume.Labels }, Force = overwrite }, cancellationToken);
+            var command = new VolumeCommand
+            {
+                Verb = Verb.Import,
+                Volumes = { volume.Name },
+                Labels = { volume.Labels },
+                Force = overwrite,
+                NeededBytes = volume.SizeBytes,
+            };
+            await target.SendAsync(command, cancellationToken);
             await target.RequestAsync<ArchiveSummary>(stop => source.RelayArchiveAsync(target, progress, stop), cancellationToken);
             return new Staged(target);
         }

@@ -5,8 +5,8 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Monitoring;
 
-/// <summary>Compares the stored images with the blobs that the managers have.</summary>
-internal sealed class ImagesProbe(ISwarmStore store, BlobReplica replica) : IProblemProbe
+/// <summary>Compares the stored images with the blobs that the managers have, and with the quota.</summary>
+internal sealed class ImagesProbe(ISwarmStore store, BlobReplica replica, TimeProvider time) : IProblemProbe
 {
     public TimeSpan Interval => TimeSpan.FromSeconds(30);
 
@@ -27,6 +27,6 @@ internal sealed class ImagesProbe(ISwarmStore store, BlobReplica replica) : IPro
             }
         }
 
-        return [.. ImageProblems.Of(view, holders)];
+        return [.. ImageProblems.Of(view, holders), .. ImageProblems.OfQuota(view, time.GetUtcNow())];
     }
 }

@@ -91,7 +91,11 @@ internal sealed class BackupRunner(
             }
             catch (UseCaseException e)
             {
-                throw UseCaseException.Precondition($"image {image.Name} is incomplete: {e.Message}");
+                // An unused image can be removed at any time.
+                if ((await store.ReadAsync(cancellationToken)).Find<StoredImage>(image.Id) is not null)
+                {
+                    throw UseCaseException.Precondition($"image {image.Name} is incomplete: {e.Message}");
+                }
             }
         }
 

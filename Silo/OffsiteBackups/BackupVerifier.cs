@@ -17,15 +17,13 @@ internal sealed class BackupVerifier(
     BlobReplica blobs,
     TimeProvider time)
 {
-    private readonly KeyedGate _scratch = new();
-
     private string ScratchPath => Path.Combine(Path.GetDirectoryName(blobs.Directory.BlobPath)!, "verify");
 
-    /// <summary>Deletes what a verification has left in a crash.</summary>
+    /// <summary>Deletes the copy of the images that a verification of an earlier release has left.</summary>
     public async Task CleanUpAsync(CancellationToken cancellationToken)
     {
-        // If it fails, the next verification tries again and reports why.
-        await Task.WhenAny(_scratch.RunAsync("", () => Task.Run(RemoveScratch, cancellationToken), cancellationToken));
+        // If it fails, the next start tries again.
+        await Task.WhenAny(Task.Run(RemoveScratch, cancellationToken));
     }
 
     /// <exception cref="UseCaseException">It cannot be restored, or that could not be tried.</exception>
@@ -75,8 +73,9 @@ internal sealed class BackupVerifier(
             }
             else
             {
-                await _scratch.RunAsync(
-                    "", () => VerifyImagesAsync(repository, snapshot, cancellationToken), cancellationToken);
+                // restic checks all that it reads, and an archive of the snapshot's root needs no disk space.
+                await repository.DumpAsync(
+                    snapshot.Id, "", (archive, stop) => archive.CopyToAsync(Stream.Null, stop), cancellationToken);
             }
 
             return "";
@@ -111,22 +110,6 @@ internal sealed class BackupVerifier(
             Items = { new BackupItem { Volume = unit.Volume, Password = password, Snapshot = snapshot } },
         };
         await agents.RunAsync(nodeId, command, cancellationToken);
-    }
-
-    private async Task VerifyImagesAsync(
-        IRepository repository, BackupSnapshot snapshot, CancellationToken cancellationToken)
-    {
-        RemoveScratch();
-        blobs.Directory.RequireSpace(snapshot.SizeBytes);
-        try
-        {
-            await repository.RestoreAsync(
-                snapshot.Id, Directory.CreateDirectory(ScratchPath).FullName, cancellationToken);
-        }
-        finally
-        {
-            RemoveScratch();
-        }
     }
 
     private void RemoveScratch()

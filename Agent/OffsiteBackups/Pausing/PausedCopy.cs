@@ -1,5 +1,6 @@
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.OffsiteBackups.Pausing;
 
@@ -12,7 +13,7 @@ internal sealed record StagedVolume(string Name, string Source, string Copy)
 
 /// <summary>Copies volumes as they are at one instant. Only the last of three passes needs a pause.</summary>
 internal sealed class PausedCopy(
-    IEngineVolumes engine, IBackupContainers containers, ContainerPauser pauser, TimeProvider time)
+    IEngineVolumes engine, DiskBudget disks, IBackupContainers containers, ContainerPauser pauser, TimeProvider time)
 {
     // A pass that competes with the writers is slower than one during the pause, but not by more than this.
     private const int HopelessFactor = 3;
@@ -21,16 +22,37 @@ internal sealed class PausedCopy(
     public async Task<TimeSpan> RunAsync(
         IReadOnlyList<StagedVolume> volumes, string directory, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var advice = $"free some, or {BackupException.OtherModes}";
-        var reserve = new DiskReserve(directory, DiskReserve.ScratchPercent, advice);
+        long size = 0;
         if (!ContentCopier.CanClone(directory))
         {
             var sizes = await Task.WhenAll(volumes.Select(v => VolumeFiles.MeasureAsync(v.Source, cancellationToken)));
-            reserve.Require(sizes.Sum() ?? 0);
+            size = sizes.Sum() ?? 0;
         }
 
+        try
+        {
+            var pause = TimeSpan.Zero;
+            using var claim = await disks.ClaimAsync(directory, DiskUse.Staging, size, cancellationToken);
+            await claim.RetryIfFullAsync(
+                async () => pause = await CopyAsync(volumes, directory, claim, limit, cancellationToken),
+                cancellationToken);
+            return pause;
+        }
+        catch (DiskFullException e)
+        {
+            throw new BackupException($"{e.Message}; free some, or {BackupException.OtherModes}", e.IsContended);
+        }
+    }
+
+    private async Task<TimeSpan> CopyAsync(
+        IReadOnlyList<StagedVolume> volumes,
+        string directory,
+        DiskClaim claim,
+        TimeSpan limit,
+        CancellationToken cancellationToken)
+    {
         var names = volumes.Select(v => v.Name).ToList();
-        await PassAsync(volumes, isFinal: false, reserve, cancellationToken);
+        await PassAsync(volumes, isFinal: false, claim, cancellationToken);
 
         // While the copy is being written back, a database's fsync takes long, and cannot be paused.
         using (var disk = VolumeFiles.OpenDirectory(directory))
@@ -39,7 +61,7 @@ internal sealed class PausedCopy(
         }
 
         var catchUp = time.GetTimestamp();
-        await PassAsync(volumes, isFinal: false, reserve, cancellationToken);
+        await PassAsync(volumes, isFinal: false, claim, cancellationToken);
         var estimate = time.GetElapsedTime(catchUp);
         if (estimate > HopelessFactor * limit
             && (await containers.WritersAsync(names, cancellationToken)).Any(w => !w.IsPaused))
@@ -64,12 +86,12 @@ internal sealed class PausedCopy(
         Task FinalPassAsync(CancellationToken stop)
         {
             begin = time.GetUtcNow();
-            return PassAsync(volumes, isFinal: true, reserve, stop);
+            return PassAsync(volumes, isFinal: true, claim, stop);
         }
     }
 
     private static Task PassAsync(
-        IReadOnlyList<StagedVolume> volumes, bool isFinal, DiskReserve reserve, CancellationToken cancellationToken)
+        IReadOnlyList<StagedVolume> volumes, bool isFinal, DiskClaim claim, CancellationToken cancellationToken)
     {
         return Task.Factory.StartNew(Pass, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
@@ -79,7 +101,7 @@ internal sealed class PausedCopy(
             {
                 try
                 {
-                    volume.Files = Mirror.Run(volume.Source, volume.Copy, isFinal, reserve.Require, cancellationToken);
+                    volume.Files = Mirror.Run(volume.Source, volume.Copy, isFinal, claim.Require, cancellationToken);
                 }
                 catch (Exception e) when (e is BackupException or IOException)
                 {

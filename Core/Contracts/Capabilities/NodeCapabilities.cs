@@ -123,6 +123,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Annotations?.Labels.Keys.Any(BackupNames.Labels.Contains) == true,
     };
 
+    /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
+    public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -138,6 +141,7 @@ public static class NodeCapabilities
         AutomaticBackups,
         ImageStore,
         ImagePrefetch,
+        ImageExpiry,
         VolumeGuard,
         Lifecycle,
         Releases,

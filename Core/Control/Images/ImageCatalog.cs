@@ -17,6 +17,7 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
     public const int MaxTags = 1000;
 
     private const int MaxPlatformLength = 32;
+    private const int PruneAttempts = 3;
 
     /// <summary>Refuses an invalid push, and any while a manager could not read its row.</summary>
     public static void Validate(StoreView view, PushImageRequest request)
@@ -55,13 +56,17 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(request);
         var (reference, current) = (request.Reference, await store.ViewAsync(cancellationToken));
-        if (current.FindImage(reference)?.Tags.Contains(request.Tag) != true)
+        if (!IsRecorded(current, request))
         {
             await store.DecideAsync(current, view => Record(view, request, reference), cancellationToken);
         }
 
         return reference;
     }
+
+    /// <summary>Stores a row from <see cref="ImageRetention"/>, unless the image has changed since.</summary>
+    public Task RecordUseAsync(StoredImage image, CancellationToken cancellationToken) =>
+        store.TryAsync(new StoreTransaction().Update(image), cancellationToken);
 
     /// <summary>Removes a tag, and the image with its last tag or when it is named by its digest.</summary>
     public async Task<RemoveImagesResponse> RemoveAsync(string reference, CancellationToken cancellationToken)
@@ -86,26 +91,57 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
 
     /// <summary>Removes the images that no spec or revision names.</summary>
     /// <param name="all">Also those with a tag.</param>
-    /// <param name="minimumAge">Spares images that were pushed, or lost a tag, more recently.</param>
     /// <param name="cancellationToken">Cancels.</param>
-    public async Task<RemoveImagesResponse> PruneAsync(bool all, TimeSpan minimumAge, CancellationToken cancellationToken)
+    public async Task<RemoveImagesResponse> PruneAsync(bool all, CancellationToken cancellationToken)
     {
-        var (view, response) = (await store.ViewAsync(cancellationToken), new RemoveImagesResponse());
-        var uses = new ImageUses(view);
-        foreach (var image in view.All<StoredImage>().Where(i => (all || i.Tags.Count == 0) && uses.ServicesOf(i).Count == 0))
+        var response = new RemoveImagesResponse();
+        for (var attempt = 1; attempt <= PruneAttempts; attempt++)
         {
-            var isOld = minimumAge <= TimeSpan.Zero || time.GetUtcNow() - image.Meta.UpdatedAt.ToDateTimeOffset() >= minimumAge;
-            if (isOld && await store.TryAsync(Removal(image), cancellationToken) is null)
+            var view = await store.ViewAsync(cancellationToken);
+            var uses = new ImageUses(view);
+            var unused = view.All<StoredImage>()
+                .Where(image => (all || image.Tags.Count == 0) && uses.ServicesOf(image).Count == 0)
+                .ToList();
+            var removed = await RemoveUnusedAsync(unused, cancellationToken);
+            response.Removed.AddRange(removed);
+            if (removed.Count == unused.Count)
             {
-                response.Removed.Add(image.Id);
+                break;
             }
         }
 
         return response;
     }
 
+    /// <summary>Removes unused images, and returns their IDs. One that has changed or is used again stays.</summary>
+    public async Task<List<string>> RemoveUnusedAsync(
+        IEnumerable<StoredImage> images, CancellationToken cancellationToken)
+    {
+        var removed = new List<string>();
+        foreach (var image in images)
+        {
+            if (await store.TryAsync(Removal(image), cancellationToken) is null)
+            {
+                removed.Add(image.Id);
+            }
+        }
+
+        return removed;
+    }
+
     /// <summary>The name in a reference of <see cref="RemoveAsync"/>.</summary>
     internal static string NameIn(string reference) => SwarmImage.For(reference.Split('@')[0])?.Name ?? "";
+
+    // An image that expires is recorded again to keep it for a user, or for the deployment that follows.
+    private static bool IsRecorded(StoreView view, PushImageRequest request)
+    {
+        if (view.FindImage(request.Reference) is not { } image || !image.Tags.Contains(request.Tag))
+        {
+            return false;
+        }
+
+        return image.Expiry is null || (request.Expires && ImageUses.IsInSpec(view, image));
+    }
 
     private static StoreTransaction Removal(StoredImage image) => new StoreTransaction().Remove(image).RequireKeyFree(ObjectKind.Service, StoreKeys.UseOfImage(image.Id));
 
@@ -147,6 +183,10 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
             Platform = request.Platform,
         };
         image.PushedAt = Timestamp.FromDateTimeOffset(time.GetUtcNow());
+        var expires = request.Expires && (stored is null
+            ? ManagerCapabilities.AllSupport(view, NodeCapabilities.ImageExpiry)
+            : stored.Expiry is not null);
+        image.Expiry = expires ? new ImageExpiry { UnusedSince = image.PushedAt } : null;
         image.Tags.AddRange(image.Tags.Contains(request.Tag) ? [] : [request.Tag]);
         if (image.Tags.Count > MaxTags)
         {

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Limits the blobs on a manager's disk, which also holds the Raft log.</summary>
+/// <summary>Limits the size of the image store.</summary>
 public static class ImageQuota
 {
     /// <summary>The quota of a cluster that sets none.</summary>
@@ -11,19 +11,23 @@ public static class ImageQuota
     /// <summary>The size of the largest layer.</summary>
     public const long MaxBlobBytes = 256L << 30;
 
-    private const long MinReserve = 256L << 20;
-    private const long MaxReserve = 5L << 30;
+    /// <summary>The quota of a cluster.</summary>
+    public static long Of(Cluster? cluster) =>
+        cluster?.Spec is { ImageQuotaBytes: > 0 } spec ? spec.ImageQuotaBytes : DefaultBytes;
 
-    /// <summary>Why a push that adds <paramref name="added"/> bytes is refused; null if it fits.</summary>
-    public static string? Refusal(Cluster? cluster, long used, long added) => (cluster?.Spec?.ImageQuotaBytes is > 0 and var set ? set : DefaultBytes) is var quota && added > 0 && used + added > quota
-        ? $"the image quota is exceeded: the push needs {Size(added)}, and images and unfinished pushes use {Size(used)} of {Size(quota)}. "
-            + "Run swarmctl image prune, or raise it: swarmctl cluster update default --image-quota SIZE"
-        : null;
+    /// <summary>Why a push is refused.</summary>
+    public static string Refusal(Cluster? cluster, ImageRetention retention, long kept, long added) =>
+        $"the image quota is exceeded: the push needs {Size(added)}, and kept images and unfinished pushes use "
+        + $"{Size(kept)} of {Size(Of(cluster))}; {Remedy(retention)}";
 
-    /// <summary>Why the disk cannot take <paramref name="added"/> bytes; null if a tenth of it, between 256 MiB and 5 GiB, stays free.</summary>
-    public static string? DiskRefusal(long total, long free, long added) => Math.Clamp(total / 10, MinReserve, MaxReserve) is var reserve && added > 0 && free - added < reserve
-        ? $"the manager's disk is too full: the image needs {Size(added)}, {Size(free)} are free, and {Size(reserve)} are reserved for the Raft log"
-        : null;
+    /// <summary>Offers to prune only if that removes something that does not go by itself.</summary>
+    internal static string Remedy(ImageRetention retention)
+    {
+        const string Raise = "raise the quota with \"swarmctl cluster update default --image-quota SIZE\"";
+        return retention.KeptUnused().Any()
+            ? $"remove the unused images with \"swarmctl image prune --all\", or {Raise}"
+            : Raise;
+    }
 
-    private static string Size(long bytes) => bytes < 1 << 20 ? FormattableString.Invariant($"{bytes} bytes") : FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
+    internal static string Size(long bytes) => bytes < 1 << 20 ? FormattableString.Invariant($"{bytes} bytes") : FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
 }

@@ -25,6 +25,15 @@ public sealed class ImageUses(StoreView view)
         return [.. _services[KeyOf(SwarmImage.Prefix + image.Id)].Order(StringComparer.Ordinal)];
     }
 
+    /// <summary>Whether a service's own specs name the image. It reads an index.</summary>
+    public static bool IsInSpec(StoreView view, StoredImage image) =>
+        view.Services.HoldingKey(StoreKeys.UseOfImage(image.Id)).Count > 0;
+
+    /// <summary>For a name in the store without a tag: whether an image of it is deployed, or about to be.</summary>
+    public static bool IsDeployedName(StoreView view, string reference, DateTimeOffset now) =>
+        SwarmImage.Of(reference) is { Tag: null, Digest: null } named
+        && view.ImagesNamed(named.Name).Any(i => IsInSpec(view, i) || ImageRetention.AwaitsDeployment(i, now));
+
     /// <summary>Whether a task that has not ended on the node runs or prefetches the stored image.</summary>
     public static bool IsAssigned(StoreView view, string nodeId, string imageId)
     {

@@ -8,6 +8,9 @@ public interface IVolumeAgents
     /// <summary>Describes volumes; <paramref name="measure"/> adds their sizes.</summary>
     Task<NodeVolumes> InspectAsync(string nodeId, IEnumerable<string> volumes, bool measure, CancellationToken cancellationToken);
 
+    /// <summary>Has a node remove unused images until that many bytes fit, and returns its free bytes.</summary>
+    Task<long> MakeRoomAsync(string nodeId, long bytes, CancellationToken cancellationToken);
+
     /// <summary>Deletes a volume, if it exists.</summary>
     Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken);
 
@@ -15,7 +18,14 @@ public interface IVolumeAgents
     Task SupersedeAsync(string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken);
 
     /// <summary>Copies an unused volume to the target's staging area, verified and synced. It discards an earlier staged copy of that volume.</summary>
-    Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken);
+    Task<IStagedVolume> CopyAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        string volume,
+        long neededBytes,
+        bool overwrite,
+        Action<int> progress,
+        CancellationToken cancellationToken);
 }
 
 /// <summary>A complete copy that no container can see yet. It is discarded unless it is installed before it is disposed.</summary>

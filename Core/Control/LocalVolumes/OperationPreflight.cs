@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 
 namespace SwarmOrleans.Control;
@@ -6,8 +7,7 @@ namespace SwarmOrleans.Control;
 /// <summary>Judges the agents' answers before an operation stops anything. Pure.</summary>
 internal static class OperationPreflight
 {
-    // The engine and swarmd share the disk.
-    private const long ReservedBytes = 16 << 20;
+    private const long ReservedBytes = DiskLimits.MoveReserve;
 
     /// <summary>Why the operation cannot succeed, or null. A node that does not copy has no answer.</summary>
     public static string? ProblemOf(VolumeOperation operation, NodeVolumes? source, NodeVolumes? target, bool isLive)
@@ -33,6 +33,11 @@ internal static class OperationPreflight
                 ? $"not enough space on {operation.TargetNodeName}: {(operation.TotalBytes + ReservedBytes) >> 20} MiB needed, {target.FreeBytes >> 20} MiB free"
             : null;
     }
+
+    /// <summary>Whether only a lack of space on its target keeps a move from starting.</summary>
+    public static bool NeedsRoom(VolumeOperation operation, NodeVolumes? source, NodeVolumes target) =>
+        ProblemOf(operation, source, target, isLive: false) is not null
+        && ProblemOf(operation, source, new NodeVolumes(target) { FreeBytes = long.MaxValue }, isLive: false) is null;
 
     private static string? ProblemOn(string name, NodeVolumes? node, bool isLive) => node switch
     {

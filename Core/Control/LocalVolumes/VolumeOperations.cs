@@ -149,6 +149,13 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
         var (source, target) = (answers[0], answers[1]);
         operation.TotalBytes = source?.Volumes.Sum(v => v.SizeBytes) ?? 0;
         target?.FreeBytes -= plannedBytes;
+        if (target is not null && OperationPreflight.NeedsRoom(operation, source, target))
+        {
+            var free = await agents.MakeRoomAsync(
+                operation.TargetNodeId, operation.TotalBytes + plannedBytes, cancellationToken);
+            target.FreeBytes = free - plannedBytes;
+        }
+
         if (OperationPreflight.ProblemOf(operation, source, target, isLive) is { } problem)
         {
             throw UseCaseException.Precondition(problem);

@@ -7,9 +7,11 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>The blobs of a manager that has answered.</summary>
 public sealed record BlobHolder(string Name, Func<ImageBlob, bool> Has);
 
-/// <summary>The problems of stored images whose layers are missing. Pure.</summary>
+/// <summary>The problems of the image store: missing layers, and its quota. Pure.</summary>
 public static class ImageProblems
 {
+    private const double NearlyFull = 0.8;
+
     // A manager copies new images in the background.
     private static readonly TimeSpan CopyDelay = TimeSpan.FromMinutes(10);
 
@@ -25,6 +27,27 @@ public static class ImageProblems
             {
                 yield return SymptomOf(view, image, holders, lacking) with { Id = $"image/{image.Id}" };
             }
+        }
+    }
+
+    /// <summary>Warns before pushes are refused. Images that a push would remove do not count.</summary>
+    public static IEnumerable<Symptom> OfQuota(StoreView view, DateTimeOffset now)
+    {
+        var quota = ImageQuota.Of(view.Cluster);
+        var used = view.All<StoredImage>().SelectMany(i => i.Blobs).DistinctBy(b => b.Digest).Sum(b => b.Size);
+        if (used < quota * NearlyFull)
+        {
+            yield break;
+        }
+
+        var retention = new ImageRetention(view, now);
+        var kept = used - retention.ToFree(long.MaxValue, isLeased: _ => false).Bytes;
+        if (kept >= quota * NearlyFull)
+        {
+            var cause = $"its kept images use {ImageQuota.Size(kept)} of the image quota of {ImageQuota.Size(quota)}, "
+                + "beyond which pushes are refused";
+            yield return new Symptom(
+                ProblemKinds.ImageQuota, Severity.Warning, ProblemObjects.Cluster, cause, ImageQuota.Remedy(retention));
         }
     }
 

@@ -34,6 +34,7 @@ internal static class ProblemKinds
     public const string RouteCertificate = "route-certificate";
     public const string VolumeFault = "volume-fault";
     public const string VolumeWarning = "volume-warning";
+    public const string ImageQuota = "image-quota";
     public const string ImageLost = "image-lost";
     public const string ImageCopies = "image-copies";
     public const string NotificationFailing = "notification-failing";

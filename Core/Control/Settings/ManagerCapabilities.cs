@@ -66,6 +66,8 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.EncryptNetworks && view.Cluster?.Spec?.EncryptNetworks == true ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"
+        : capability == NodeCapabilities.ImageExpiry && view.All<StoredImage>().Any(image => image.Expiry is not null)
+            ? "the swarm"
         : capability == NodeCapabilities.AutomaticBackups && view.Cluster?.Spec?.BackupPolicy is { IsEnabled: true } ? "the swarm"
         : null;
 

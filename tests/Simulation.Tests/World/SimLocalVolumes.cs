@@ -52,7 +52,17 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
         await store.CommitAllAsync([.. managers.Select(node => new StoreTransaction().Update(node))], default);
     }
 
-    public async Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken)
+    public async Task<long> MakeRoomAsync(string nodeId, long bytes, CancellationToken cancellationToken) =>
+        (await InspectAsync(nodeId, [], measure: false, cancellationToken)).FreeBytes;
+
+    public async Task<IStagedVolume> CopyAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        string volume,
+        long neededBytes,
+        bool overwrite,
+        Action<int> progress,
+        CancellationToken cancellationToken)
     {
         await TravelAsync(sourceNodeId, 50, cancellationToken);
         if (world.Agents[sourceNodeId].Machine.UsersOf(volume).Count > 0

@@ -15,9 +15,14 @@ public sealed class ArchitectureTests
         ["GrainInterfaces"] = [],
         ["Csi"] = ["Contracts"],
         ["Restic"] = ["Contracts"],
-        ["Control"] = ["Contracts", "Compose", "Orchestration", "Store", "Security"],
-        ["Silo"] = ["Contracts", "GrainInterfaces", "Orchestration", "Store", "Raft", "Security", "Csi", "Restic", "Control"],
-        ["Agent"] = ["Contracts", "Security", "Csi", "Restic"],
+        ["Disks"] = ["Contracts"],
+        ["Control"] = ["Contracts", "Compose", "Disks", "Orchestration", "Store", "Security"],
+        ["Silo"] =
+        [
+            "Contracts", "GrainInterfaces", "Orchestration", "Store", "Raft", "Security", "Csi", "Restic", "Disks",
+            "Control",
+        ],
+        ["Agent"] = ["Contracts", "Security", "Csi", "Restic", "Disks"],
         ["EngineApi"] = ["Contracts", "Compose", "Control"],
         ["Web"] = ["Contracts", "GrainInterfaces", "Orchestration", "Store", "Control"],
         ["Proxy"] = ["Contracts"],

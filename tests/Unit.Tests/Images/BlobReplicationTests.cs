@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
@@ -38,8 +39,11 @@ public sealed class BlobReplicationTests : IAsyncLifetime, IBlobPeers
         {
             await _test.CreateAsync(new Manager { Id = id });
             var store = new ManagerStore(_test.Store, id);
-            var replica = new BlobReplica(store, new BlobDirectory(Path.Combine(_root.FullName, id), _ => (100L << 30, _free)), this, _time, NullLogger<BlobReplica>.Instance);
-            _managers[id] = (replica, new ImageUpkeep(store, replica, _time, NullLogger<ImageUpkeep>.Instance));
+            var disks = new DiskBudget(_ => new FileSystemUsage(1, _free, 100L << 30, 0, 0), _time);
+            var directory = new BlobDirectory(Path.Combine(_root.FullName, id), disks);
+            var replica = new BlobReplica(store, directory, this, _time, NullLogger<BlobReplica>.Instance);
+            var upkeep = new ImageUpkeep(store, replica, EvictionOf(replica), _time, NullLogger<ImageUpkeep>.Instance);
+            _managers[id] = (replica, upkeep);
         }
     }
 
@@ -180,7 +184,11 @@ public sealed class BlobReplicationTests : IAsyncLifetime, IBlobPeers
 
     private string FileOf(string manager) => Path.Combine(_root.FullName, manager, "blobs", Blob.Digest[7..]);
 
-    private ImagePushes PushesOn(string manager) => new(_test.Store, _managers[manager].Replica, Catalog, Stop);
+    private ImagePushes PushesOn(string manager) =>
+        new(_test.Store, _managers[manager].Replica, Catalog, EvictionOf(_managers[manager].Replica), Stop);
+
+    private ImageEviction EvictionOf(BlobReplica replica) =>
+        new(_test.Store, replica, _time, NullLogger<ImageEviction>.Instance);
 
     private Task<bool[]> StepAllAsync(params string[] managers) => Task.WhenAll(managers.Select(id => _managers[id].Upkeep.StepAsync(Stop)));
 

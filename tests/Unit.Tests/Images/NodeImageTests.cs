@@ -5,18 +5,26 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Agent.Images;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Tests.Unit.Images;
 
 /// <summary>The loopback registry and the clean-up of an agent. Each image takes a tenth of the disk.</summary>
 public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
 {
+    private const long GiB = 1 << 30;
+
     private static readonly byte[] Content = Archives.Layer(1);
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("pulled-");
     private readonly FakeTimeProvider _time = new();
     private readonly List<EngineImage> _engine = [];
     private readonly HashSet<string> _named = [], _withContainers = [];
+
+    private readonly DiskBudget _disks;
+    private bool _takeInodes;
+
+    public NodeImageTests() => _disks = new DiskBudget(Measure, _time);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -72,17 +80,91 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
         Assert.Equal("named digest used retagged built", Left);
     }
 
+    [Fact]
+    public async Task Cleanup_ReactsToInodes()
+    {
+        _takeInodes = true;
+
+        await CleanAsync(await PullAsync("a", "b", "c"), threshold: 25);
+
+        Assert.Equal("b c", Left);
+    }
+
+    [Fact]
+    public async Task Cleanup_RemovesBuilds_UnlessTheyAreDeployed_NotPushed_OrTaggedByAUser()
+    {
+        Build("old", "shop", []);
+        Build("deployed", "shop", ["shop-web:latest"]);
+        Build("preview", "pr", ["pr-web:latest"]);
+        Build("kept", "other", ["other-web:latest", "mine:1"]);
+        _engine.Add(new EngineImage("new", ["new-web:latest", BuildTag.Of("new/web", "new")], []));
+        _engine.Add(new EngineImage("dangling", [], []));
+        _named.Add("swarm.localhost/shop/web");
+
+        await CleanAsync(await PullAsync(), threshold: 0);
+
+        Assert.Equal("deployed kept new dangling", Left);
+        Assert.Equal("kept", Find("other-web:latest")?.Id);
+
+        void Build(string id, string project, string[] names) =>
+            _engine.Add(new EngineImage(id, [.. names, BuildTag.Of($"{project}/web", id, $"{project}-web")], []));
+    }
+
+    [Theory]
+    [InlineData(85, "/engine", "c d e f g h")]
+    [InlineData(85, "/other", "a b c d e f g h")]
+    [InlineData(100, "/engine", "a b c d e f g h")]
+    public async Task OperationBelowTheThreshold_GetsRoomOnItsDisk_AlsoAfterARestart_UnlessCleanupIsOff(
+        int threshold, string directory, string left)
+    {
+        await PullAsync("a", "b", "c", "d", "e", "f", "g", "h");
+        var pulled = new PulledImages(ListFile, _time);
+        await using var cleanup = new ImageCleanup(this, pulled, this, _disks, threshold, _time, NullLogger.Instance);
+        cleanup.Start();
+
+        await _disks.MakeRoomAsync(directory, DiskUse.Staging, 2 * GiB, Stop);
+
+        Assert.Equal(left, Left);
+    }
+
     Task<StoredImage> IImageSource.GetAsync(string imageId, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     Task IImageSource.ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken) => write(Content.AsMemory((int)request.Offset));
 
     Task<IReadOnlyList<string>> IImageSource.FindUsedAsync(IEnumerable<string> references, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([.. references.Intersect(_named)]);
 
-    Task<double> IEngineImages.MeasureDiskAsync(CancellationToken cancellationToken) => Task.FromResult(10.0 * _engine.Count);
+    Task<string> IEngineImages.FindDirectoryAsync(CancellationToken cancellationToken) => Task.FromResult("/engine");
+
+    Task<IReadOnlyList<string>> IEngineImages.ListBuiltAsync(CancellationToken cancellationToken)
+    {
+        var built = _engine.Where(image => image.Tags.Any(tag => BuildTag.StoreNameOf(tag) is not null));
+        return Task.FromResult<IReadOnlyList<string>>([.. built.Select(image => image.Id)]);
+    }
+
+    Task<IReadOnlyList<string>> IEngineImages.ListInUseAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([.. _withContainers]);
 
     Task<EngineImage?> IEngineImages.InspectAsync(string image, CancellationToken cancellationToken) => Task.FromResult(Find(image));
 
-    Task<bool> IEngineImages.RemoveAsync(string image, CancellationToken cancellationToken) => Task.FromResult(Find(image) is { } found && !_withContainers.Contains(found.Id) && _engine.Remove(found));
+    Task<bool> IEngineImages.RemoveAsync(string image, CancellationToken cancellationToken)
+    {
+        var found = Find(image)!;
+        if (found.Tags.Count > 1)
+        {
+            _engine[_engine.IndexOf(found)] = found with { Tags = [.. found.Tags.Except([image])] };
+            return Task.FromResult(true);
+        }
+
+        return Task.FromResult(!_withContainers.Contains(found.Id) && _engine.Remove(found));
+    }
+
+    private FileSystemUsage Measure(string path)
+    {
+        var free = (10 - _engine.Count) * GiB;
+        return _takeInodes
+            ? new FileSystemUsage(1, GiB, GiB, free, 10 * GiB)
+            : new FileSystemUsage(path == "/engine" ? 1u : 2u, free, 10 * GiB, 0, 0);
+    }
 
     private EngineImage? Find(string name) => _engine.Find(image => image.Id == name || image.Tags.Contains(name));
 
@@ -102,7 +184,7 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
     private async Task CleanAsync(PulledImages pulled, int threshold)
     {
         _time.Advance(TimeSpan.FromMinutes(2));
-        await using var cleanup = new ImageCleanup(this, pulled, this, threshold, _time, NullLogger.Instance);
+        await using var cleanup = new ImageCleanup(this, pulled, this, _disks, threshold, _time, NullLogger.Instance);
         await cleanup.StepAsync(Stop);
     }
 }

@@ -40,12 +40,12 @@ internal static class ComposeBuildCommand
             var flags = passedOn.Where(result.GetValue).Select(flag => flag.Name)
                 .Concat((result.GetValue(variables) ?? []).Select(variable => $"--build-arg={variable}"))
                 .ToList();
-            var docker = new LocalDocker(globals.Error);
+            var builder = await ImageBuilder.CreateAsync(globals.Error, globals.SocketOf(result), cancellationToken);
             foreach (var build in builds)
             {
                 // The context comes last, and a later build argument wins.
                 string[] arguments = [.. build.Arguments.SkipLast(1), .. flags, build.Arguments[^1]];
-                await docker.BuildAsync(build with { Arguments = arguments }, cancellationToken);
+                await builder.BuildAsync(build with { Arguments = arguments }, cancellationToken);
                 await globals.Output.WriteLineAsync($"Built image {build.Image}");
             }
         });

@@ -13,6 +13,9 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     // A dry run builds and pushes nothing, so it cannot know the digest.
     private static readonly string UnknownDigest = ImageManifest.Sha256 + new string('0', 64);
 
+    private ListNodesResponse? _nodes;
+    private ImageBuilder? _builder;
+
     public bool Rebuilds { get; init; }
 
     public bool NeverBuilds { get; init; }
@@ -79,9 +82,14 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             return null;
         }
 
-        var listed = await globals.Client(result)
+        return BuildPlatform.Of(await NodesAsync(cancellationToken));
+    }
+
+    private async Task<IReadOnlyList<Node>> NodesAsync(CancellationToken cancellationToken)
+    {
+        _nodes ??= await globals.Client(result)
             .ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
-        return BuildPlatform.Of(listed.Nodes);
+        return _nodes.Nodes;
     }
 
     // Null if the nodes are to pull the image instead.
@@ -128,7 +136,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             }
             else if (!request.DryRun)
             {
-                var pusher = new ImagePusher(globals, result);
+                var pusher = new ImagePusher(globals, result) { Expires = true };
                 var pushed = await pusher.PushLocalAsync(image.Name, image.Id, image.Target, cancellationToken);
                 Pin(image.Users, pushed.Reference);
             }
@@ -155,6 +163,8 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     private async Task<string> PushAsync(ImageBuild build, CancellationToken cancellationToken)
     {
         var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
+        _builder ??= await ImageBuilder.CreateAsync(
+            globals.Error, await NodesAsync(cancellationToken), cancellationToken);
         if (build.TriesPull(id is not null, Rebuilds))
         {
             await globals.Error.WriteLineAsync($"Pulling {build.Image}");
@@ -169,7 +179,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         if (build.MustBuild(id is not null, Rebuilds))
         {
             await globals.Error.WriteLineAsync($"Building {build.Service}");
-            await new LocalDocker(globals.Error).BuildAsync(build, cancellationToken);
+            await _builder.BuildAsync(build, cancellationToken);
             id = await LocalDocker.FindAsync(build.Image, null, cancellationToken) ?? throw new CommandException($"the build of service {build.Service} has not loaded {build.Image} into the local engine");
         }
         else
@@ -177,6 +187,9 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             await globals.Error.WriteLineAsync($"Using the local image {build.Image}; --build rebuilds it");
         }
 
-        return (await new ImagePusher(globals, result).PushLocalAsync(build.Image, id!, build.Target, cancellationToken)).Reference;
+        var pusher = new ImagePusher(globals, result) { Expires = true };
+        var pushed = await pusher.PushLocalAsync(build.Image, id!, build.Target, cancellationToken);
+        await _builder.ReleaseNamesAsync(build, id!, cancellationToken);
+        return pushed.Reference;
     }
 }

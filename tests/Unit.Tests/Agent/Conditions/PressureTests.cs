@@ -1,5 +1,6 @@
 using SwarmOrleans.Agent.Conditions;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using Type = SwarmOrleans.Contracts.NodeCondition.Types.Type;
 
 namespace SwarmOrleans.Tests.Unit.Agent.Conditions;

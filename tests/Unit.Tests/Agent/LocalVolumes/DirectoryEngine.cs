@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.Streams;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Silo.Streams;
 
 namespace SwarmOrleans.Tests.Unit.Agent.LocalVolumes;
@@ -15,7 +16,8 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
     private readonly List<Task> _handlers = [];
     private readonly LocalVolumeAgent _agent;
 
-    public DirectoryEngine() => _agent = new LocalVolumeAgent(this, "n", TimeProvider.System, NullLogger.Instance);
+    public DirectoryEngine() => _agent = new LocalVolumeAgent(
+        this, new DiskBudget(TimeProvider.System), "n", TimeProvider.System, NullLogger.Instance);
 
     public string Root { get; } = Directory.CreateTempSubdirectory("volumes").FullName;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Tests.Unit.Agent.OffsiteBackups;
 
@@ -72,9 +73,10 @@ public sealed class MirrorTests : IAsyncDisposable
     {
         Assert.SkipWhen(ContentCopier.CanClone(_root), "clones take no space");
         await ShellAsync(Source, "echo a >a");
-        var reserve = new DiskReserve(_root, percent: 101, "free some");
+        var disks = new DiskBudget(_ => new FileSystemUsage(1, 0, 1 << 30, 0, 0), TimeProvider.System);
+        using var claim = await disks.ClaimAsync(_root, DiskUse.Staging, 0, Stop);
 
-        var error = Assert.Throws<BackupException>(() => Mirror.Run(Source, Copy, false, reserve.Require, Stop));
+        var error = Assert.Throws<DiskFullException>(() => Mirror.Run(Source, Copy, false, claim.Require, Stop));
         Assert.StartsWith("not enough disk space", error.Message, StringComparison.Ordinal);
     }
 

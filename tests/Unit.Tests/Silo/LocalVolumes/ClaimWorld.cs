@@ -157,7 +157,20 @@ internal sealed class ClaimWorld : IVolumeAgents
     public Task SupersedeAsync(string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken) =>
         throw new NotSupportedException("the simulation covers copying");
 
-    public Task<IStagedVolume> CopyAsync(string sourceNodeId, string targetNodeId, string volume, bool overwrite, Action<int> progress, CancellationToken cancellationToken) =>
+    /// <summary>What unused images take on each node.</summary>
+    public long ReclaimableBytes { get; set; }
+
+    public async Task<long> MakeRoomAsync(string nodeId, long bytes, CancellationToken cancellationToken) =>
+        (await InspectAsync(nodeId, [], measure: false, cancellationToken)).FreeBytes + ReclaimableBytes;
+
+    public Task<IStagedVolume> CopyAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        string volume,
+        long neededBytes,
+        bool overwrite,
+        Action<int> progress,
+        CancellationToken cancellationToken) =>
         throw new NotSupportedException("the simulation covers copying");
 
     private static Node NodeOf(string id) => new()

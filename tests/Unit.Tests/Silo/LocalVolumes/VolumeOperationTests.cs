@@ -159,6 +159,17 @@ public sealed class VolumeOperationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task MoveToAFullNode_StartsOnceThatHasRemovedUnusedImages()
+    {
+        _world.Answers["b"] = new NodeVolumes();
+        _world.ReclaimableBytes = 1 << 30;
+
+        await StartAsync(Type.Move, "data", "b");
+
+        Assert.Single(_world.View.LocalVolumes.ActiveOperations);
+    }
+
+    [Fact]
     public async Task MoveThatCannotSucceed_IsRefusedBeforeAnythingIsStored()
     {
         await RefusedAsync("already on a", () => StartAsync(Type.Move, "data", "a"));

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using SwarmOrleans.Contracts;
 
-namespace SwarmOrleans.Agent.Conditions;
+namespace SwarmOrleans.Disks;
 
 /// <summary>The room on one file system. As for df, blocks reserved for root are neither used nor free.</summary>
-internal sealed partial record FileSystemUsage(
+public sealed partial record FileSystemUsage(
     ulong Device, long FreeBytes, long TotalBytes, long FreeInodes, long TotalInodes)
 {
     /// <summary>Null if the path does not exist, or on another system than 64-bit Linux.</summary>

@@ -1,0 +1,103 @@
+using Grpc.Core;
+using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
+using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
+
+namespace SwarmOrleans.Cli.Images;
+
+/// <summary>Builds images in the local engine. If that is a node's, it hands them over to its clean-up.</summary>
+/// <param name="progress">Gets the output of builds, and warnings.</param>
+/// <param name="isOnNode">Whether the engine is a node's.</param>
+internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
+{
+    private const string TagFlag = "--tag=";
+
+    private static readonly TimeSpan SocketTimeout = TimeSpan.FromSeconds(5);
+
+    public static async Task<ImageBuilder> CreateAsync(
+        TextWriter progress, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
+    {
+        var engines = nodes.Select(node => node.Description?.CleanedEngineId).Where(id => id?.Length > 0).ToList();
+
+        // An earlier manager would not tell the agent which builds are still deployed.
+        var managers = nodes.Where(node => node.Role == NodeRole.Manager);
+        var isOnNode = engines.Count > 0
+            && NodeCapabilities.ImageExpiry.UnsupportedError(managers) is null
+            && engines.Contains(await LocalDocker.TryGetEngineIdAsync(cancellationToken));
+        return new ImageBuilder(progress, isOnNode);
+    }
+
+    /// <summary>For a command that needs no cluster. It asks only a manager on this machine.</summary>
+    public static async Task<ImageBuilder> CreateAsync(
+        TextWriter progress, string controlSocket, CancellationToken cancellationToken)
+    {
+        if (!File.Exists(controlSocket))
+        {
+            return new ImageBuilder(progress, isOnNode: false);
+        }
+
+        try
+        {
+            var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + SocketTimeout;
+            var listed = await new ControlClient(ControlSocket.Connect(controlSocket))
+                .ListNodesAsync(new ListNodesRequest(), deadline: deadline, cancellationToken: cancellationToken);
+            return await CreateAsync(progress, listed.Nodes, cancellationToken);
+        }
+        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
+        {
+            await progress.WriteLineAsync($"Warning: cannot use {controlSocket}, so no node cleans up this build");
+            return new ImageBuilder(progress, isOnNode: false);
+        }
+    }
+
+    public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        var docker = new LocalDocker(progress);
+        var stages = new BuildStages();
+        if (!isOnNode)
+        {
+            await docker.BuildAsync(build, stages, cancellationToken);
+            return;
+        }
+
+        string? result = null;
+        try
+        {
+            // The container of a failed step would keep its image for ever.
+            var tidy = build with { Arguments = ["--force-rm", .. build.Arguments] };
+            await docker.BuildAsync(tidy, stages, cancellationToken);
+            result = await LocalDocker.FindAsync(build.Image, null, cancellationToken);
+        }
+        finally
+        {
+            foreach (var id in stages.Images.Append(result).OfType<string>().DistinctBy(ImageManifest.Abbreviate))
+            {
+                await TagAsync(id, BuildTag.Of(build.Target.Name, id));
+            }
+        }
+    }
+
+    /// <summary>Hands over the names of a built image. They protect it until the image store has it.</summary>
+    public async Task ReleaseNamesAsync(ImageBuild build, string id, CancellationToken cancellationToken)
+    {
+        if (!isOnNode || await LocalDocker.FindAsync(BuildTag.Of(build.Target.Name, id), null, cancellationToken) != id)
+        {
+            return;
+        }
+
+        foreach (var flag in build.Arguments.Where(flag => flag.StartsWith(TagFlag, StringComparison.Ordinal)))
+        {
+            await TagAsync(id, BuildTag.Of(build.Target.Name, id, flag[TagFlag.Length..]));
+        }
+    }
+
+    // Not cancelled: an interrupted build leaves images too.
+    private async Task TagAsync(string id, string tag)
+    {
+        if (await LocalDocker.TryTagAsync(id, tag, CancellationToken.None) is { } error)
+        {
+            var image = ImageManifest.Abbreviate(id);
+            await progress.WriteLineAsync($"Warning: the node will not clean up image {image}: {error}");
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using System.Text;
+
+namespace SwarmOrleans.Contracts;
+
+/// <summary>
+/// The tag that hands an image over to the agent's clean-up when swarmctl has built it in a node's engine. Unlike a
+/// label, it does not change the image, and an image that is built from it does not inherit it.
+/// </summary>
+public static class BuildTag
+{
+    /// <summary>The repository of these tags, which is followed by the image's name in the image store.</summary>
+    public const string Prefix = "built.swarm.localhost/";
+
+    /// <summary>The tag that hands over the image, but none of its names.</summary>
+    public static string Of(string storeName, string imageId) =>
+        $"{Prefix}{storeName}:{ImageManifest.Abbreviate(imageId)}";
+
+    /// <summary>The tag that also hands over one of the image's names.</summary>
+    public static string Of(string storeName, string imageId, string localName)
+    {
+        var name = ImageReference.TryParse(localName)?.Familiar ?? localName;
+        var hash = ImageManifest.Abbreviate(ImageManifest.DigestOf(Encoding.UTF8.GetBytes(name)));
+        return $"{Of(storeName, imageId)}-{hash}";
+    }
+
+    /// <summary>The name in the image store; null if this is another tag.</summary>
+    public static string? StoreNameOf(string tag) =>
+        tag.StartsWith(Prefix, StringComparison.Ordinal) ? ImageReference.TryParse(tag)?.Repository : null;
+}
