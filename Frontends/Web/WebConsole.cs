@@ -1,8 +1,10 @@
+using System.Net.Security;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Control;
@@ -46,7 +48,11 @@ public static class WebConsole
                 endpoint.Protocols = HttpProtocols.Http1;
                 if (options.Certificate is { } certificate)
                 {
-                    endpoint.UseHttps(certificate);
+                    endpoint.UseHttps(new TlsHandshakeCallbackOptions
+                    {
+                        OnConnection = _ => ValueTask.FromResult(
+                            new SslServerAuthenticationOptions { ServerCertificateContext = certificate.Context }),
+                    });
                 }
             });
         });
@@ -60,6 +66,14 @@ public static class WebConsole
         var pages = new PageRenderer(new PageTable(store, clients, changes, new ChartSource(grains, time), time), app.Services, loggers);
         var live = new LivePages(pages, changes, time, loggers.CreateLogger<LivePages>());
         app.Lifetime.ApplicationStopping.Register(live.Dispose);
+        if (options.Certificate is { } reloaded)
+        {
+            var logger = loggers.CreateLogger<ConsoleCertificate>();
+            var timer = time.CreateTimer(
+                _ => reloaded.Reload(logger), null, TimeSpan.Zero, ConsoleCertificate.ReloadInterval);
+            app.Lifetime.ApplicationStopping.Register(timer.Dispose);
+        }
+
         app.UseRouting();
         app.Use(new AuthenticationMiddleware(new HostNames(options.Certificate), sessions, store, audit).RunAsync);
         app.UseWebSockets();

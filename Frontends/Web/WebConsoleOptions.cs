@@ -6,7 +6,7 @@ namespace SwarmOrleans.Web;
 /// <summary>The console's listen address and certificate.</summary>
 /// <param name="Listen">Address and port.</param>
 /// <param name="Certificate">With its key; null for HTTP, which is served on loopback alone.</param>
-public sealed record WebConsoleOptions(IPEndPoint Listen, X509Certificate2? Certificate)
+public sealed record WebConsoleOptions(IPEndPoint Listen, ConsoleCertificate? Certificate)
 {
     /// <summary>Where browsers find it.</summary>
     /// <param name="hostname">This machine's name, which a certificate for all machines of a domain does not say.</param>
@@ -19,8 +19,8 @@ public sealed record WebConsoleOptions(IPEndPoint Listen, X509Certificate2? Cert
         }
 
         var address = new IPEndPoint(Listen.Address.Equals(IPAddress.Any) ? machine : Listen.Address, Listen.Port);
-        var name = Certificate.GetNameInfo(X509NameType.DnsName, forIssuer: false);
-        return Certificate.MatchesHostname(address.Address.ToString()) || name.Length == 0
+        var name = Certificate.Current.GetNameInfo(X509NameType.DnsName, forIssuer: false);
+        return Certificate.Current.MatchesHostname(address.Address.ToString()) || name.Length == 0
             ? $"https://{address}"
             : $"https://{(name.StartsWith("*.", StringComparison.Ordinal) ? hostname + name[1..] : name)}:{Listen.Port}";
     }

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using SwarmOrleans.Web;
 
 namespace SwarmOrleans.Daemon.Consoles;
@@ -31,18 +29,12 @@ internal static class ConsoleOptions
 
         try
         {
-            return new WebConsoleOptions(address, Load(certificate, key.Length == 0 ? certificate : key));
+            var keyPath = key.Length == 0 ? certificate : key;
+            return new WebConsoleOptions(address, new ConsoleCertificate(certificate, keyPath));
         }
-        catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (ConsoleCertificate.IsLoadError(e))
         {
             throw new FormatException($"--web-cert: cannot load the certificate and key: {e.Message}", e);
         }
-    }
-
-    // By way of PKCS#12: a key that comes from PEM lives as long as its object.
-    private static X509Certificate2 Load(string certificate, string key)
-    {
-        using var read = X509Certificate2.CreateFromPemFile(certificate, key);
-        return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null);
     }
 }
