@@ -59,9 +59,20 @@ internal static class LoginCommands
         globals,
         "logins",
         new TextTable("Serial", "Name", "Access", "Expires", "State"),
-        async (result, cancellationToken) => (await Client(globals, result).ListLoginsAsync(new ListLoginsRequest(), cancellationToken: cancellationToken)).Logins,
+        async (result, cancellationToken) => (await Client(globals, result).ListLoginsAsync(
+            new ListLoginsRequest { IncludeExpired = true }, cancellationToken: cancellationToken)).Logins,
         l => l.Serial,
-        l => [l.Serial, l.Name, l.Stacks.Count > 0 ? GrantCommands.RoleOf(l.Stacks) : l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), l.RevokedAt is null ? "valid" : "revoked"]);
+        l => [l.Serial, l.Name, l.Stacks.Count > 0 ? GrantCommands.RoleOf(l.Stacks) : l.IsReadOnly ? "read-only" : "operator", l.ExpiresAt.ToDateTime().ToString("yyyy-MM-dd", null), StateOf(l)]);
+
+    private static string StateOf(Login login)
+    {
+        if (login.RevokedAt is not null)
+        {
+            return "revoked";
+        }
+
+        return login.ExpiresAt.ToDateTimeOffset() > TimeProvider.System.GetUtcNow() ? "valid" : "expired";
+    }
 
     private static Command Revoke(GlobalOptions globals) =>
         BatchCommand.Command(globals, "revoke", "Revoke client certificates by user name or serial number", "LOGIN", async (result, name, cancellationToken) =>

@@ -43,7 +43,7 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
         }
 
         _context = !HasSocket(result) && ContextStore.OfUser() is var store && (NamedContext(result) ?? store.Current) is not ContextStore.Default and var name ? store.Get(name) : null;
-        _connected = (result, _context is null ? ControlSocket.Connect(result.GetValue(Socket)!) : ControlSocket.Over(_context.CreateHandler(), isTls: !_context.IsSsh));
+        _connected = (result, _context is null ? ControlSocket.Connect(result.GetValue(Socket)!) : ControlSocket.Over(_context.CreateHandler(error), isTls: !_context.IsSsh));
         return _connected.Value.Manager;
     }
 

@@ -8,16 +8,28 @@ namespace SwarmOrleans.Cli.Contexts;
 /// <param name="Directory">Where the client certificate is.</param>
 internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints, string Directory)
 {
+    private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(30);
+
     public bool IsSsh => Endpoints.Any(e => e.StartsWith("ssh://", StringComparison.Ordinal));
 
     /// <summary>Validates the context. The handler connects on first use.</summary>
-    public SocketsHttpHandler CreateHandler()
+    /// <param name="warnings">Told if the client certificate expires soon.</param>
+    public SocketsHttpHandler CreateHandler(TextWriter? warnings = null)
     {
         try
         {
             if (!IsSsh)
             {
-                return new LoginConnector(Endpoints, Directory).CreateHandler();
+                var connector = new LoginConnector(Endpoints, Directory);
+                var left = connector.ExpiresAt - TimeProvider.System.GetUtcNow();
+                if (left > TimeSpan.Zero && left < WarningPeriod)
+                {
+                    warnings?.WriteLine(
+                        $"Warning: the client certificate of context {Name} expires at {connector.ExpiresAt:u}; "
+                        + "an operator can issue another with \"swarmctl login create\"");
+                }
+
+                return connector.CreateHandler();
             }
 
             var arguments = Endpoints is [var url] ? SshUrl.ArgumentsOf(url) : throw new FormatException("an ssh:// endpoint must be the only one");

@@ -14,6 +14,7 @@ internal static class MonitoringServices
         services.AddSingleton<ProxyStatuses>();
         services.AddSingleton<IProblemProbe, ManagersProbe>();
         services.AddSingleton<IProblemProbe, SettingsProbe>();
+        services.AddSingleton<IProblemProbe, NetworksProbe>();
         services.AddSingleton<IProblemProbe, ImagesProbe>();
         services.AddSingleton<IProblemProbe, BackupsProbe>();
         services.AddSingleton<IProblemProbe, ProxiesProbe>();

@@ -13,6 +13,10 @@ internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IPro
         var view = store.Current;
         var now = time.GetUtcNow();
         return Task.FromResult<IReadOnlyList<Symptom>>(
-            [.. ClusterProblems.Of(view, now), .. RouteProblems.OfSettings(view, now)]);
+            [
+                .. ClusterProblems.Of(view, now),
+                .. CredentialProblems.Of(view.Cluster, now),
+                .. RouteProblems.OfSettings(view, now),
+            ]);
     }
 }

@@ -25,7 +25,13 @@ public sealed class LoginService(UserLogins logins) : Logins.LoginsBase
 
     /// <inheritdoc />
     public override Task<ListLoginsResponse> ListLogins(ListLoginsRequest request, ServerCallContext context) =>
-        UseCaseErrors.AnswerAsync(async () => new ListLoginsResponse { Logins = { await logins.ListAsync(context.CancellationToken) } });
+        UseCaseErrors.AnswerAsync(async () =>
+        {
+            var listed = request.IncludeExpired
+                ? await logins.ListWithExpiredAsync(context.CancellationToken)
+                : await logins.ListAsync(context.CancellationToken);
+            return new ListLoginsResponse { Logins = { listed } };
+        });
 
     /// <inheritdoc />
     public override Task<RevokeLoginResponse> RevokeLogin(RevokeLoginRequest request, ServerCallContext context) =>

@@ -43,6 +43,9 @@ public sealed class LoginConnector
         }
     }
 
+    /// <summary>When the client certificate expires.</summary>
+    public DateTimeOffset ExpiresAt => _certificate.NotAfter.ToUniversalTime();
+
     /// <summary>A handler for a channel to any https address. The connector does the TLS handshake itself, so that a failed one also leads to the next manager.</summary>
     public SocketsHttpHandler CreateHandler() => new()
     {
@@ -61,9 +64,11 @@ public sealed class LoginConnector
     // Attempts overlap, so that a silent manager costs only a short delay.
     private async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
     {
-        if (_certificate.NotAfter < TimeProvider.System.GetUtcNow())
+        if (ExpiresAt < TimeProvider.System.GetUtcNow())
         {
-            throw new IOException("the client certificate has expired");
+            throw new IOException(
+                $"the client certificate has expired (it was valid until {ExpiresAt:u}); "
+                + "an operator can issue another with \"swarmctl login create\"");
         }
 
         using var timeout = new CancellationTokenSource(NetworkTimeout, TimeProvider.System);

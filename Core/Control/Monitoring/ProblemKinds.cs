@@ -15,6 +15,9 @@ internal static class ProblemKinds
     public const string Restore = "restore";
     public const string DataLimit = "data-limit";
     public const string RootCertificate = "root-certificate";
+    public const string LoginExpiry = "login-expiry";
+    public const string TokenExpiry = "token-expiry";
+    public const string NetworkAddresses = "network-addresses";
     public const string NodeDown = "node-down";
     public const string NodeCertificate = "node-certificate";
     public const string DuplicateIdentity = "duplicate-identity";

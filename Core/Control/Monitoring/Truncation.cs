@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Control.Monitoring;
 
 /// <summary>Shortens texts that users and their programs have written.</summary>
-internal static class Truncation
+public static class Truncation
 {
     private const string Ellipsis = "...";
 

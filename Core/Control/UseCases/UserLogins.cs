@@ -17,6 +17,9 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
     public static readonly TimeSpan LongestValidity = TimeSpan.FromDays(3650);
 
     private const int MaxServerNames = 100;
+    private const int MaxExpired = 100;
+
+    private static readonly TimeSpan ExpiredRetention = TimeSpan.FromDays(30);
 
     /// <summary>Makes a login.</summary>
     /// <param name="name">Whose it is.</param>
@@ -47,7 +50,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
         await ChangeAsync(
             (logins, authority) =>
             {
-                if (logins.Logins.Count >= Limit)
+                if (logins.Logins.Count(l => l.ExpiresAt.ToDateTimeOffset() > time.GetUtcNow()) >= Limit)
                 {
                     throw UseCaseException.Precondition($"cannot create client certificate: the limit of {Limit} unexpired certificates is reached");
                 }
@@ -75,6 +78,13 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
     {
         var now = time.GetUtcNow();
         return [.. (await store.ViewAsync(cancellationToken)).Cluster?.Logins?.Logins.Where(l => l.ExpiresAt.ToDateTimeOffset() > now) ?? []];
+    }
+
+    /// <summary>All that have not expired, and those that have expired recently.</summary>
+    public async Task<IReadOnlyList<Login>> ListWithExpiredAsync(CancellationToken cancellationToken)
+    {
+        var logins = (await store.ViewAsync(cancellationToken)).Cluster?.Logins?.Logins ?? [];
+        return [.. logins.Except(Outdated(logins, time.GetUtcNow()))];
     }
 
     /// <summary>Ends a login before its time.</summary>
@@ -128,7 +138,7 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
             var cluster = (view.Cluster ?? throw UseCaseException.Precondition("the cluster is not initialized yet")).Clone();
             using var authority = cluster.Logins is null ? LoginCa.Create(time.GetUtcNow()) : AuthorityOf(cluster.Logins);
             cluster.Logins ??= new LoginAuthority { CaCert = ByteString.CopyFrom(authority.CertificatePem), CaKey = ByteString.CopyFrom(authority.KeyPem) };
-            foreach (var expired in cluster.Logins.Logins.Where(l => l.ExpiresAt.ToDateTimeOffset() <= time.GetUtcNow()).ToList())
+            foreach (var expired in Outdated(cluster.Logins.Logins, time.GetUtcNow()))
             {
                 cluster.Logins.Logins.Remove(expired);
             }
@@ -137,6 +147,17 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
             return new StoreTransaction().Update(cluster);
         },
         cancellationToken);
+
+    // The longest-lived stay, so that a login for each CI run does not crowd out the one that somebody misses.
+    private static List<Login> Outdated(IEnumerable<Login> logins, DateTimeOffset now)
+    {
+        var expired = logins.Where(login => login.ExpiresAt.ToDateTimeOffset() <= now).ToList();
+        var kept = expired.Where(login => now - login.ExpiresAt.ToDateTimeOffset() < ExpiredRetention)
+            .OrderByDescending(login => login.ExpiresAt.Seconds - login.IssuedAt?.Seconds)
+            .ThenByDescending(login => login.ExpiresAt)
+            .Take(MaxExpired);
+        return [.. expired.Except(kept)];
+    }
 
     private static LoginCa AuthorityOf(LoginAuthority stored) => LoginCa.FromPem(stored.CaCert.Span, stored.CaKey.Span);
 

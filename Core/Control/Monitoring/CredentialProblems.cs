@@ -1,0 +1,78 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The logins and access tokens that are about to expire, or just have. Pure.</summary>
+public static class CredentialProblems
+{
+    // A credential that lasts no longer than this is meant to expire.
+    private static readonly TimeSpan ShortLifetime = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MaxNotice = TimeSpan.FromDays(30);
+
+    // If the problem ended with the credential, it would be announced as resolved just when clients start to fail.
+    private static readonly TimeSpan ListedAfterExpiry = TimeSpan.FromDays(7);
+
+    /// <summary>Assesses the cluster's credentials.</summary>
+    public static IEnumerable<Symptom> Of(Cluster? cluster, DateTimeOffset now)
+    {
+        var logins = (cluster?.Logins?.Logins ?? [])
+            .Where(login => login.RevokedAt is null && LifetimeOf(login.IssuedAt, login.ExpiresAt) > ShortLifetime);
+
+        // Of the logins with the same name and access, the last to expire has replaced the others.
+        foreach (var alike in logins.GroupBy(ArgumentsOf))
+        {
+            var login = alike.MaxBy(candidate => candidate.ExpiresAt)!;
+            if (IsDue(login.IssuedAt, login.ExpiresAt, now))
+            {
+                yield return Warning(
+                    ProblemKinds.LoginExpiry,
+                    login.Serial,
+                    $"login {login.Name} {Expiry(login.ExpiresAt, now)}",
+                    $"run \"swarmctl login create {alike.Key} --directory DIR\" and give its user the files, "
+                    + $"or \"swarmctl login revoke {login.Serial}\" if it is no longer needed");
+            }
+        }
+
+        foreach (var token in cluster?.ConsoleAccess?.Tokens ?? [])
+        {
+            if (!token.Once && IsDue(token.CreatedAt, token.ExpiresAt, now))
+            {
+                yield return Warning(
+                    ProblemKinds.TokenExpiry,
+                    token.Id,
+                    $"access token {token.Name} {Expiry(token.ExpiresAt, now)}",
+                    $"run \"swarmctl access revoke {token.Name}\", "
+                    + "then create it again with \"swarmctl access create\" if it is still needed");
+            }
+        }
+    }
+
+    private static TimeSpan LifetimeOf(Timestamp? start, Timestamp? end) =>
+        start is null || end is null ? TimeSpan.Zero : (end - start).ToTimeSpan();
+
+    private static bool IsDue(Timestamp? start, Timestamp? end, DateTimeOffset now)
+    {
+        var lifetime = LifetimeOf(start, end);
+        if (end is null || lifetime <= ShortLifetime)
+        {
+            return false;
+        }
+
+        var left = end.ToDateTimeOffset() - now;
+        return left < MaxNotice && left < lifetime / 3 && left > -ListedAfterExpiry;
+    }
+
+    private static string ArgumentsOf(Login login)
+    {
+        var stacks = login.Stacks.Order(StringComparer.Ordinal).Select(stack => $" --stack {stack}");
+        return login.Name + (login.IsReadOnly ? " --read-only" : string.Concat(stacks));
+    }
+
+    private static string Expiry(Timestamp end, DateTimeOffset now) =>
+        $"{(end.ToDateTimeOffset() > now ? "expires" : "expired")} at {end.ToDateTimeOffset():u}";
+
+    private static Symptom Warning(string kind, string id, string cause, string remedy) =>
+        new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedy) { Id = $"{kind}/{id}" };
+}
