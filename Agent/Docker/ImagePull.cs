@@ -39,6 +39,12 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         await RunAsync(spec, cancellationToken);
         if (_node is var (_, _, time) && spec.PullPolicy is PullPolicy.Default or PullPolicy.Always && !IsFixed(spec.Image))
         {
+            // A task that was placed elsewhere has not taken its entry.
+            foreach (var expired in _prefetched.Where(entry => time.GetElapsedTime(entry.Value) >= PrefetchLifetime))
+            {
+                _prefetched.TryRemove(expired);
+            }
+
             _prefetched[spec.Image] = time.GetTimestamp();
         }
     }

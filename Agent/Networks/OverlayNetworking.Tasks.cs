@@ -8,6 +8,8 @@ namespace SwarmOrleans.Agent.Networks;
 /// <content>The steps in the life of a local task.</content>
 public sealed partial class OverlayNetworking
 {
+    private const int MaxCheckedNetworks = 1024;
+
     // The first covers a manager that lags behind the one that stopped the task; the second, connections of load
     // balancers.
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(2), DrainTimeout = TimeSpan.FromSeconds(1);
@@ -40,6 +42,12 @@ public sealed partial class OverlayNetworking
         {
             _state.Withdraw(task.Id);
             return null;
+        }
+
+        if (_checkedNetworks.Count >= MaxCheckedNetworks)
+        {
+            // Most are gone by now. The others are only checked once more.
+            _checkedNetworks.Clear();
         }
 
         foreach (var network in LocalTask.NetworksOf([local]).Where(n => !n.IsIngress && _checkedNetworks.TryAdd(n.Id, true)))

@@ -33,7 +33,7 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
         _cipher = new FrameCipher(options.Keyring);
         _pending = new PendingCommands(options);
         _committer = new Committer(options, _pending, this);
-        _ring = new WatchRing(options.WatchCapacity, () => Current);
+        _ring = new WatchRing(options.WatchCapacity, () => Current, options.TimeProvider);
         _traces = new WriteTraces(options.TimeProvider);
     }
 
@@ -125,8 +125,8 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
             catch (NotLeaderException) when (_options.TimeProvider.GetElapsedTime(started) < _options.CommitDeadline)
             {
                 // An election takes a moment; what is asked again is what it was.
-                await log.WaitForChangeAsync(leadership, cancellationToken)
-                    .WithinAsync(TimeSpan.FromMilliseconds(50), _options.TimeProvider, cancellationToken);
+                await _options.TimeProvider.WaitAtMostAsync(
+                    TimeSpan.FromMilliseconds(50), stop => log.WaitForChangeAsync(leadership, stop), cancellationToken);
             }
         }
     }

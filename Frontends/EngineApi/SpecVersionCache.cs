@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 
@@ -9,21 +10,28 @@ namespace SwarmOrleans.EngineApi;
 /// </summary>
 /// <typeparam name="T">The spec.</typeparam>
 internal sealed class SpecVersionCache<T>
-    where T : class
+    where T : class, IMessage
 {
     private const int Kept = 1000;
+    private const long MaxBytes = 4 << 20;
 
     private readonly ConcurrentDictionary<(string Id, ulong Version), T> _specs = new();
-    private readonly ConcurrentQueue<(string Id, ulong Version)> _order = new();
+    private readonly ConcurrentQueue<(string Id, ulong Version, int Bytes)> _order = new();
+    private long _bytes;
+
+    private bool IsOverLimit => _order.Count > Kept || Interlocked.Read(ref _bytes) > MaxBytes;
 
     public void Add(string id, ObjectVersion version, T spec)
     {
         if (_specs.TryAdd((id, version.Index), spec))
         {
-            _order.Enqueue((id, version.Index));
-            while (_order.Count > Kept && _order.TryDequeue(out var oldest))
+            var bytes = spec.CalculateSize();
+            Interlocked.Add(ref _bytes, bytes);
+            _order.Enqueue((id, version.Index, bytes));
+            while (IsOverLimit && _order.TryDequeue(out var oldest))
             {
-                _specs.TryRemove(oldest, out _);
+                _specs.TryRemove((oldest.Id, oldest.Version), out _);
+                Interlocked.Add(ref _bytes, -oldest.Bytes);
             }
         }
     }

@@ -23,14 +23,15 @@ public sealed partial class CertificateSigningLoop(ISwarmStore store, IExternalS
     {
         while (true)
         {
-            var view = store.Current;
-            if (await SignAllAsync(view.All<Node>().Where(IsWaiting), term, cancellationToken) is { } pause)
+            // Only the version outlasts the wait: a view would keep all that is removed meanwhile in memory.
+            var version = store.Current.Version;
+            if (await SignAllAsync(store.Current.All<Node>().Where(IsWaiting), term, cancellationToken) is { } pause)
             {
                 await time.DelayAsync(pause, cancellationToken);
             }
             else
             {
-                await WaitForRequestAsync(view.Version, cancellationToken);
+                await WaitForRequestAsync(version, cancellationToken);
             }
         }
     }

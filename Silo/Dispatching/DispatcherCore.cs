@@ -79,6 +79,9 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
             }
 
             var news = (node.Meta.Version.Index, _messages.CommonTo(view), (session.TakesExaminations ? _diagnostics.Order : null) ?? told.Order);
+
+            // The wait may last for months, and a view keeps all that is removed meanwhile in memory.
+            view = null;
             var offers = session.TakeOffers().ToList();
             var wantsHeartbeat = session.Probe.TakeRequest();
             if (news != told || offers.Count > 0 || wantsHeartbeat)
@@ -295,7 +298,8 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
                 throw new DispatcherException(DispatcherError.Unavailable, "this manager has no leader; try another manager");
             }
 
-            await store.WaitForLeadershipChangeAsync(known, cancellationToken).WithinAsync(left, options.TimeProvider, cancellationToken);
+            await options.TimeProvider.WaitAtMostAsync(
+                left, stop => store.WaitForLeadershipChangeAsync(known, stop), cancellationToken);
         }
     }
 

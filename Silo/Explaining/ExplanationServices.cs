@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Silo.Features;
@@ -16,7 +17,11 @@ internal static class ExplanationServices
         services.AddSingleton(s => new ServicePlanner(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require));
         services.AddRpc<ExplainerService>();
 
-        services.AddSingleton<HistoryCache>();
+        services.AddSingleton(s =>
+        {
+            var store = s.Replica();
+            return new HistoryCache(id => store.Current.Find<Service>(id) is not null);
+        });
         services.AddSingleton<DecisionJournal>();
         services.AddSingleton(s => new HistoryService(
             s.Serving(), s.Get<HistoryCache>(), s.Get<DecisionJournal>(), () => s.Get<ISiloGrains>().Grains, s.Time()));

@@ -71,15 +71,16 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
         while (true)
         {
             var seen = store.Leadership;
-            var changed = store.WaitForLeadershipChangeAsync(seen, cancellationToken);
-            if (seen is { IsLeader: false, LeaderAddress: null } && !await changed.WithinAsync(LeaderTimeout, options.TimeProvider, cancellationToken))
+            Task ChangedAsync(CancellationToken stop) => store.WaitForLeadershipChangeAsync(seen, stop);
+            if (seen is { IsLeader: false, LeaderAddress: null }
+                && !await options.TimeProvider.WaitAtMostAsync(LeaderTimeout, ChangedAsync, cancellationToken))
             {
                 await RequireMembershipAsync(store.Current.All<Manager>().Select(m => m.Addr), seen.Term, cancellationToken);
-                await changed.WithinAsync(AskPause, options.TimeProvider, cancellationToken);
+                await options.TimeProvider.WaitAtMostAsync(AskPause, ChangedAsync, cancellationToken);
             }
             else
             {
-                await changed;
+                await ChangedAsync(cancellationToken);
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Control.Monitoring;
 
 namespace SwarmOrleans.Silo.History;
 
@@ -7,6 +8,7 @@ namespace SwarmOrleans.Silo.History;
 public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJournal> logger)
 {
     private const int MaxWaiting = 10_000;
+    private const int MaxTextLength = 2000;
 
     private static readonly TimeSpan Batch = TimeSpan.FromMilliseconds(250);
 
@@ -14,7 +16,7 @@ public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJ
         Channel.CreateBounded<(string, Decision)>(new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
     /// <summary>A decision was made.</summary>
-    public void Note(string serviceId, string text) => _waiting.Writer.TryWrite((serviceId, new Decision(time.GetUtcNow(), text)));
+    public void Note(string serviceId, string text) => _waiting.Writer.TryWrite((serviceId, DecisionOf(text, 1)));
 
     /// <summary>Decisions that were made together, each with how often: equal ones take one place in the queue, so that a service of many tasks does not fill it.</summary>
     public void Note(string serviceId, IReadOnlyDictionary<string, int> decisions)
@@ -22,7 +24,7 @@ public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJ
         ArgumentNullException.ThrowIfNull(decisions);
         foreach (var (text, count) in decisions)
         {
-            _waiting.Writer.TryWrite((serviceId, new Decision(time.GetUtcNow(), text, count)));
+            _waiting.Writer.TryWrite((serviceId, DecisionOf(text, count)));
         }
     }
 
@@ -49,6 +51,9 @@ public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJ
             }
         }
     }
+
+    private Decision DecisionOf(string text, int count) =>
+        new(time.GetUtcNow(), Truncation.To(MaxTextLength, text), count);
 
     // Equal ones become one with a count.
     private Dictionary<string, List<Decision>> Take()

@@ -1,7 +1,8 @@
 namespace SwarmOrleans.Silo.History;
 
 /// <summary>This manager's copy of the service histories. It survives silo restarts.</summary>
-public sealed class HistoryCache
+/// <param name="exists">Whether a service exists: the histories of removed ones are evicted first.</param>
+public sealed class HistoryCache(Func<string, bool>? exists = null)
 {
     /// <summary>Decisions that each service keeps.</summary>
     public const int MaxDecisions = 200;
@@ -9,9 +10,15 @@ public sealed class HistoryCache
     /// <summary>Services that are kept; the one that was quiet the longest makes room for a new one.</summary>
     public const int MaxServices = 2000;
 
+    /// <summary>The memory of all decisions.</summary>
+    public const long MaxBytes = 32 << 20;
+
+    private const int BytesPerDecision = 88;
+
     private readonly Dictionary<string, Decision[]> _services = [];
     private readonly SortedSet<(DateTimeOffset Last, string ServiceId)> _quiet = [];
     private readonly Lock _lock = new();
+    private long _bytes;
 
     /// <summary>A service's decisions, the oldest first.</summary>
     public IReadOnlyList<Decision> Of(string serviceId)
@@ -66,20 +73,28 @@ public sealed class HistoryCache
     /// <summary>As many as are kept, from the end.</summary>
     public static Decision[] Latest(Decision[] all) => all.Length <= MaxDecisions ? all : all[^MaxDecisions..];
 
+    private static long SizeOf(Decision[] all) => all.Sum(d => BytesPerDecision + ((long)d.Text.Length * sizeof(char)));
+
     private void Keep(string serviceId, Decision[] all)
     {
-        if (_services.TryGetValue(serviceId, out var known))
+        Remove(serviceId);
+        _bytes += SizeOf(all);
+        while (_services.Count > 0 && (_services.Count >= MaxServices || _bytes > MaxBytes))
         {
-            _quiet.Remove((known[^1].At, serviceId));
-        }
-        else if (_services.Count >= MaxServices)
-        {
-            var longest = _quiet.Min;
-            _quiet.Remove(longest);
-            _services.Remove(longest.ServiceId);
+            var removed = _quiet.Select(entry => entry.ServiceId).FirstOrDefault(id => exists?.Invoke(id) == false);
+            Remove(removed ?? _quiet.Min.ServiceId);
         }
 
         _services[serviceId] = all;
         _quiet.Add((all[^1].At, serviceId));
+    }
+
+    private void Remove(string serviceId)
+    {
+        if (_services.Remove(serviceId, out var known))
+        {
+            _quiet.Remove((known[^1].At, serviceId));
+            _bytes -= SizeOf(known);
+        }
     }
 }

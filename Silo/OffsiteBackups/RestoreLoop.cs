@@ -18,6 +18,9 @@ internal sealed partial class RestoreLoop(
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(15);
 
+    // A round's view keeps what is removed after it in memory, until the next round.
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
+
     private readonly ILogger _logger = logger;
     private readonly AsyncSignal _changed = new();
 
@@ -84,7 +87,7 @@ internal sealed partial class RestoreLoop(
                 startedAt.Clear();
             }
 
-            await _changed.WaitAsync(isIdle ? Timeout.InfiniteTimeSpan : Interval, time, cancellationToken);
+            await _changed.WaitAsync(isIdle ? IdleInterval : Interval, time, cancellationToken);
         }
     }
 

@@ -139,7 +139,8 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
         {
             try
             {
-                seen = await store.WaitForLeadershipChangeAsync(seen, cancellationToken).WaitAsync(lost);
+                using var either = CancellationTokenSource.CreateLinkedTokenSource(lost, cancellationToken);
+                seen = await store.WaitForLeadershipChangeAsync(seen, either.Token);
             }
             catch (OperationCanceledException) when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
             {

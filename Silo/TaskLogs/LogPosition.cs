@@ -6,12 +6,15 @@ namespace SwarmOrleans.Silo.TaskLogs;
 /// <summary>The read position in one node's task logs, for resuming without gaps or duplicates. Each task's output is ordered by its node's timestamps.</summary>
 internal sealed class LogPosition(TimeProvider time)
 {
+    private const int KeptSilentStreams = 1024;
+
     // A task that was silent this long while others spoke has nothing older on its way.
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<(string TaskId, LogStream Stream), Reached> _reached = [];
     private readonly Dictionary<(string TaskId, LogStream Stream), Reached> _repeated = [];
     private long _lastArrival;
+    private int _pruneAt = 2 * KeptSilentStreams;
 
     /// <summary>What to ask for now, so that <see cref="Take"/> gets all that is missing.</summary>
     public LogSubscriptionOptions Resume(LogSubscriptionOptions options)
@@ -46,6 +49,11 @@ internal sealed class LogPosition(TimeProvider time)
             _reached[key] = new Reached(message.Timestamp, count, _lastArrival);
         }
 
+        if (_reached.Count >= _pruneAt)
+        {
+            Prune();
+        }
+
         return fresh;
     }
 
@@ -54,6 +62,19 @@ internal sealed class LogPosition(TimeProvider time)
     private static Timestamp Later(Timestamp one, Timestamp other) => one.CompareTo(other) > 0 ? one : other;
 
     private bool IsSilent(Reached reached) => time.GetElapsedTime(reached.ArrivedAt, _lastArrival) > Silence;
+
+    // A client may follow a scheduled job for months. Resume asks for nothing as old as the streams dropped here.
+    private void Prune()
+    {
+        var horizon = _reached.Values.Max(r => r.Time)! - Duration.FromTimeSpan(Silence);
+        var silent = _reached.Where(entry => IsSilent(entry.Value) && entry.Value.Time < horizon);
+        foreach (var (key, _) in silent.OrderByDescending(entry => entry.Value.Time).Skip(KeptSilentStreams).ToList())
+        {
+            _reached.Remove(key);
+        }
+
+        _pruneAt = 2 * Math.Max(KeptSilentStreams, _reached.Count);
+    }
 
     private bool IsRepeated(LogMessage message)
     {

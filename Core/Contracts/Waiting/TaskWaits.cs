@@ -16,15 +16,12 @@ public static class TaskWaits
             return signal;
         }
 
-        var first = new TaskCompletionSource();
-        var registration = cancellationToken.UnsafeRegister(
-            static (state, token) => ((TaskCompletionSource)state!).TrySetCanceled(token), first);
-        signal.GetAwaiter().UnsafeOnCompleted(() =>
-        {
-            registration.Dispose();
-            first.TrySetResult();
-        });
-        return first.Task;
+        // Unlike an awaiter's continuation, this one is removed from the signal when the token is cancelled.
+        var scheduler = SynchronizationContext.Current is null
+            ? TaskScheduler.Current
+            : TaskScheduler.FromCurrentSynchronizationContext();
+        return signal.ContinueWith(
+            static _ => { }, cancellationToken, TaskContinuationOptions.ExecuteSynchronously, scheduler);
     }
 
     /// <summary>
@@ -37,21 +34,35 @@ public static class TaskWaits
     /// <summary>Completes with <paramref name="signal"/>, which never fails, or after a time.</summary>
     /// <returns>True when the signal came first.</returns>
     /// <exception cref="OperationCanceledException">The token came first.</exception>
-    public static async Task<bool> WithinAsync(this Task signal, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    public static Task<bool> WithinAsync(
+        this Task signal, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(signal);
+        return time.WaitAtMostAsync(limit, _ => signal, cancellationToken);
+    }
+
+    /// <summary>Starts a wait, and cancels it after a time, so that it does not outlive its caller.</summary>
+    /// <returns>True when the wait ended first.</returns>
+    /// <exception cref="OperationCanceledException">The token came first.</exception>
+    public static async Task<bool> WaitAtMostAsync(
+        this TimeProvider time, TimeSpan limit, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(wait);
         ArgumentNullException.ThrowIfNull(time);
         using var expiry = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var timer = time.CreateTimer(Expire, expiry, limit, Timeout.InfiniteTimeSpan);
-        try
-        {
-            await signal.OrCancelledAsync(expiry.Token);
-            return true;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        var waiting = wait(expiry.Token).OrCancelledAsync(expiry.Token);
+
+        // Idle loops time out all day, which is not worth an exception each.
+        await waiting.ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        if (waiting.IsCanceled && !cancellationToken.IsCancellationRequested)
         {
             return false;
         }
+
+        await waiting;
+        return true;
     }
 
     /// <summary>Waits for <paramref name="work"/>, unless <paramref name="end"/> completes first: then that one's error is thrown.</summary>

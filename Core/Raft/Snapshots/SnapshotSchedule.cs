@@ -11,10 +11,17 @@ namespace SwarmOrleans.Raft.Snapshots;
 internal sealed class SnapshotSchedule(long minBytes, IPEndPoint self)
 {
     private const int Turns = 3;
+    private const long SmallState = 16 << 20;
 
     // A snapshot costs what the state does: the log grows by a multiple of it first.
     private readonly double _growth = 2 + ((self.Port + self.Address.GetAddressBytes().Sum(b => b)) % Turns * 0.5);
 
     /// <summary>Log bytes after <paramref name="last"/>, null before the first, after which the next is due.</summary>
-    public long BytesAfter(SnapshotDescriptor? last) => Math.Max(minBytes, (long)(_growth * (last?.Length ?? 0)));
+    public long BytesAfter(SnapshotDescriptor? last)
+    {
+        // The log is in memory too, so that of a large state gets half the multiple.
+        var length = last?.Length ?? 0;
+        var counted = Math.Min(length, Math.Max(SmallState, length / 2));
+        return Math.Max(minBytes, (long)(_growth * counted));
+    }
 }

@@ -14,6 +14,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     private const int MaxCommands = 512;
     private const int MaxBytes = 1 << 20;
     private const int MaxForwarded = 16_384;
+    private const long MaxForwardedBytes = 64 << 20;
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);
 
@@ -22,6 +23,7 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
     private readonly CancellationTokenSource _stop = new();
     private readonly RetryTimer _retries = new(RetryPeriod, options.TimeProvider);
     private Task _running = Task.CompletedTask;
+    private long _forwardedBytes;
 
     public void Start() => _running = RunAsync();
 
@@ -47,10 +49,13 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
 
         foreach (var command in commands)
         {
-            if (!_queue.Writer.TryWrite(new Outgoing(command, null)))
+            var isFull = Interlocked.Read(ref _forwardedBytes) >= MaxForwardedBytes;
+            if (isFull || !_queue.Writer.TryWrite(new Outgoing(command, null)))
             {
                 return false;
             }
+
+            Interlocked.Add(ref _forwardedBytes, command.Length);
         }
 
         return true;
@@ -134,6 +139,10 @@ internal sealed class Proposer(SwarmStoreOptions options, IConsensusLog log, Fra
                 {
                     continue;
                 }
+            }
+            else
+            {
+                Interlocked.Add(ref _forwardedBytes, -next.Bytes.Length);
             }
 
             batch.Add(next);

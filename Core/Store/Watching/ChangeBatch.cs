@@ -45,6 +45,9 @@ public readonly struct StoreChange
 
     /// <summary>Id of the object.</summary>
     public string Id => (_new.IsNone ? _old : _new).Id;
+
+    /// <summary>The size of <see cref="Old"/>, without decoding it.</summary>
+    internal long OldSize => _old.Size;
 }
 
 /// <summary>The changes of one or several transactions that were applied together, in order.</summary>

@@ -18,9 +18,8 @@ public static class ChangeFeed
         {
             try
             {
-                var view = store.Current;
-                await begin(view);
-                await foreach (var batch in store.WatchAsync(view.Version, cancellationToken))
+                var version = await BeginAsync(store.Current, begin);
+                await foreach (var batch in store.WatchAsync(version, cancellationToken))
                 {
                     await handle(batch);
                 }
@@ -52,5 +51,12 @@ public static class ChangeFeed
             handle(batch);
             return Task.CompletedTask;
         }
+    }
+
+    // A local of the endless loop would keep the first view, and all that was removed since, in memory.
+    private static async Task<ulong> BeginAsync(StoreView view, Func<StoreView, Task> begin)
+    {
+        await begin(view);
+        return view.Version;
     }
 }

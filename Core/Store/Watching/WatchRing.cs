@@ -7,9 +7,10 @@ namespace SwarmOrleans.Store.Watching;
 /// The last changes, in order, for any number of readers. The writer never waits for a reader: one that falls behind the ring is told to
 /// start over.
 /// </summary>
-/// <param name="minChanges">How many changes are kept at least; of a larger state as many as it has tasks, since to start over costs as much.</param>
+/// <param name="minChanges">How many changes are kept; of a larger state as many as it has tasks, since to start over costs as much.</param>
 /// <param name="current">The newest state; a batch is appended after the state that it leads to is there.</param>
-internal sealed class WatchRing(int minChanges, Func<StoreView> current)
+/// <param name="time">The clock for <see cref="WatchBudget"/>; null for a short-lived ring with no byte limit.</param>
+internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimeProvider? time = null)
 {
     private const int MaxTaken = 64;
     private const int Capacity = 1 << 15;
@@ -21,11 +22,13 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current)
     private long _endPosition;
     private ulong _floor;
     private int _changes;
+    private long _bytes;
     private TaskCompletionSource _signal = New();
 
     /// <summary>Appends the changes that led to <paramref name="version"/> and wakes the readers.</summary>
     public void Append(ulong version, IReadOnlyList<StoreChange> changes)
     {
+        var batch = Measure(version, changes);
         TaskCompletionSource signal;
         lock (_lock)
         {
@@ -34,9 +37,9 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current)
                 Drop();
             }
 
-            Add(new Stored(version, changes));
+            Add(batch);
             var maxChanges = Math.Max(minChanges, current().Count<SwarmTask>());
-            while (_changes > maxChanges && _endPosition - _firstPosition > 1)
+            while ((_changes > maxChanges || IsOverBudget()) && _endPosition - _firstPosition > 1)
             {
                 Drop();
             }
@@ -68,7 +71,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current)
             }
             else if (difference.Count > 0)
             {
-                Add(new Stored(version, difference));
+                Add(Measure(version, difference));
             }
 
             signal = _signal;
@@ -149,10 +152,17 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current)
 
     private Stored At(long position) => _batches[position % Capacity]!;
 
+    private Stored Measure(ulong version, IReadOnlyList<StoreChange> changes) =>
+        new(version, changes, WatchBudget.SizeOf(changes), time?.GetTimestamp() ?? 0);
+
+    private bool IsOverBudget() => time is not null
+        && WatchBudget.IsExceeded(_bytes, time.GetElapsedTime(At(_firstPosition).AddedAt), current().Size);
+
     private void Add(Stored batch)
     {
         _batches[_endPosition++ % Capacity] = batch;
         _changes += batch.Changes.Count;
+        _bytes += batch.Bytes;
     }
 
     private void Drop()
@@ -160,10 +170,11 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current)
         var batch = At(_firstPosition);
         _batches[_firstPosition++ % Capacity] = null;
         _changes -= batch.Changes.Count;
+        _bytes -= batch.Bytes;
         _floor = batch.Version;
     }
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private sealed record Stored(ulong Version, IReadOnlyList<StoreChange> Changes);
+    private sealed record Stored(ulong Version, IReadOnlyList<StoreChange> Changes, long Bytes, long AddedAt);
 }
