@@ -84,7 +84,7 @@ public sealed class Telemetry : IAsyncDisposable
     {
         services.AddOpenTelemetry()
             .ConfigureResource(r => r.Clear().AddService(serviceName).AddTelemetrySdk().AddEnvironmentVariableDetector())
-            .WithMetrics(m => m.AddRuntimeInstrumentation().AddMeter([.. Meters]))
+            .WithMetrics(m => m.AddRuntimeInstrumentation().AddMeter([.. Meters]).LimitSeries())
             .WithTracing(t => t.AddSource(Product))
             .WithLogging(l => l.AddProcessor(new NodeField()), o => (o.IncludeFormattedMessage, o.IncludeScopes) = (true, true))
             .UseOtlpExporter();

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using SwarmOrleans.Contracts;
@@ -10,37 +11,63 @@ internal sealed class RouteMetrics : IDisposable
     private static readonly string[] Bounds =
         [.. Enumerable.Range(0, LatencyBuckets.Count - 1).Select(i => ((1 << i) / 1000.0).ToString(CultureInfo.InvariantCulture)), "+Inf"];
 
-    private readonly Meter _meter = new("SwarmOrleans.Ingress");
-    private readonly Counter<long> _requests;
-    private readonly Counter<long> _errors;
-    private readonly Counter<long> _latency;
+    private readonly LiveMeter _meter = new("SwarmOrleans.Ingress");
+    private readonly LiveTotals<Series> _requests;
+    private readonly LiveTotals<Series> _errors;
+    private readonly LiveTotals<Series> _latency;
     private readonly ProxyConfig _config;
 
     public RouteMetrics(ProxyConfig config, Func<bool> isUp)
     {
         _config = config;
-        _meter.CreateObservableGauge("swarm.ingress.up", () => isUp() ? 1 : 0, "{proxy}", "1 while this node's ingress proxy serves");
-        _requests = _meter.CreateCounter<long>("swarm.route.requests", "{request}", "Requests for a route's tasks");
-        _errors = _meter.CreateCounter<long>("swarm.route.errors", "{request}", "Those with a 5xx response");
+        _meter.AddGauge<int>(
+            "swarm.ingress.up", () => [new(isUp() ? 1 : 0)], "{proxy}", "1 while this node's ingress proxy serves");
+        _requests = Publish("swarm.route.requests", "Requests for a route's tasks");
+        _errors = Publish("swarm.route.errors", "Those with a 5xx response");
 
         // The proxy has filled the buckets already, and a Histogram takes single values only.
-        _latency = _meter.CreateCounter<long>("swarm.route.latency", "{request}", "Those whose response began within le seconds");
+        _latency = Publish("swarm.route.latency", "Those whose response began within le seconds");
     }
 
     public void Add(IEnumerable<RequestCounts> requests)
     {
-        foreach (var counts in _requests.Enabled ? requests : [])
+        foreach (var counts in requests)
         {
-            KeyValuePair<string, object?> route = new("Route", counts.Route), service = new("Service", _config.Find(counts.ServiceId)?.Service?.Name ?? counts.ServiceId);
-            _requests.Add((long)counts.Requests, route, service);
-            _errors.Add((long)counts.Errors, route, service);
+            var series = new Series(counts.ServiceId, counts.Route, Bound: null);
+            _requests.Add(series, (long)counts.Requests);
+            _errors.Add(series, (long)counts.Errors);
             var total = 0L;
             foreach (var (count, bound) in counts.LatencyBuckets.Zip(Bounds))
             {
-                _latency.Add(total += (long)count, route, service, new("le", bound));
+                total += (long)count;
+                _latency.Add(series with { Bound = bound }, total);
             }
         }
     }
 
     public void Dispose() => _meter.Dispose();
+
+    private LiveTotals<Series> Publish(string name, string description)
+    {
+        var totals = new LiveTotals<Series>(Exists);
+        _meter.AddCounter(name, () => totals.Read().Select(t => Measure(t.Key, t.Value)), "{request}", description);
+        return totals;
+    }
+
+    private bool Exists(Series series) =>
+        _config.Find(series.ServiceId)?.Service?.Routes.Any(route => route.Name == series.Route) == true;
+
+    private Measurement<long> Measure(Series series, long total)
+    {
+        var service = _config.Find(series.ServiceId)?.Service?.Name ?? series.ServiceId;
+        var tags = new TagList { { "Route", series.Route }, { "Service", service } };
+        if (series.Bound is not null)
+        {
+            tags.Add("le", series.Bound);
+        }
+
+        return new Measurement<long>(total, in tags);
+    }
+
+    private readonly record struct Series(string ServiceId, string Route, string? Bound);
 }

@@ -1,18 +1,32 @@
 using System.Diagnostics.Metrics;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Stats;
 
 /// <summary>Exports the latest sample of each task of this node.</summary>
 internal static class UsageMetrics
 {
-    public static Meter Create(UsageSampler sampler)
+    public static LiveMeter Create(UsageSampler sampler)
     {
-        var meter = new Meter("SwarmOrleans.Agent");
-        meter.CreateObservableCounter("swarm.task.cpu", () => Observe(m => m.Counters?.CpuNanoseconds / 1e9), "s", "CPU time of a task");
-        meter.CreateObservableGauge("swarm.task.memory", () => Observe(m => m.Counters?.MemoryBytes), "By", "Memory of a task, without inactive page cache");
-        meter.CreateObservableCounter("swarm.task.network.received", () => Observe(m => m.Counters?.Network?.Received), "By", "Bytes that a task has received");
-        meter.CreateObservableCounter("swarm.task.network.sent", () => Observe(m => m.Counters?.Network?.Sent), "By", "Bytes that a task has sent");
-        meter.CreateObservableCounter(
+        var meter = new LiveMeter("SwarmOrleans.Agent");
+        meter.AddCounter(
+            "swarm.task.cpu", () => Observe(m => m.Counters?.CpuNanoseconds / 1e9), "s", "CPU time of a task");
+        meter.AddGauge(
+            "swarm.task.memory",
+            () => Observe(m => m.Counters?.MemoryBytes),
+            "By",
+            "Memory of a task, without inactive page cache");
+        meter.AddCounter(
+            "swarm.task.network.received",
+            () => Observe(m => m.Counters?.Network?.Received),
+            "By",
+            "Bytes that a task has received");
+        meter.AddCounter(
+            "swarm.task.network.sent",
+            () => Observe(m => m.Counters?.Network?.Sent),
+            "By",
+            "Bytes that a task has sent");
+        meter.AddCounter(
             "swarm.task.oom.kills", () => sampler.OomKills.Select(s => new Measurement<long>(s.Value, new KeyValuePair<string, object?>("service", s.Key))), "{kill}", "OOM kills in a service's tasks");
         return meter;
 

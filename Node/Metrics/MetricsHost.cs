@@ -80,7 +80,7 @@ internal sealed partial class MetricsHost : IAsyncDisposable
             builder.AddView(own, new MetricStreamConfiguration { Name = name, TagKeys = [] });
         }
 
-        return builder.AddPrometheusExporter().Build();
+        return builder.LimitSeries().AddPrometheusExporter().Build();
     }
 
     [LoggerMessage(7030, LogLevel.Information, "metrics are served at http://{Address}/metrics")]

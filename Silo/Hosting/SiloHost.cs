@@ -15,6 +15,7 @@ using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Membership;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Silo.Stats;
+using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Hosting;
@@ -43,6 +44,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     private readonly SiloLink _link = link ?? new SiloLink(store);
     private readonly HistoryCache _cache = cache ?? new HistoryCache();
     private readonly LegacySilos _earlier = new(store, options.Security, options.TimeProvider);
+    private readonly RestartCounter _restarts = new(store);
     private RunningSilo? _silo;
     private volatile IClusterClient? _client;
 
@@ -55,6 +57,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     /// <summary>Keeps a silo running until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        using var meter = _restarts.Publish();
         while (!cancellationToken.IsCancellationRequested)
         {
             try
@@ -81,11 +84,17 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     public async ValueTask DisposeAsync() => await StopAsync(isDead: false);
 
     /// <summary>What the grains need to be activated.</summary>
-    internal static void AddGrains(ISiloBuilder silo, ISwarmStore store, TimeProvider time, HistoryCache cache, DecisionJournal? journal = null)
+    internal static void AddGrains(
+        ISiloBuilder silo,
+        ISwarmStore store,
+        TimeProvider time,
+        HistoryCache cache,
+        DecisionJournal? journal = null,
+        RestartCounter? restarts = null)
     {
         silo.AddSampleStorage(time);
         var services = silo.Services.AddSingleton(store);
-        services.AddSingleton(new ServiceRunner(store, RandomIdSource.Secure, time, journal));
+        services.AddSingleton(new ServiceRunner(store, RandomIdSource.Secure, time, journal) { Restarts = restarts });
         services.AddSingleton(cache);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HistoryReplicas>(provider, time));
         services.AddPlacementDirector<OnManager, OnManagerDirector>();
@@ -200,7 +209,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             _link.AddTo(silo.Services);
             silo.ConfigureEndpoints(endPoint.Address, endPoint.Port, gatewayPort: 0, listenOnAnyHostAddress: false);
             silo.Services.AddSingleton<IMembershipTable>(new StoreMembershipTable(store));
-            AddGrains(silo, store, options.TimeProvider, _cache, journal);
+            AddGrains(silo, store, options.TimeProvider, _cache, journal, _restarts);
             silo.Configure<SiloConnectionOptions>(o => o.ConfigureSiloOutboundConnection(c => c.UseSwarmTls(options.Security, peers, cut)));
             ConfigureTimes(silo);
 

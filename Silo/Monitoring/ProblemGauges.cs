@@ -11,11 +11,11 @@ internal static class ProblemGauges
     private const int MaxSeries = 100;
 
     /// <summary>Publishes them until the result is disposed.</summary>
-    public static Meter Create(ProblemList list)
+    public static LiveMeter Create(ProblemList list)
     {
-        var meter = new Meter(ManagerInstruments.Name);
-        meter.CreateObservableGauge("swarm.problems", () => Counts(list), "{problem}", "Problems, by severity");
-        meter.CreateObservableGauge(
+        var meter = new LiveMeter(ManagerInstruments.Name);
+        meter.AddGauge("swarm.problems", () => Counts(list), "{problem}", "Problems, by severity");
+        meter.AddGauge(
             "swarm.problem.since",
             () => Starts(list),
             "s",

@@ -14,6 +14,9 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
 
     private readonly AwaitedStops _awaitedStops = new(time);
 
+    /// <summary>Counts replaced tasks; null for none, as in a dry run.</summary>
+    public RestartCounter? Restarts { get; init; }
+
     /// <summary>Brings the service's tasks to what its spec says, as far as that is possible now.</summary>
     /// <returns>The version of the last view that was looked at, and when to look again if nothing happens before.</returns>
     public async Task<ReconcileResult> ReconcileAsync(string serviceId, CancellationToken cancellationToken)
@@ -34,7 +37,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
             {
                 // No agent knows of a stop before it is committed, so its timeout starts only now.
                 _awaitedStops.Set(serviceId, decision.AwaitedStops);
-                ManagerInstruments.Restarted(view.Find<Service>(serviceId), decision.Restarts);
+                Restarts?.Add(view.Find<Service>(serviceId), decision.Restarts);
             }
 
             if (result.Outcome is CommitOutcome.Unknown or CommitOutcome.Unavailable)

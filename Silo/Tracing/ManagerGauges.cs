@@ -10,6 +10,7 @@ namespace SwarmOrleans.Silo.Tracing;
 public sealed partial class ManagerGauges : IDisposable
 {
     private readonly Meter _meter = new(ManagerInstruments.Name);
+    private readonly LiveMeter _live = new(ManagerInstruments.Name);
 
     /// <param name="store">The manager's replica.</param>
     public ManagerGauges(ISwarmStore store)
@@ -19,15 +20,20 @@ public sealed partial class ManagerGauges : IDisposable
         _meter.CreateObservableGauge("swarm.store.size", () => store.Current.Size, "By", "Size of the swarm's data, as counted against the data limit");
         _meter.CreateObservableGauge("swarm.store.limit", () => Limit(store.Current), "By", "The data limit, if one is set");
         _meter.CreateObservableGauge("swarm.scheduler.queue", () => Queue(store), "{task}", "Tasks waiting to be scheduled; leader only");
-        _meter.CreateObservableGauge("swarm.tasks.waiting", () => Waiting(store), "{task}", "Unschedulable tasks, by reason; leader only");
-        _meter.CreateObservableGauge(
+        _live.AddGauge(
+            "swarm.tasks.waiting", () => Waiting(store), "{task}", "Unschedulable tasks, by reason; leader only");
+        _live.AddGauge(
             "swarm.route.certificate.expiry", () => Expiries(store), "s", "Unix time at which a host's certificate expires, 0 if it has none; leader only");
         _meter.CreateObservableGauge(
             "swarm.sessions", () => store.Current.Sessions.OfManager(store.ManagerId).Count, "{session}", "Agent sessions on this manager");
     }
 
     /// <inheritdoc />
-    public void Dispose() => _meter.Dispose();
+    public void Dispose()
+    {
+        _meter.Dispose();
+        _live.Dispose();
+    }
 
     private static Measurement<int>[] Objects(StoreView view) =>
     [

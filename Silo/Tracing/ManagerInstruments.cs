@@ -34,9 +34,6 @@ internal static class ManagerInstruments
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800] });
 
-    private static readonly Counter<long> Restarts = Meter.CreateCounter<long>(
-        "swarm.service.restarts", "{task}", "Replacements for tasks that exited or lost their node, by service");
-
     /// <summary>Sessions that agents have begun with this manager.</summary>
     public static readonly Counter<long> SessionJoins = Meter.CreateCounter<long>(
         "swarm.session.joins", "{session}", "Agent sessions opened on this manager");
@@ -57,15 +54,6 @@ internal static class ManagerInstruments
                     StartDuration.Record((time.GetUtcNow() - created.ToDateTimeOffset()).TotalSeconds);
                 }
             }
-        }
-    }
-
-    /// <summary>Tasks of a service were replaced.</summary>
-    public static void Restarted(Service? service, int tasks)
-    {
-        if (tasks > 0 && Restarts.Enabled)
-        {
-            Restarts.Add(tasks, new KeyValuePair<string, object?>("Service", service?.Spec?.Annotations?.Name ?? ""));
         }
     }
 

@@ -39,6 +39,7 @@ public sealed partial class TelemetryPageTests
         await using var test = TestStore.Create();
         await test.CreateAsync(new Node { Id = "n" });
         using var gauges = new ManagerGauges(test.Store);
+        using var restarts = new RestartCounter(test.Store).Publish();
         using var routes = new RouteMetrics(new ProxyConfig(), () => true);
         using var backups = new BackupLoop(test.Store, new BackupDirectory("", ""), TimeProvider.System, NullLogger<BackupLoop>.Instance).CreateGauges();
         using var usage = UsageMetrics.Create(new UsageSampler(null!, TimeProvider.System));

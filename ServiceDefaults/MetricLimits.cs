@@ -1,0 +1,31 @@
+using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using OpenTelemetry.Metrics;
+
+namespace SwarmOrleans.ServiceDefaults;
+
+/// <summary>Keeps the series of removed objects from crowding out those of live ones.</summary>
+public static class MetricLimits
+{
+    // OpenTelemetry's default of 2,000 for live series, and the 1,000 ended ones that a LiveMeter allows.
+    private const int MaxSeries = 3000;
+
+    // An instrument takes another stream each time that it is published anew.
+    private const int MaxStreams = 10_000;
+
+    /// <summary>Applies the limits to an exporter's provider.</summary>
+    public static MeterProviderBuilder LimitSeries(this MeterProviderBuilder builder) =>
+        builder.SetMaxMetricStreams(MaxStreams).AddView(ViewOf);
+
+    private static MetricStreamConfiguration? ViewOf(Instrument instrument)
+    {
+        // A bare Kestrel makes its own meter. It is the registry of one image pull, whose random port is a label.
+        if (instrument.Meter.Scope?.GetType().DeclaringType == typeof(KestrelServer))
+        {
+            return MetricStreamConfiguration.Drop;
+        }
+
+        var isOwn = instrument.Meter.Name.StartsWith("SwarmOrleans.", StringComparison.Ordinal);
+        return isOwn && instrument.IsObservable ? new MetricStreamConfiguration { CardinalityLimit = MaxSeries } : null;
+    }
+}
