@@ -57,7 +57,7 @@ public sealed class RaftLogOptions
     /// <summary>Place among the members, from 0. Better no two have the same: when they stand for election at once, they take each other's votes.</summary>
     public int Place { get; init; }
 
-    /// <summary>Log bytes after which a snapshot is taken; at least the size of the last one. Default 16 MiB.</summary>
+    /// <summary>Log bytes after which a snapshot is taken; more for a large state. Default 16 MiB.</summary>
     public long SnapshotBytes { get; init; } = 16 << 20;
 
     /// <summary>Receives the engine's and the adapter's log.</summary>

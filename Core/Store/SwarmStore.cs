@@ -58,6 +58,9 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
     /// <inheritdoc />
     public long AppliedIndex => Volatile.Read(ref _state).Index;
 
+    /// <inheritdoc />
+    public long? StateSize => Current.Size;
+
     /// <summary>Starts proposing through <paramref name="log"/>. Once, after the log has been given this store as its consumer.</summary>
     public void Attach(IConsensusLog log)
     {

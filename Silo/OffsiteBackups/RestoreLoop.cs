@@ -19,7 +19,7 @@ internal sealed partial class RestoreLoop(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(15);
 
     // A round's view keeps what is removed after it in memory, until the next round.
-    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _logger = logger;
     private readonly AsyncSignal _changed = new();

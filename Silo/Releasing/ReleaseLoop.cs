@@ -53,7 +53,10 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
                 await store.CommitAllAsync(transactions.ConvertAll(t => t.UnderTerm(term)), cancellationToken);
             }
 
-            await (view.RunningReleases().Count > 0
+            // A view keeps all that is removed during the wait in memory.
+            var hasRunning = view.RunningReleases().Count > 0;
+            view = null;
+            await (hasRunning
                 ? time.DelayAsync(pause > MinPause ? pause : MinPause, cancellationToken)
                 : changed.WaitAsync(SweepInterval, time, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();

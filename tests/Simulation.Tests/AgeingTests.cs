@@ -73,8 +73,6 @@ public sealed class AgeingTests
             await world.PauseAsync(10);
         }
 
-        // The slowest loop takes a new view once an hour.
-        await world.PauseAsync(Hour);
         var memory = RetainedMemory.Of(world);
         if (memory.All<Secret>().FirstOrDefault(secret => ReferenceEquals(secret, removed.Target)) is { } held)
         {

@@ -11,8 +11,8 @@ public sealed class SabotageTests
     private const int MaxSeeds = 300;
 
     [Theory]
-    [InlineData(InjectedBug.AcknowledgeBeforeSync, nameof(SimGroup), 49)]
-    [InlineData(InjectedBug.AgreeAlone, nameof(SimGroup), 2)]
+    [InlineData(InjectedBug.AcknowledgeBeforeSync, nameof(SimGroup), 71)]
+    [InlineData(InjectedBug.AgreeAlone, nameof(SimGroup), 12)]
     [InlineData(InjectedBug.VoteForAnyLog, nameof(SimGroup), 1)]
     [InlineData(InjectedBug.KeepConflictingEntries, nameof(Convergence), 12)]
     [InlineData(InjectedBug.SkipEntryAfterSnapshot, nameof(Convergence), 1)]
@@ -20,7 +20,7 @@ public sealed class SabotageTests
     [InlineData(InjectedBug.ReconcileBlindly, nameof(SlotChecker), 1)]
     [InlineData(InjectedBug.PlaceBlindly, nameof(TaskLifeChecker), 8)]
     [InlineData(InjectedBug.AcceptOldHeartbeats, nameof(Convergence), 1)]
-    [InlineData(InjectedBug.MissChanges, nameof(Convergence), 3)]
+    [InlineData(InjectedBug.MissChanges, nameof(Convergence), 5)]
     [InlineData(InjectedBug.LeakSecrets, nameof(SecretChecker), 1)]
     public void Sabotage_IsNoticed(InjectedBug bug, string checker, int firstSeed)
     {

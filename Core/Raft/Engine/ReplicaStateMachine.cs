@@ -32,6 +32,11 @@ internal sealed partial class ReplicaStateMachine(
     /// <summary>The newest snapshot that is complete.</summary>
     public SnapshotDescriptor? Snapshot => _snapshot;
 
+    /// <summary>Completes when the last snapshot that was begun is written, or has failed.</summary>
+    public Task Writing => _writing;
+
+    private long BytesBetweenSnapshots => schedule.BytesAfter(_snapshot, consumer.StateSize);
+
     /// <summary>Loads the newest snapshot. Before the log is opened, which replays at once.</summary>
     public async Task RestoreAsync(CancellationToken cancellationToken)
     {
@@ -73,7 +78,7 @@ internal sealed partial class ReplicaStateMachine(
             }
         }
 
-        if (Interlocked.Add(ref _bytes, content.Length) >= schedule.BytesAfter(_snapshot) && _writing.IsCompleted)
+        if (Interlocked.Add(ref _bytes, content.Length) >= BytesBetweenSnapshots && _writing.IsCompleted)
         {
             _ = BeginSnapshot(entry.Index, entry.Term);
         }
@@ -153,7 +158,7 @@ internal sealed partial class ReplicaStateMachine(
 #pragma warning restore CA1031
         {
             // A full disk gets no emptier by itself: it is tried again soon.
-            Interlocked.Add(ref _bytes, schedule.BytesAfter(_snapshot) - BytesBeforeRetry);
+            Interlocked.Add(ref _bytes, BytesBetweenSnapshots - BytesBeforeRetry);
             LogSnapshotFailed(index, e);
         }
     }

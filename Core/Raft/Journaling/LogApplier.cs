@@ -89,10 +89,22 @@ internal sealed class LogApplier : IAsyncDisposable
     {
         try
         {
+            Task? writing = null;
             while (true)
             {
-                await Committed.WaitAsync(Applied.Value + 1, _stop.Token).ConfigureAwait(false);
+                var committed = Committed.WaitAsync(Applied.Value + 1, _stop.Token);
+                if (writing is null)
+                {
+                    await committed.ConfigureAwait(false);
+                }
+                else
+                {
+                    // An idle member too lets go of the entries that the snapshot covers.
+                    await Task.WhenAny(committed.AsTask(), writing).Unwrap().ConfigureAwait(false);
+                }
+
                 await ApplyUpToAsync(Committed.Value).ConfigureAwait(false);
+                writing = _machine.Writing is { IsCompleted: false } pending ? pending : null;
                 if (_machine.Snapshot is { } snapshot && snapshot.Index > _reclaimed)
                 {
                     _reclaimed = snapshot.Index;

@@ -17,10 +17,12 @@ internal sealed class SnapshotSchedule(long minBytes, IPEndPoint self)
     private readonly double _growth = 2 + ((self.Port + self.Address.GetAddressBytes().Sum(b => b)) % Turns * 0.5);
 
     /// <summary>Log bytes after <paramref name="last"/>, null before the first, after which the next is due.</summary>
-    public long BytesAfter(SnapshotDescriptor? last)
+    public long BytesAfter(SnapshotDescriptor? last, long? stateSize = null)
     {
+        // A state that has shrunk is cheap to write, and its log is full of deleted data.
+        var length = Math.Min(last?.Length ?? 0, stateSize ?? long.MaxValue);
+
         // The log is in memory too, so that of a large state gets half the multiple.
-        var length = last?.Length ?? 0;
         var counted = Math.Min(length, Math.Max(SmallState, length / 2));
         return Math.Max(minBytes, (long)(_growth * counted));
     }

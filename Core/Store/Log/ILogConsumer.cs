@@ -8,6 +8,9 @@ public interface ILogConsumer
     /// <summary>Index of the last entry applied, the one of an installed snapshot included.</summary>
     long AppliedIndex { get; }
 
+    /// <summary>The approximate bytes of the state, if it knows them.</summary>
+    long? StateSize => null;
+
     /// <summary>
     /// Applies one committed entry. Deterministic; never throws on data: an entry that this member cannot read (an unknown key id, say) stops the process.
     /// </summary>

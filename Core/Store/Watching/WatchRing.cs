@@ -23,6 +23,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
     private ulong _floor;
     private int _changes;
     private long _bytes;
+    private ITimer? _trimTimer;
     private TaskCompletionSource _signal = New();
 
     /// <summary>Appends the changes that led to <paramref name="version"/> and wakes the readers.</summary>
@@ -44,6 +45,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
                 Drop();
             }
 
+            ScheduleTrim();
             signal = _signal;
             _signal = New();
         }
@@ -72,6 +74,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
             else if (difference.Count > 0)
             {
                 Add(Measure(version, difference));
+                ScheduleTrim();
             }
 
             signal = _signal;
@@ -157,6 +160,30 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
 
     private bool IsOverBudget() => time is not null
         && WatchBudget.IsExceeded(_bytes, time.GetElapsedTime(At(_firstPosition).AddedAt), current().Size);
+
+    // No change may follow a burst for a long time.
+    private void ScheduleTrim()
+    {
+        if (_trimTimer is null && WatchBudget.IsExceeded(_bytes, WatchBudget.BurstAge, current().Size))
+        {
+            _trimTimer = time?.CreateTimer(_ => Trim(), null, WatchBudget.BurstAge, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void Trim()
+    {
+        lock (_lock)
+        {
+            while (_endPosition > _firstPosition && IsOverBudget())
+            {
+                Drop();
+            }
+
+            _trimTimer?.Dispose();
+            _trimTimer = null;
+            ScheduleTrim();
+        }
+    }
 
     private void Add(Stored batch)
     {

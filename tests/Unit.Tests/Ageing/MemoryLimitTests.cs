@@ -80,7 +80,7 @@ public sealed class MemoryLimitTests
     }
 
     [Fact]
-    public async Task BurstOfRemovals_DoesNotEndAWatch()
+    public async Task BurstOfRemovals_DoesNotEndAWatch_AndIsDroppedWithoutAnotherChange()
     {
         await using var test = TestStore.Create(_time);
         for (var i = 0; i < 12; i++)
@@ -90,6 +90,9 @@ public sealed class MemoryLimitTests
 
         Assert.Equal(1ul, (await test.Store.WatchAsync(0, Stop).FirstAsync(Stop)).Version);
         Assert.True(WatchBudget.IsExceeded(WatchBudget.MaxBurstBytes + 1, TimeSpan.Zero, stateSize: 0));
+
+        _time.Advance(WatchBudget.BurstAge);
+        await Assert.ThrowsAsync<CompactedException>(async () => await test.Store.WatchAsync(0, Stop).FirstAsync(Stop));
     }
 
     [Theory]
