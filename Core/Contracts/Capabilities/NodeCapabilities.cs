@@ -30,6 +30,9 @@ public static class NodeCapabilities
     /// <summary>The manager's silo can host the grains that take the usage of many nodes in one call.</summary>
     public static NodeCapability UsageShards { get; } = new("usage-shards", "batched usage statistics");
 
+    /// <summary>The grains on the manager's silo keep the results of checks, and recent OOM kills.</summary>
+    public static NodeCapability HealthFacts { get; } = new("health-facts", "shared results of checks");
+
     /// <summary>Managers store routes and certificates, and the agent runs the ingress proxy.</summary>
     public static NodeCapability Routes { get; } = new("routes", "HTTP routes")
     {
@@ -158,6 +161,7 @@ public static class NodeCapabilities
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },
         Usage,
         UsageShards,
+        HealthFacts,
         new("autoscale", "autoscaling") { IsUsedByService = spec => spec.Autoscale is not null },
         new("canary", "canary updates") { IsUsedByService = spec => spec.Update?.Canary is not null },
         new("depends-on", "service dependencies") { IsUsedByService = spec => spec.DependsOn.Count > 0 },

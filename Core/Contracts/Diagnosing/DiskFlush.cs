@@ -8,9 +8,32 @@ public sealed class DiskFlush(string directory, TimeProvider time)
 
     // A slow disk shows after one or two.
     private static readonly TimeSpan Enough = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private Task<TimeSpan>? _running;
+    private long _measuredAt;
+
+    /// <summary>A disk that takes longer is slow: every write waits for the disks of a quorum.</summary>
+    public static TimeSpan Slow { get; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The last result; null if there is none. Only a bad one is measured again.</summary>
+    /// <exception cref="IOException">The write failed or timed out.</exception>
+    public async Task<TimeSpan?> RecheckAsync(TimeSpan patience, CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _running) is not { } last)
+        {
+            return null;
+        }
+
+        var isRecent = time.GetElapsedTime(Volatile.Read(ref _measuredAt)) < RecheckInterval;
+        if (last.IsCompletedSuccessfully && (isRecent || await last <= Slow))
+        {
+            return await last;
+        }
+
+        return await MeasureAsync(patience, cancellationToken);
+    }
 
     /// <summary>Returns the median of several samples.</summary>
     /// <param name="patience">Maximum wait. A stalled disk blocks only one thread, however often this is called.</param>
@@ -21,6 +44,7 @@ public sealed class DiskFlush(string directory, TimeProvider time)
         Task<TimeSpan> running;
         lock (_lock)
         {
+            _measuredAt = time.GetTimestamp();
             running = _running = _running is { IsCompleted: false } busy ? busy : Task.Run(Measure, CancellationToken.None);
         }
 
