@@ -31,6 +31,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     private readonly ILogger _logger = loggers.CreateLogger<NodeDaemon>();
     private readonly DiskBudget _disks = new(TimeProvider.System);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile SwarmAgent? _agent;
 
     /// <summary>Completes when the node is ready for tasks.</summary>
     public Task Settled => _settled.Task;
@@ -73,7 +74,10 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal));
         var managers = new RemoteManagers(state.ManagersFile, security, random, options.JoinAddresses);
         using var plugins = new CsiPlugins(options.CsiPlugins, TimeProvider.System);
-        var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, _disks, loggers);
+        var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, _disks, loggers)
+        {
+            CountLocalTasks = stop => _agent?.CountRunningAsync(stop) ?? Task.FromResult<int?>(null),
+        };
         await using var metrics = options.ListenMetrics is null ? null : await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
         authority.Supervisor = duty;
@@ -257,6 +261,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Random = random,
             Logger = loggers.CreateLogger<SwarmAgent>(),
         });
+        _agent = agent;
         using var gauges =
             options.ListenMetrics is null ? null : new NodeGauges(security, () => agent.Machine, database);
         startup.Step = "the engine's description and a session with a manager";

@@ -55,6 +55,9 @@ public sealed class ManagerOptions
     /// <summary>Asks registries for images; null when this manager asks none.</summary>
     public ImageResolver? ResolveImage { get; init; }
 
+    /// <summary>Asks the node's own agent how many tasks it runs. The answer is null if that is unknown.</summary>
+    public Func<CancellationToken, Task<int?>> CountLocalTasks { get; init; } = _ => Task.FromResult<int?>(null);
+
     /// <summary>Clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.ClusterVolumes;
+using SwarmOrleans.Agent.Diagnosing;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Streams;
 using SwarmOrleans.Contracts;
@@ -25,6 +26,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
     private string _sessionId = "";
     private Node? _node;
     private VolumeGuard? _guard;
+    private volatile Worker? _worker;
     private bool _hasRun;
     private bool _hadSession;
     private TimeSpan _backoff;
@@ -32,6 +34,10 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     /// <summary>Completes with the first session.</summary>
     public Task Ready => _ready.Task;
+
+    /// <summary>How many tasks of services run on this node; null if that is unknown.</summary>
+    public Task<int?> CountRunningAsync(CancellationToken cancellationToken) =>
+        RunningTasks.CountAsync(_worker, options.Executor.GuardedEngine, options.TimeProvider, cancellationToken);
 
     /// <summary>Runs until cancelled, once.</summary>
     /// <param name="stopTasks">Asked at the end: true to stop the tasks, false to leave them running for adoption.</param>
@@ -54,6 +60,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
 
         worker.Adopt(firstSession: Ready);
+        _worker = worker;
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
         var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
@@ -95,6 +102,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
         finally
         {
+            _worker = null;
             await _streams.DisposeAsync();
             if (await worker.StopAsync(wasRemoved || stopTasks(), CancellationToken.None) is { } failure)
             {

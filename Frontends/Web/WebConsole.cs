@@ -78,7 +78,8 @@ public static class WebConsole
         app.Use(new AuthenticationMiddleware(new HostNames(options.Certificate), sessions, store, audit).RunAsync);
         app.UseWebSockets();
         AssetEndpoints.Map(app);
-        new LoginEndpoints(clients, sessions, pages, audit, time, loggers.CreateLogger<LoginEndpoints>()).Map(app);
+        new LoginEndpoints(clients, store, sessions, pages, audit, time, loggers.CreateLogger<LoginEndpoints>())
+            .Map(app);
         new ActionEndpoints(clients, store, pages, loggers.CreateLogger<ActionEndpoints>()).Map(app);
         new Stacks.RollbackEndpoints(clients, store, pages, loggers.CreateLogger<Stacks.RollbackEndpoints>()).Map(app);
         new AuditEndpoint(clients, pages).Map(app);

@@ -34,6 +34,9 @@ internal sealed partial class ManagerSupervisor(
     /// <summary>Completes when the node's first manager is ready, or there is none to wait for.</summary>
     public Task Settled => _settled.Task;
 
+    /// <inheritdoc cref="ManagerOptions.CountLocalTasks" />
+    public required Func<CancellationToken, Task<int?>> CountLocalTasks { get; init; }
+
     /// <summary>The replica of the manager that runs; null while none does.</summary>
     public ISwarmStore? Replica { get; private set; }
 
@@ -84,7 +87,7 @@ internal sealed partial class ManagerSupervisor(
     {
         using var serving = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var demoted = WaitForDemotionAsync(serving.Token);
-        var starting = ManagerHost.StartAsync(Options(newCluster, force), serving.Token);
+        var starting = ManagerHost.OpenAsync(Options(newCluster, force), serving.Token);
         if (await Task.WhenAny(starting, demoted) == demoted)
         {
             await serving.CancelAsync();
@@ -94,6 +97,13 @@ internal sealed partial class ManagerSupervisor(
         {
             await using var manager = await starting;
             await using var console = await ConsoleHost.StartAsync(options, manager.Store, () => manager.UsageClient, loggers, serving.Token);
+            var entering = manager.EnterAsync(serving.Token);
+            if (await Task.WhenAny(entering, demoted) == demoted)
+            {
+                await serving.CancelAsync();
+            }
+
+            await entering;
             managers.Local = new LocalManager(options.ControlSocket, options.AdvertiseRemoteApi.ToString(), () => manager.IsServing, options.ListenRemoteApi);
             local.Manager = manager.Api;
             Replica = manager.Store;
@@ -150,6 +160,7 @@ internal sealed partial class ManagerSupervisor(
             Managers = [.. managers.Addresses.Where(a => a != own)],
             CsiPlugins = plugins,
             Disks = disks,
+            CountLocalTasks = CountLocalTasks,
             ResolveImage = ResolveImageAsync,
             LoggerFactory = loggers,
         };

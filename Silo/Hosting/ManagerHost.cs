@@ -44,6 +44,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     private readonly ManagerOptions _options;
     private readonly ILogger _logger;
     private readonly PeerChannels _peers;
+    private readonly GroupJoiner _joiner;
     private readonly SwarmStore _store;
     private readonly ServingStore _serving;
     private readonly WebApplication _api;
@@ -58,6 +59,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         _options = options;
         _logger = options.LoggerFactory.CreateLogger<ManagerHost>();
         _peers = peers;
+        _joiner = new GroupJoiner(options, peers);
         _store = store;
         _serving = new ServingStore(store, options.TimeProvider)
         {
@@ -97,17 +99,27 @@ public sealed partial class ManagerHost : IAsyncDisposable
     /// <exception cref="OutsideGroupException">The group goes on without this manager: it may start again without its log.</exception>
     public static async Task<ManagerHost> StartAsync(ManagerOptions options, CancellationToken cancellationToken)
     {
+        var host = await OpenAsync(options, cancellationToken);
+        await host.DisposeOnFailureAsync(host.EnterAsync(cancellationToken));
+        return host;
+    }
+
+    /// <summary>The part of a start that needs no quorum. Afterwards the manager answers from its own log.</summary>
+    public static async Task<ManagerHost> OpenAsync(ManagerOptions options, CancellationToken cancellationToken)
+    {
         var host = await CreateAsync(options, cancellationToken);
-        try
-        {
-            await host.StartAsync(cancellationToken);
-            return host;
-        }
-        catch
-        {
-            await host.DisposeAsync();
-            throw;
-        }
+        await host.DisposeOnFailureAsync(host.OpenAsync(cancellationToken));
+        return host;
+    }
+
+    /// <summary>The rest of a start, which waits for a leader.</summary>
+    public async Task EnterAsync(CancellationToken cancellationToken)
+    {
+        await EnterAsync(_joiner, cancellationToken);
+        StartFeatures(_api.Services);
+        _running.Add(_silo.RunAsync(_stop.Token));
+        Failed = FirstFailureAsync([.. _running, _group.RequireLog().Failed]);
+        LogReady(_store.ManagerId, _options.AdvertiseRemoteApi.ToString());
     }
 
     /// <summary>The features of a manager. Their leader loops and their background work start in this order.</summary>
@@ -204,22 +216,28 @@ public sealed partial class ManagerHost : IAsyncDisposable
         }
     }
 
-    // Each step needs the ones before it.
-    private async Task StartAsync(CancellationToken cancellationToken)
+    private async Task DisposeOnFailureAsync(Task step)
     {
-        var joiner = new GroupJoiner(_options, _peers);
+        try
+        {
+            await step;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
+    }
+
+    // Each step needs the ones before it.
+    private async Task OpenAsync(CancellationToken cancellationToken)
+    {
         await ManagerApi.StartAsync(_api, _options.ControlSocket, cancellationToken);
-        await LogStartup.RunAsync(_api.Services, joiner, cancellationToken);
+        await LogStartup.RunAsync(_api.Services, _joiner, cancellationToken);
         foreach (var work in _api.Services.GetServices<EarlyBackgroundRegistration>())
         {
             _running.Add(work.RunAsync(_api.Services, _stop.Token));
         }
-
-        await EnterAsync(joiner, cancellationToken);
-        StartFeatures(_api.Services);
-        _running.Add(_silo.RunAsync(_stop.Token));
-        Failed = FirstFailureAsync([.. _running, _group.RequireLog().Failed]);
-        LogReady(_store.ManagerId, _options.AdvertiseRemoteApi.ToString());
     }
 
     private async Task EnterAsync(GroupJoiner joiner, CancellationToken cancellationToken)

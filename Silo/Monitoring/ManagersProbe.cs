@@ -9,7 +9,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Monitoring;
 
 /// <summary>Asks the other managers how they are, and notices the loss of quorum.</summary>
-internal sealed class ManagersProbe(ISwarmStore store, PeerChannels peers, BackupLoop backups, TimeProvider time)
+internal sealed class ManagersProbe(
+    ISwarmStore store, PeerChannels peers, BackupLoop backups, ManagerOptions options, TimeProvider time)
     : IProblemProbe
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
@@ -23,10 +24,11 @@ internal sealed class ManagersProbe(ISwarmStore store, PeerChannels peers, Backu
         var view = store.Current;
         var answers = await Task.WhenAll(view.All<Manager>().Select(m => AskAsync(view, m, cancellationToken)));
         var probes = answers.Select(WithLastBackup).ToList();
-        var symptoms = ManagerProblems.Of(store.Current, probes, time.GetUtcNow()).ToList();
+        var symptoms = ManagerProblems.Of(store.Current, store.ManagerId, probes, time.GetUtcNow()).ToList();
         if (store.Leadership is { IsLeader: false, LeaderAddress: null })
         {
-            symptoms.Add(ManagerProblems.QuorumLost(view, store.ManagerId, probes));
+            var localTasks = await options.CountLocalTasks(cancellationToken);
+            symptoms.Add(QuorumProblems.Of(view, store.ManagerId, probes, localTasks));
         }
 
         return symptoms;
@@ -52,7 +54,7 @@ internal sealed class ManagersProbe(ISwarmStore store, PeerChannels peers, Backu
             var client = new ManagerGroup.ManagerGroupClient(peers.To(manager.Addr));
             var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + CallTimeout;
             var answer = await client.GetLeaderAsync(new GetLeaderRequest(), null, deadline, cancellationToken);
-            return new ManagerProbe(manager.Id) { Backup = answer.Backup };
+            return new ManagerProbe(manager.Id) { Backup = answer.Backup, Leader = answer.Addr };
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

@@ -31,6 +31,8 @@ internal sealed partial class ProblemMonitor(
     /// <summary>Completes once the list has the problems of all stored objects.</summary>
     public Task Begun => _begun.Task;
 
+    public bool HasCaughtUp => _caughtUp.Task.IsCompleted;
+
     public (long Ready, long Desired) Replicas => (_stored.Ready, _stored.Desired);
 
     public Task RunAsync(CancellationToken cancellationToken)

@@ -46,6 +46,7 @@ internal sealed class ProblemService(ISwarmStore store, ProblemList list, Proble
         {
             Manager = NameOf(view, store.ManagerId),
             Leader = leaderId is null ? "" : NameOf(view, leaderId),
+            IsStale = leadership is { IsLeader: false, LeaderAddress: null } || !monitor.HasCaughtUp,
             Managers = (uint)view.Count<Manager>(),
             Nodes = (uint)view.Count<Node>(),
             ReadyNodes = (uint)view.All<Node>().Count(node => node.Status?.State == NodeStatus.Types.State.Ready),

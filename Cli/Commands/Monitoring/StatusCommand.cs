@@ -69,18 +69,30 @@ internal static class StatusCommand
 
         if (response.Problems.All(problem => problem.Severity == Severity.Advice))
         {
-            output.WriteLine("No problems found.");
+            output.WriteLine(IsStale(response.Summary) ? "Health is unknown without a leader." : "No problems found.");
         }
     }
+
+    // An older manager does not set the flag.
+    private static bool IsStale(SwarmSummary? summary) => summary is { IsStale: true } or { Managers: > 0, Leader: "" };
 
     private static void WriteSummary(SwarmSummary summary, TextWriter output)
     {
         var leader = summary.Leader.Length > 0 ? $"the leader is {summary.Leader}" : $"{summary.Manager} has no leader";
         var channels = summary.NotificationChannels > 0 ? $"{summary.NotificationChannels}" : "none";
         output.WriteLine($"Managers:  {summary.Managers}, {leader}");
-        output.WriteLine($"Nodes:     {summary.ReadyNodes} of {summary.Nodes} ready");
-        output.WriteLine(
-            $"Services:  {summary.Services}, {summary.RunningTasks} of {summary.DesiredTasks} replicas ready");
+        if (IsStale(summary))
+        {
+            output.WriteLine($"Nodes:     {summary.Nodes}, how many are ready is unknown");
+            output.WriteLine($"Services:  {summary.Services}, how many replicas are ready is unknown");
+        }
+        else
+        {
+            output.WriteLine($"Nodes:     {summary.ReadyNodes} of {summary.Nodes} ready");
+            output.WriteLine(
+                $"Services:  {summary.Services}, {summary.RunningTasks} of {summary.DesiredTasks} replicas ready");
+        }
+
         output.WriteLine($"Routes:    {summary.Routes}");
         output.WriteLine($"Channels:  {channels}");
         output.WriteLine();

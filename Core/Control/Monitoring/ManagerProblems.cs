@@ -10,6 +10,9 @@ public sealed record ManagerProbe(string ManagerId)
     /// <summary>Why it did not answer; null if it did.</summary>
     public string? Error { get; init; }
 
+    /// <summary>host:port of the leader that it has named; empty for none.</summary>
+    public string Leader { get; init; } = "";
+
     /// <summary>It waits for its unlock key.</summary>
     public bool IsLocked { get; init; }
 
@@ -17,34 +20,12 @@ public sealed record ManagerProbe(string ManagerId)
     public BackupStatus? Backup { get; init; }
 }
 
-/// <summary>The problems of the managers: quorum, reachability, locks and backups. Pure.</summary>
+/// <summary>The problems of the managers: reachability, locks and backups. Pure.</summary>
 public static class ManagerProblems
 {
     // One probe can time out under load.
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan ElectionDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BackupGrace = TimeSpan.FromMinutes(5);
-
-    /// <summary>The problem of a manager that knows no leader.</summary>
-    public static Symptom QuorumLost(StoreView view, string managerId, IReadOnlyList<ManagerProbe> probes)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(probes);
-        var silent = probes.Where(probe => probe.Error is not null)
-            .Select(probe => view.NodeName(probe.ManagerId) + (probe.IsLocked ? " (locked)" : ""))
-            .Order(StringComparer.Ordinal)
-            .ToList();
-        var reach = silent.Count > 0 ? $" and cannot reach {string.Join(", ", silent)}" : "";
-        var cause = $"quorum is lost: manager {view.NodeName(managerId)} has no leader{reach}. "
-            + "Tasks keep running, but nothing is rescheduled, and other problems go unnoticed";
-        const string Remedy = "start, unlock or reconnect more than half of the managers; "
-            + "if they are lost for good, start swarmd with --force-new-cluster";
-        return new Symptom(ProblemKinds.QuorumLost, Severity.Critical, ProblemObjects.Cluster, cause, Remedy)
-        {
-            // An election takes a moment, but it cannot succeed without a majority.
-            Delay = 2 * silent.Count >= probes.Count && silent.Count > 0 ? TimeSpan.Zero : ElectionDelay,
-        };
-    }
 
     /// <summary>The problem of a manager that has only the state from before its start.</summary>
     public static Symptom Starting()
@@ -59,7 +40,8 @@ public static class ManagerProblems
     }
 
     /// <summary>The problems of the probed managers.</summary>
-    public static IEnumerable<Symptom> Of(StoreView view, IReadOnlyList<ManagerProbe> probes, DateTimeOffset now)
+    public static IEnumerable<Symptom> Of(
+        StoreView view, string managerId, IReadOnlyList<ManagerProbe> probes, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(probes);
@@ -71,7 +53,7 @@ public static class ManagerProblems
             }
 
             var subject = ProblemObjects.OfNode(manager.Id, view.NodeName(manager.Id));
-            if (SymptomOf(view, manager, probe, subject) is { } symptom)
+            if (SymptomOf(view, managerId, manager, probe, subject) is { } symptom)
             {
                 yield return symptom with { Id = $"manager/{manager.Id}" };
             }
@@ -84,7 +66,8 @@ public static class ManagerProblems
         }
     }
 
-    private static Symptom? SymptomOf(StoreView view, Manager manager, ManagerProbe probe, ProblemObject subject)
+    private static Symptom? SymptomOf(
+        StoreView view, string askerId, Manager manager, ManagerProbe probe, ProblemObject subject)
     {
         const string Unlock = "run \"swarmctl cluster unlock\" on it";
         if (probe.IsLocked)
@@ -95,7 +78,8 @@ public static class ManagerProblems
 
         if (probe.Error is not null)
         {
-            var cause = $"the manager is unreachable at {manager.Addr}, and does not count for quorum";
+            // The others may well reach it.
+            var cause = $"unreachable from {view.NodeName(askerId)} at {manager.Addr}: the manager does not answer";
             var hasAutolock = view.Cluster?.Spec?.EncryptionConfig?.AutoLockManagers == true;
             var remedy = $"start it{(hasAutolock ? $" and {Unlock}" : "")}, or demote and remove it";
             return new Symptom(ProblemKinds.ManagerUnreachable, Severity.Warning, subject, cause, remedy)

@@ -5,6 +5,7 @@ internal static class ProblemKinds
 {
     public const string QuorumLost = "quorum-lost";
     public const string ManagerUnreachable = "manager-unreachable";
+    public const string ManagerCutOff = "manager-cut-off";
     public const string ManagerStarting = "manager-starting";
     public const string ManagerLocked = "manager-locked";
     public const string ManagerDegraded = "manager-degraded";

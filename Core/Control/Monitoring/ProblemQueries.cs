@@ -8,7 +8,7 @@ public static class ProblemQueries
 {
     /// <summary>The rest of the list is out of date, and so no part of it may look healthy.</summary>
     public static bool AffectsAll(Problem problem) =>
-        problem?.Kind is ProblemKinds.QuorumLost or ProblemKinds.ManagerStarting;
+        problem?.Kind is ProblemKinds.QuorumLost or ProblemKinds.ManagerCutOff or ProblemKinds.ManagerStarting;
 
     /// <summary>Whether the problem is one of the proxies, which serve all routes.</summary>
     public static bool AffectsRoutes(Problem problem) =>

@@ -5,12 +5,20 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Store;
 using SwarmOrleans.Web.Pages;
 
 namespace SwarmOrleans.Web.Access;
 
 /// <summary>Login, logout and failover to another manager.</summary>
-internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessions, PageRenderer pages, FrontEndAudit audit, TimeProvider time, ILogger<LoginEndpoints> logger)
+internal sealed partial class LoginEndpoints(
+    SwarmClients swarm,
+    ISwarmStore store,
+    Sessions sessions,
+    PageRenderer pages,
+    FrontEndAudit audit,
+    TimeProvider time,
+    ILogger<LoginEndpoints> logger)
 {
     public const string LoginPath = "/login";
     public const string FailoverPath = "/cross";
@@ -75,7 +83,13 @@ internal sealed partial class LoginEndpoints(SwarmClients swarm, Sessions sessio
     private Task AskAsync(HttpContext context, int status, string to, string problem)
     {
         context.Response.StatusCode = status;
-        return pages.WriteAsync(context, new PageContent("Log in", typeof(LoginPage), new() { ["To"] = to, ["Problem"] = problem }), null);
+        var parameters = new Dictionary<string, object?>
+        {
+            ["To"] = to,
+            ["Problem"] = problem,
+            ["LacksLeader"] = store.Leadership is { IsLeader: false, LeaderAddress: null },
+        };
+        return pages.WriteAsync(context, new PageContent("Log in", typeof(LoginPage), parameters), null);
     }
 
     // Prevents open redirects such as "//other.site" and "/\other.site".

@@ -28,6 +28,9 @@ public sealed class PageProblems
     /// <summary>Why the list could not be read; null if it was.</summary>
     public string? Error { get; init; }
 
+    /// <summary>The manager has no leader, so the rest of the page is only what it last knew.</summary>
+    public bool IsStale => Items.Any(ProblemQueries.AffectsAll);
+
     /// <summary>The severity's name, which is also its CSS class.</summary>
     public static string NameOf(Severity severity) => severity switch
     {

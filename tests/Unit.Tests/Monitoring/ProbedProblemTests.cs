@@ -60,7 +60,7 @@ public sealed class ProbedProblemTests
         await Swarm.DeployAsync(ReleaseWorld.Routed("good"), ReleaseWorld.Spec("db", "good"));
         _world.List.Set("routes", RouteProblems.OfSettings(Swarm.View, Now));
         _world.List.Set("cluster", ClusterProblems.Of(Swarm.View, Now));
-        _world.List.Set("managers", [ManagerProblems.QuorumLost(Swarm.View, "a", [new("b") { Error = "down" }])]);
+        _world.List.Set("managers", [QuorumProblems.Of(Swarm.View, "a", [new("b") { Error = "down" }], null)]);
 
         Assert.Equal("ingress-disabled quorum-lost", KindsOf(new() { Stack = "shop" }));
         Assert.Equal("ingress-disabled quorum-lost", KindsOf(new() { ObjectId = Swarm.Service("web").Id }));
@@ -145,11 +145,11 @@ public sealed class ProbedProblemTests
         Array.ForEach(probes, probe => transaction.Create(new Manager { Id = probe.ManagerId }));
         Swarm.Commit(transaction);
 
-        _world.List.Set("managers", ManagerProblems.Of(Swarm.View, probes, Now));
+        _world.List.Set("managers", ManagerProblems.Of(Swarm.View, "a", probes, Now));
         Assert.Equal("backup-failed backup-failed manager-locked", _world.Kinds);
         Swarm.Time.Advance(TimeSpan.FromSeconds(15));
         Assert.Equal("backup-failed backup-failed manager-locked manager-unreachable", _world.Kinds);
-        var quorum = ManagerProblems.QuorumLost(Swarm.View, "a", probes);
+        var quorum = QuorumProblems.Of(Swarm.View, "a", probes, null);
         Assert.Contains("cannot reach d (locked), e", quorum.Cause, StringComparison.Ordinal);
     }
 

@@ -153,7 +153,7 @@ public sealed class NotifierTests
         for (var outage = 0; outage < 2; outage++)
         {
             _managers.ForEach(manager => manager.Leadership = LeadershipState.None);
-            _list.Set("managers", [ManagerProblems.QuorumLost(_store.Current, "m1", [])]);
+            _list.Set("managers", [QuorumProblems.Of(_store.Current, "m1", [], null)]);
             Set("stale");
             await PassAsync(300);
 
