@@ -274,7 +274,8 @@ internal sealed partial class TaskRunner
         catch (ContainerEndedException e)
         {
             var isComplete = e.Error.Length == 0;
-            Report(isComplete ? TaskState.Complete : TaskState.Failed, "finished", e.Error, e.Status);
+            var end = isComplete ? TaskState.Complete : TaskState.Failed;
+            Report(end, "finished", e.Error, e.Status, cause: StatusCause.Exit);
         }
         catch (ImageVolumesException e)
         {
@@ -292,7 +293,9 @@ internal sealed partial class TaskRunner
 #pragma warning restore CA1031
         {
             var container = await TryGetStatusAsync();
-            Report(TaskStateMachine.OnError(_status.State), _status.State < TaskState.Running ? _status.Message : "started", e.Message, container);
+            var activity = _status.State < TaskState.Running ? _status.Message : "started";
+            var cause = e is TaskException { ExitCode: not 0 } ? StatusCause.Exit : StatusCause.Executor;
+            Report(TaskStateMachine.OnError(_status.State), activity, e.Message, container, cause: cause);
         }
     }
 
@@ -381,7 +384,13 @@ internal sealed partial class TaskRunner
         }
     }
 
-    private void Report(TaskState state, string message, string error, ContainerStatus? container, PortStatus? ports = null)
+    private void Report(
+        TaskState state,
+        string message,
+        string error,
+        ContainerStatus? container,
+        PortStatus? ports = null,
+        StatusCause cause = StatusCause.Executor)
     {
         lock (_reporting)
         {
@@ -395,6 +404,7 @@ internal sealed partial class TaskRunner
                 State = state,
                 Message = message,
                 Err = error,
+                Cause = state > TaskState.Running && error.Length > 0 ? cause : StatusCause.Unspecified,
                 Container = container ?? _status.Container,
 
                 // What has ended publishes nothing any more.

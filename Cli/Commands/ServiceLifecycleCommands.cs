@@ -61,6 +61,7 @@ internal static class ServiceLifecycleCommands
             services.Add(service);
         }
 
-        return await StackState.ReadAsync(client, [.. services.DistinctBy(service => service.Id)], cancellationToken);
+        return await StackState.ReadAsync(
+            globals.Connect(result), [.. services.DistinctBy(service => service.Id)], cancellationToken);
     }
 }

@@ -59,9 +59,10 @@ internal sealed class WaitFlags
             StackReport.Warn(globals, wait.Warnings);
         }
 
-        async Task<ServiceState?> ReadAsync(CancellationToken stop)
+        async Task<ServiceAssessment?> ReadAsync(CancellationToken stop)
         {
-            var states = await StackState.ReadByIdAsync(globals.Client(result), [changed.Id], stop);
+            var reader = new AssessmentReader(globals.Connect(result), TimeProvider.System);
+            var states = await reader.ReadAsync([changed.Id], stop);
             return states.Count == 0 ? null : states[0];
         }
     }

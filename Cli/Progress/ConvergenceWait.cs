@@ -3,11 +3,11 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Cli.Progress;
 
 /// <summary>Waits until a service has converged and stays stable for its monitor period.</summary>
-/// <param name="read">Reads the service and its tasks; null once it is gone.</param>
+/// <param name="read">Reads its assessment; null once it is gone.</param>
 /// <param name="display">Is shown how far it is.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ConvergenceWait(
-    Func<CancellationToken, Task<ServiceState?>> read, IProgressDisplay display, TimeProvider time)
+    Func<CancellationToken, Task<ServiceAssessment?>> read, IProgressDisplay display, TimeProvider time)
 {
     /// <summary>Collects the warnings of the tasks that were seen.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal sealed class ConvergenceWait(
     /// <exception cref="CommandException">The change has failed, or another has taken its place.</exception>
     public async Task RunAsync(Service changed, CancellationToken cancellationToken)
     {
-        var watch = new ConvergenceWatch(time);
+        var watch = new ServiceWatch(time, WaitGoal.Converged, isUnchanged: false, dependencyGrace: TimeSpan.Zero);
         var change = new OwnChange(changed);
         while (true)
         {
@@ -34,8 +34,8 @@ internal sealed class ConvergenceWait(
             }
 
             Last = state.Service;
-            var status = change.Decide(state.Service, watch.Observe(state.Service, state.UpToDate));
-            var progress = status.Progress with { OldServing = state.OldServing };
+            var status = change.Decide(state.Service, watch.Observe(state, others: []));
+            var progress = status.Progress;
             Warnings.UnionWith(progress.Warnings);
             if (state.Service.Rollout is { Warning.Length: > 0 } rollout)
             {
@@ -45,7 +45,9 @@ internal sealed class ConvergenceWait(
             switch (status.Outcome)
             {
                 case Outcome.Failed:
-                    FailedTaskId = status.Task?.Id ?? state.Service.Rollout?.FailedTaskId ?? "";
+                    FailedTaskId = status.Task is { } task
+                        ? (watch.FirstFailure ?? task).Id
+                        : state.Service.Rollout?.FailedTaskId ?? "";
                     throw new CommandException(status.Note);
                 case Outcome.None:
                     display.Show(progress, status.Note);

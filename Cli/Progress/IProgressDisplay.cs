@@ -1,4 +1,6 @@
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Cli.Progress;
 
@@ -6,7 +8,7 @@ namespace SwarmOrleans.Cli.Progress;
 internal interface IProgressDisplay
 {
     /// <summary>Shows the service's progress, with an optional <paramref name="note"/>.</summary>
-    void Show(Convergence progress, string note);
+    void Show(RolloutProgress progress, string note);
 
     /// <summary>The last that is said.</summary>
     void End(string message);
@@ -18,24 +20,25 @@ internal sealed class LineDisplay(TextWriter output) : IProgressDisplay
     private readonly HashSet<string> _errors = [];
     private string _last = "";
 
-    public static string Summary(Convergence progress)
+    public static string Summary(RolloutProgress progress)
     {
         var state = progress is { IsJob: true } or { HasCompleted: true, Done: > 0 } ? "completed" : "running";
         var tasks = progress.Wanted is { } wanted ? $"{progress.Done} of {wanted} tasks {state}" : "no task yet";
-        return progress.OldServing switch
+        return progress.Assessment.OldServingTasks switch
         {
             0 => tasks,
             1 => $"{tasks}, 1 old task still serves",
-            _ => $"{tasks}, {progress.OldServing} old tasks still serve",
+            _ => $"{tasks}, {progress.Assessment.OldServingTasks} old tasks still serve",
         };
     }
 
-    public void Show(Convergence progress, string note)
+    public void Show(RolloutProgress progress, string note)
     {
         WriteIfChanged(note.Length > 0 ? note : Summary(progress));
-        foreach (var slot in progress.Slots.Where(p => p.Problem.Length > 0 && _errors.Add($"{p.Name} {p.Problem}")))
+        var troubled = progress.Current.Where(slot => slot.Problem().Length > 0);
+        foreach (var line in troubled.Select(slot => $"task {slot.Name()}: {slot.Problem()}").Where(_errors.Add))
         {
-            output.WriteLine($"task {slot.Name}: {slot.Problem}");
+            output.WriteLine(line);
         }
     }
 
@@ -59,15 +62,18 @@ internal sealed class TerminalDisplay(TextWriter output, int width) : IProgressD
 
     private int _height;
 
-    public void Show(Convergence progress, string note)
+    public void Show(RolloutProgress progress, string note)
     {
-        var slots = progress.Wanted <= MaxSlots && progress.Slots.Count <= MaxSlots
-            ? progress.Slots.Select(p => $"{p.Name}: {p.State.ToString().ToLowerInvariant()}{(p.Problem.Length > 0 ? $"  {p.Problem}" : "")}")
+        var slots = progress.Wanted <= MaxSlots && progress.Current.Count <= MaxSlots
+            ? progress.Current.Select(LineOf)
             : [];
         Draw([LineDisplay.Summary(progress), .. slots, .. note.Length > 0 ? (string[])[note] : []]);
     }
 
     public void End(string message) => output.WriteLine(ControlCharacters.Escape(message));
+
+    private static string LineOf(SlotAssessment slot) =>
+        $"{slot.Name()}: {slot.Task.Observed().ToString().ToLowerInvariant()}  {slot.Problem()}".TrimEnd();
 
     // Up to the first line of the last time, and from there on again; a line that wraps would count as two.
     private void Draw(List<string> lines)

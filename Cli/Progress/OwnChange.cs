@@ -24,7 +24,7 @@ internal sealed class OwnChange(Service changed)
         var isRolling = service is { Canary: null, UpdateStatus.State: State.Updating or State.RollbackStarted };
         if (seen.Outcome == Outcome.Done && isRolling && service.Spec.Schedule is null)
         {
-            return seen with { Note = ConvergenceWatch.Verifying, Outcome = Outcome.None };
+            return seen with { Note = GoalCheck.Verifying, Outcome = Outcome.None };
         }
 
         // The spec is still the command's, so this is the rollback that it has asked for.

@@ -30,6 +30,30 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
     public ReleasedService? EntryOf(string serviceId) =>
         Current.Services.FirstOrDefault(entry => entry.ServiceId == serviceId);
 
+    /// <summary>What the managers have decided about a service; null if nothing yet.</summary>
+    /// <param name="entry">The service.</param>
+    /// <param name="status">Its progress.</param>
+    /// <param name="awaitsEnd">A failure does not end the wait before the release has ended.</param>
+    public ConvergenceStatus? VerdictOn(ReleasedService entry, ConvergenceStatus status, bool awaitsEnd)
+    {
+        var failure = awaitsEnd && !HasEnded ? Outcome.None : Outcome.Failed;
+        var isUpdated = entry.Change == ReleasedService.Types.Change.Updated
+            && status.Progress.Service.UpdateStatus?.State == UpdateStatus.Types.UpdateState.Completed;
+        return entry.Outcome switch
+        {
+            _ when IsRollingBack(entry) => status.With(Outcome.None, $"rolling back: {entry.Reason}"),
+            ReleaseOutcome.RolledBack => status.With(failure, $"the service was rolled back: {entry.Reason}"),
+            ReleaseOutcome.Failed => status.With(failure, entry.Reason),
+
+            // The release has failed because of another service.
+            ReleaseOutcome.Superseded => status.With(Outcome.Done, "another change has overtaken it"),
+            _ when !HasEnded => null,
+            _ when status.Outcome == Outcome.Done => status,
+            _ when entry.Reason.Length > 0 => status.With(Outcome.Done, entry.Reason),
+            _ => status.With(Outcome.Done, isUpdated ? "the update is complete" : "the service has converged"),
+        };
+    }
+
     /// <exception cref="CommandException">It was superseded, or is gone.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {

@@ -1,21 +1,15 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
 
 namespace SwarmOrleans.Cli.Progress;
 
-/// <summary>Follows one service of a <see cref="StackWait"/> to its goal.</summary>
+/// <summary>Follows the assessments of one service to the end of a wait.</summary>
 internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnchanged, TimeSpan dependencyGrace)
 {
-    public const string HasExited = "its task has exited with status 0";
-
-    private readonly StartWatch _start = new(time) { IsUnchanged = isUnchanged };
-    private readonly FailureWatch _failures = new(time);
-    private readonly PlacementWatch _placement = new(time);
+    private readonly GoalCheck _goal = new(time, goal, isUnchanged);
+    private readonly ObstacleCheck _obstacles = new(time);
     private readonly GracePeriod _failedDependency = new(time, dependencyGrace);
-    private readonly ConvergenceWatch _convergence = new(time)
-    {
-        IsUnchanged = isUnchanged,
-        SkipsMonitor = goal == WaitGoal.Healthy,
-    };
 
     /// <summary>It must exit, not just run.</summary>
     public bool IsMigration { get; init; }
@@ -23,83 +17,134 @@ internal sealed class ServiceWatch(TimeProvider time, WaitGoal goal, bool isUnch
     /// <summary>The wait also ends if its tasks cannot be placed.</summary>
     public bool EndsIfUnplaced { get; init; }
 
+    /// <summary>If the service is a part of it, only the managers decide whether it has failed.</summary>
+    public ReleaseWatch? Release { get; init; }
+
     /// <summary>The first task that has failed; null for none.</summary>
-    public SwarmTask? FirstFailure => _failures.First;
+    public SwarmTask? FirstFailure => _obstacles.FirstFailure;
 
-    /// <param name="now">The service and its tasks.</param>
+    /// <param name="assessment">The service now.</param>
     /// <param name="others">The other services whose wait has ended badly.</param>
-    public ConvergenceStatus Observe(ServiceState now, IReadOnlyList<ServiceFailure> others)
+    public ConvergenceStatus Observe(ServiceAssessment assessment, IReadOnlyList<ServiceFailure> others)
     {
-        if (now.Service.DependencyWait is { } wait && now.Service.Spec.Schedule is null)
+        var progress = new RolloutProgress(assessment);
+        var held = OfHolds(progress, others);
+        var status = held ?? OfGoal(progress);
+        if (Release?.EntryOf(assessment.Service.Id) is { } entry)
         {
-            return OfHeldRollout(now, wait, others.FirstOrDefault(other => other.Service == wait.Service));
+            return OfRelease(Release, entry, status);
         }
 
-        if (goal == WaitGoal.Released)
+        var isOpen = held is null && status.Outcome == Outcome.None;
+        return (isOpen ? _obstacles.FindFailure(progress) : FindExit(status)) ?? status;
+    }
+
+    private static bool CanStartWithout(Service service, string dependency) =>
+        service is { DependencyWait: null, PendingStart: { } start }
+        && start.Dependencies.All(other => other.Service != dependency || other.Optional);
+
+    // Null if the slots decide.
+    private ConvergenceStatus? OfHolds(RolloutProgress progress, IReadOnlyList<ServiceFailure> others)
+    {
+        var service = progress.Service;
+        var status = new ConvergenceStatus(progress, "", Outcome.Done);
+        if (service.Spec.Schedule is not null)
         {
-            return new ConvergenceStatus(Convergence.Of(now.Service, now.UpToDate), "", Outcome.Done);
+            return status with { Note = "the job is scheduled" };
         }
 
-        var givesUp = _failures.Observe(now);
-        var status = goal == WaitGoal.Started ? _start.Observe(now) : OfConvergence(now);
-        if (status.Outcome != Outcome.None)
+        if (goal == WaitGoal.Released && service.DependencyWait is null)
         {
             return status;
         }
 
-        if (EndsIfUnplaced && _placement.Observe(now, status.Progress) is { } obstacle)
+        if (service.Wait() is { } wait)
         {
-            return status with { Note = obstacle, Outcome = Outcome.Unplaced };
+            var dependency = others.FirstOrDefault(other => other.Service == wait.Service);
+            return OfWait(status, wait, CanStartWithout(service, wait.Service) ? null : dependency);
         }
 
-        return givesUp is null ? status : status with { Note = givesUp, Outcome = Outcome.Failed };
+        // One whose tasks have completed has nothing left to start.
+        var hasCompleted = progress is { HasCompleted: true, Done: > 0 };
+        if (progress.Assessment.FindHold(Kind.Stopped) is not null && !hasCompleted)
+        {
+            return status.With(Outcome.Failed, $"the service is stopped; {ObstacleCheck.StartHint(service)}");
+        }
+
+        var recovery = progress.HasConverged ? null : progress.Assessment.FindHold(Kind.Recovery);
+        return recovery is null ? null : status.With(EndsIfUnplaced ? Outcome.Unplaced : Outcome.None, recovery.Text);
     }
 
-    private ConvergenceStatus OfHeldRollout(ServiceState now, DependencyWait wait, ServiceFailure? dependency)
+    private ConvergenceStatus OfWait(ConvergenceStatus status, DependencyWait wait, ServiceFailure? dependency)
     {
-        var progress = Convergence.Of(now.Service, now.UpToDate);
-        var status = new ConvergenceStatus(progress, wait.Message, Outcome.None);
         if (dependency is { IsUnplaced: true })
         {
-            return status with { Outcome = Outcome.Unplaced };
+            return status.With(Outcome.Unplaced, wait.Message);
         }
 
         if (!_failedDependency.IsOver(wait.Failed || dependency is not null))
         {
-            return status;
+            return status.With(Outcome.None, wait.Message);
         }
 
-        var note = wait.Failed ? wait.Message : $"its dependency {wait.Service} has failed";
-        return status with { Note = note, Outcome = Outcome.Failed };
+        return status.With(Outcome.Failed, wait.Failed ? wait.Message : $"its dependency {wait.Service} has failed");
     }
 
-    private ConvergenceStatus OfConvergence(ServiceState now)
+    private ConvergenceStatus OfGoal(RolloutProgress progress)
     {
-        var status = _convergence.Observe(now.Service, now.UpToDate);
-        var spec = now.Service.Spec;
-        var isMonitored = IsMigration && status.Note == ConvergenceWatch.Verifying;
-        if ((status.Outcome != Outcome.Done && !isMonitored) || spec.Schedule is not null)
+        _obstacles.Count(progress);
+        var status = _goal.Observe(progress);
+        if (status.Outcome is Outcome.Failed or Outcome.RolledBack)
+        {
+            var unready = progress.Current.Where(slot => slot.Phase != SlotPhase.Ready).Select(slot => slot.Task);
+            return status with { Task = unready.FirstOrDefault(task => task.Lifecycle() is not null) };
+        }
+
+        var canExit = progress.Service.Spec.Task.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
+        if (IsMigration && canExit && goal != WaitGoal.Started && progress.HasConverged)
+        {
+            return progress.HasCompleted
+                ? status with { Note = "the migration has succeeded" }
+                : status.With(Outcome.None, "waiting for it to exit");
+        }
+
+        return (EndsIfUnplaced && status.Outcome == Outcome.None ? _obstacles.FindUnplaced(progress) : null) ?? status;
+    }
+
+    private ConvergenceStatus? FindExit(ConvergenceStatus status)
+    {
+        var mustRun = goal is WaitGoal.Running or WaitGoal.Healthy && !IsMigration && !status.Progress.IsJob;
+        return mustRun && status is { Outcome: Outcome.Done, Progress.Exited: { } exited }
+            ? status.With(Outcome.Failed, "its task has exited with status 0") with { Task = exited }
+            : null;
+    }
+
+    private ConvergenceStatus OfRelease(ReleaseWatch release, ReleasedService entry, ConvergenceStatus status)
+    {
+        var awaitsEnd = goal is WaitGoal.Converged or WaitGoal.Running;
+        if (release.VerdictOn(entry, status, awaitsEnd) is { } verdict)
+        {
+            return (awaitsEnd ? FindExit(verdict) : null) ?? verdict;
+        }
+
+        var progress = status.Progress;
+        if (status.Outcome == Outcome.Failed && progress.Assessment.FindHold(Kind.Stopped) is not null)
+        {
+            // Nobody is going to start the service, so the release could only run into its deadline.
+            release.IsAbandoned = true;
+            return status;
+        }
+
+        if ((FindExit(status) ?? status).Outcome is Outcome.Failed or Outcome.RolledBack)
+        {
+            return status.With(Outcome.None, progress.Service.Wait()?.Message ?? "");
+        }
+
+        if (!awaitsEnd || status.Outcome == Outcome.None)
         {
             return status;
         }
 
-        if (IsMigration)
-        {
-            var canExit = spec.Task.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
-            var isRunning = canExit && !status.Progress.HasCompleted;
-            if (isRunning)
-            {
-                return status with { Note = "waiting for it to exit", Outcome = Outcome.None };
-            }
-
-            return canExit && !isMonitored ? status with { Note = "the migration has succeeded" } : status;
-        }
-
-        if (goal != WaitGoal.Converged && !status.Progress.IsJob && status.Progress.Exited is { } exited)
-        {
-            return status with { Note = HasExited, Outcome = Outcome.Failed, Task = exited };
-        }
-
-        return status;
+        return status.With(Outcome.None, progress.IsJob || progress.HasCompleted ? status.Note : GoalCheck.Verifying);
     }
 }

@@ -1,13 +1,16 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Cli.Progress;
 
 /// <summary>Waits until every service of a deployment has converged or failed.</summary>
-/// <param name="read">Reads services by their ids.</param>
+/// <param name="read">Reads the assessments of services by their ids.</param>
 /// <param name="display">Is shown a line for each service.</param>
 /// <param name="time">The clock.</param>
 internal sealed class StackWait(
-    Func<IReadOnlyCollection<string>, CancellationToken, Task<IReadOnlyList<ServiceState>>> read, IStackDisplay display, TimeProvider time)
+    Func<IReadOnlyCollection<string>, CancellationToken, Task<IReadOnlyList<ServiceAssessment>>> read,
+    IStackDisplay display,
+    TimeProvider time)
 {
     private readonly Dictionary<string, ServiceWatch> _watches = new(StringComparer.Ordinal);
     private readonly List<ServiceFailure> _failures = [];
@@ -46,20 +49,21 @@ internal sealed class StackWait(
         {
             var pause = new PollInterval(time);
             await (Release?.RefreshAsync(cancellationToken) ?? Task.CompletedTask);
-            var found = await read(waiting, cancellationToken);
+            var found = (await read(waiting, cancellationToken)).Where(state => !state.Service.PendingDelete).ToList();
 
             // There is nothing to wait for in a service that was removed.
             waiting.IntersectWith(found.Select(state => state.Service.Id));
             foreach (var state in found)
             {
-                var watch = WatchOf(state);
-                var status = Observe(watch, state);
-                lines[state.Name] = Line(status, watch.FirstFailure);
-                Warnings.UnionWith(status.Progress.Warnings.Select(warning => $"{state.Name}: {warning}"));
+                var name = state.Service.Spec.Annotations.Name;
+                var watch = WatchOf(state.Service.Id, name);
+                var status = watch.Observe(state, [.. _failures, .. Release?.Failures ?? []]);
+                lines[name] = Line(status, watch.FirstFailure);
+                Warnings.UnionWith(status.Progress.Warnings.Select(warning => $"{name}: {warning}"));
                 if (status.Outcome != Outcome.None)
                 {
                     waiting.Remove(state.Service.Id);
-                    End(state, status, watch.FirstFailure);
+                    End(name, status, watch.FirstFailure);
                 }
             }
 
@@ -78,41 +82,28 @@ internal sealed class StackWait(
         return _failures;
     }
 
+    private static IEnumerable<string> ErrorsOf(RolloutProgress progress) =>
+        progress.Current.Where(slot => !progress.IsDone(slot)).Select(slot => slot.Error()).Where(e => e.Length > 0);
+
     private static string Line(ConvergenceStatus status, SwarmTask? failed)
     {
-        var error = failed?.Status.Err
-            ?? status.Progress.Slots.FirstOrDefault(p => !p.IsDone && p.Error.Length > 0)?.Error;
+        var error = failed?.Status.Err ?? ErrorsOf(status.Progress).FirstOrDefault();
         var isSaid = status.Outcome == Outcome.Done || status.Note.Contains(error ?? "", StringComparison.Ordinal);
         string?[] parts = [LineDisplay.Summary(status.Progress), status.Note, isSaid ? null : error];
         var line = string.Join("; ", parts.Where(t => !string.IsNullOrEmpty(t)));
-        var closed = status.Progress.Slots.FirstOrDefault(slot => slot.ClosedPorts.Length > 0)?.ClosedPorts ?? "";
+        var closed = status.Progress.Current.Select(slot => slot.ClosedPorts()).FirstOrDefault(t => t.Length > 0, "");
         return line.Contains(closed, StringComparison.Ordinal) ? line : $"{line}; {closed}";
     }
 
-    private ConvergenceStatus Observe(ServiceWatch watch, ServiceState state)
+    private ServiceWatch WatchOf(string id, string name)
     {
-        var seen = watch.Observe(state, [.. _failures, .. Release?.Failures ?? []]);
-        seen = seen with { Progress = seen.Progress with { OldServing = state.OldServing } };
-        if (Release?.EntryOf(state.Service.Id) is not { } entry)
-        {
-            return seen;
-        }
-
-        var goal = Goals.GetValueOrDefault(state.Name);
-        var released = new ReleasedStatus(state.Service, entry, Release.HasEnded, goal, watch.IsMigration);
-        Release.IsAbandoned |= released.StaysStopped(seen);
-        return released.Decide(seen);
-    }
-
-    private ServiceWatch WatchOf(ServiceState state)
-    {
-        var id = state.Service.Id;
         if (!_watches.TryGetValue(id, out var watch))
         {
-            watch = new ServiceWatch(time, Goals.GetValueOrDefault(state.Name), Unchanged.Contains(id), DependencyGrace)
+            watch = new ServiceWatch(time, Goals.GetValueOrDefault(name), Unchanged.Contains(id), DependencyGrace)
             {
-                IsMigration = Jobs.Contains(state.Name),
+                IsMigration = Jobs.Contains(name),
                 EndsIfUnplaced = EndsIfUnplaced,
+                Release = Release,
             };
             _watches.Add(id, watch);
         }
@@ -120,9 +111,8 @@ internal sealed class StackWait(
         return watch;
     }
 
-    private void End(ServiceState state, ConvergenceStatus status, SwarmTask? failed)
+    private void End(string name, ConvergenceStatus status, SwarmTask? failed)
     {
-        var name = state.Name;
         if (status.Outcome != Outcome.Done)
         {
             var isUnplaced = status.Outcome == Outcome.Unplaced;
@@ -130,8 +120,7 @@ internal sealed class StackWait(
         }
         else if (Goals.GetValueOrDefault(name) == WaitGoal.Started)
         {
-            var troubled = status.Progress.Slots.Where(slot => !slot.IsDone && slot.Error.Length > 0);
-            Warnings.UnionWith(troubled.Select(slot => $"{name}: {slot.Error}"));
+            Warnings.UnionWith(ErrorsOf(status.Progress).Select(error => $"{name}: {error}"));
         }
     }
 }

@@ -16,13 +16,15 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
         ArgumentNullException.ThrowIfNull(request);
         var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
         var before = stacks.Current;
-        var (changes, release) = request.DryRun
+        var deployed = request.DryRun
             ? new DeployedStack(await planner.PlanAsync(stacks, request, context.CancellationToken), Release: null)
             : await stacks.ReleaseAsync(request, context.CancellationToken);
+        var changes = deployed.Changes;
         return new DeployStackResponse
         {
             Changes = { changes },
-            Release = release,
+            Release = deployed.Release,
+            StartedServices = { deployed.Started },
             Warnings = { VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
             OneOffService = stacks.OneOffServiceOf(request),
         };

@@ -16,6 +16,7 @@ internal static class ExplanationServices
         services.AddSingleton<Explanations>();
         services.AddSingleton(s => new ServicePlanner(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require));
         services.AddRpc<ExplainerService>();
+        services.AddRpc<AssessmentService>();
 
         services.AddSingleton(s =>
         {

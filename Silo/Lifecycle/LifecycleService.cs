@@ -21,6 +21,16 @@ public sealed class LifecycleService(ServiceCommandWrites commands) : ServiceLif
     public override Task<ServiceCommandResponse> RestartService(
         ServiceCommandRequest request, ServerCallContext context) => StoreAsync(Action.Restart, request, context);
 
+    /// <inheritdoc />
+    public override Task<StartServicesResponse> StartServices(StartServicesRequest request, ServerCallContext context)
+    {
+        return UseCaseErrors.AnswerAsync(async () =>
+        {
+            await commands.StartAsync(request, context.CancellationToken);
+            return new StartServicesResponse();
+        });
+    }
+
     private Task<ServiceCommandResponse> StoreAsync(
         Action action, ServiceCommandRequest request, ServerCallContext context)
     {

@@ -29,5 +29,9 @@ public sealed class SimulationTests
         new Campaign("releases", seed => new ReleaseSeries(seed).Run(seed)).Run("1-10");
 
     [Fact]
+    public void Starts_ThroughLeaderChanges_KeepTheirOrder() =>
+        new Campaign("starts", seed => new OrderedStarts().Run(seed)).Run("1-10");
+
+    [Fact]
     public void OneSeed_IsOneRun() => Assert.Equal(new Scenario(Plot.Modes, 7).Run(), new Scenario(Plot.Modes, 7).Run());
 }

@@ -43,7 +43,12 @@ internal static class CopyCommand
                 var name = await project.ReadNameAsync(result, cancellationToken);
                 var client = globals.Client(result);
                 var services = await ComposeCommands.ServicesAsync(client, name, [remote.Target!], cancellationToken);
-                var states = await StackState.ReadAsync(client, services, cancellationToken);
+                var states = await StackState.ReadAsync(globals.Connect(result), services, cancellationToken);
+                if (states.Count == 0)
+                {
+                    throw new CommandException($"service {remote.Target} was removed");
+                }
+
                 targets = ReplicasOf(states[0], result.GetValue(index), source);
             }
 

@@ -97,7 +97,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         var reader = needsFiles ? await input.OpenAsync(result, [], cancellationToken) : null;
         var files = reader?.Read(readsContent: false);
         var name = files?.Name ?? await input.ReadNameAsync(result, cancellationToken);
-        var services = await StackState.ReadAsync(globals.Client(result), name, cancellationToken);
+        var services = await StackState.ReadAsync(globals.Connect(result), name, cancellationToken);
         return new DeployedProject(name, services, files);
     }
 

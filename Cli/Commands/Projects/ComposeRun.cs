@@ -55,7 +55,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         }
 
         var project = await ProjectDeployment.ReadAsync(globals, input, result, [key], cancellationToken);
-        var deployed = await StackState.ReadAsync(globals.Client(result), project.Name, cancellationToken);
+        var deployed = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
         var steps = new ProjectDeployment(globals, result, project, deployed);
         var mounts = new ProjectMounts(globals, result, project, deployed) { Ships = result.GetValue(_ship) };
         var (stack, _) = await mounts.PlanAsync(cancellationToken);
@@ -68,7 +68,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
 
         var revivals = new Revivals(steps.Migrations, startsEndedTasks: true);
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(s => s.Name).Except([name]));
-        request.StartingServices.AddRange(steps.ToStartBefore(request, revivals));
+        await steps.AddStartsAsync(request, revivals, cancellationToken);
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
         var scope = new StackScope(project.Name, IsProject: true);
         var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
@@ -78,7 +78,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
             StackReport.Write(globals.Error, response, isDryRun: false, style);
         }
 
-        var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
+        var (toStart, services) = await steps.FindStoppedAsync(request, response, revivals, cancellationToken);
         var commander = new ServiceCommander(globals, result) { Output = globals.Error };
         var start = new OrderedStart(globals, result, commander, services)
         {
@@ -86,6 +86,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
             Unchanged = ProjectDeployment.UnchangedIn(response),
             Migrations = steps.Migrations,
             OneOff = request.OneOffService,
+            IsStored = request.StartsServices,
         };
         var failures = await start.RunAsync(Action.Start, toStart, cancellationToken);
         var whole = $"{services.Count} dependencies of {key}";

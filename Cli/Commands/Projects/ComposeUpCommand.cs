@@ -73,7 +73,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         }
 
         var lifecycleError = await ProjectDeployment.FindLifecycleErrorAsync(globals, result, cancellationToken);
-        var deployed = await StackState.ReadAsync(globals.Client(result), project.Name, cancellationToken);
+        var deployed = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
         var steps = new ProjectDeployment(globals, result, project, deployed);
         var mounts = new ProjectMounts(globals, result, project, deployed) { Ships = result.GetValue(_ship), Relocates = result.GetValue(_relocate) };
         var (stack, notes) = await mounts.PlanAsync(cancellationToken);
@@ -87,7 +87,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             KeepsExited = result.GetValue(_keepExited),
         };
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(state => state.Name));
-        request.StartingServices.AddRange(steps.ToStartBefore(request, revivals));
+        await steps.AddStartsAsync(request, revivals, cancellationToken);
         request.Note.Message = _note.Read(result).Message;
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
         StackReport.Warn(globals, WarningsOf(request, deployed));
@@ -106,9 +106,9 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
 
         async Task<UpCompletion> ReportAsync()
         {
-            var (toStart, services) = await steps.FindStoppedAsync(response, revivals, cancellationToken);
+            var (toStart, services) = await steps.FindStoppedAsync(request, response, revivals, cancellationToken);
             _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
-            return new UpCompletion(globals, result, response, services, toStart);
+            return new UpCompletion(globals, result, response, services, toStart) { IsStored = request.StartsServices };
         }
 
         async Task CompleteAsync()

@@ -23,7 +23,7 @@ internal sealed record DeployedProject(string Name, IReadOnlyList<ServiceState> 
     {
         var reader = input.HasOwnFiles(result) ? await input.OpenAsync(result, [], cancellationToken) : null;
         var name = reader?.ReadName() ?? await input.ReadNameAsync(result, cancellationToken);
-        var services = await StackState.ReadAsync(globals.Client(result), name, cancellationToken);
+        var services = await StackState.ReadAsync(globals.Connect(result), name, cancellationToken);
         var project = new DeployedProject(name, services, Files: null);
         var needsFiles = named.Length == 0 || named.Any(key => project.Find(key) is null);
         return needsFiles ? project with { Files = reader?.Read(readsContent: false) } : project;

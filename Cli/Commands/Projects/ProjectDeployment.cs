@@ -86,23 +86,32 @@ internal sealed class ProjectDeployment(
         return request;
     }
 
-    /// <summary>The services that need a start command, unless the request replaces their tasks.</summary>
-    public IEnumerable<string> ToStartBefore(DeployStackRequest request, Revivals revivals) => deployed
-        .Where(state => revivals.MustStart(state, state))
-        .Select(state => state.Name)
-        .Intersect(request.Services.Select(NameOf));
+    /// <summary>Names the services that need a start unless their tasks are replaced, and who starts them.</summary>
+    public async Task AddStartsAsync(DeployStackRequest request, Revivals revivals, CancellationToken cancellationToken)
+    {
+        var down = deployed.Where(state => revivals.MustStart(state, state)).Select(state => state.Name);
+        request.StartingServices.AddRange(down.Intersect(request.Services.Select(NameOf)));
+        request.StartsServices = !request.DryRun
+            && await new ServiceCommander(globals, result).ManagersOrderStartsAsync(cancellationToken);
+    }
 
-    /// <summary>The deployed services of a response that need a start command, and all of them.</summary>
+    /// <summary>The deployed services of a response that are to be started, and all of them.</summary>
     public async Task<(List<string> ToStart, List<Service> All)> FindStoppedAsync(
-        DeployStackResponse response, Revivals revivals, CancellationToken cancellationToken)
+        DeployStackRequest request,
+        DeployStackResponse response,
+        Revivals revivals,
+        CancellationToken cancellationToken)
     {
         var ids = StackDeployment.ServicesOf(response).ConvertAll(change => change.Id);
-        var states = await StackState.ReadByIdAsync(globals.Client(result), ids, cancellationToken);
+        var states = await StackState.ReadByIdAsync(globals.Connect(result), ids, cancellationToken);
         var toStart = new List<string>();
         foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
         {
             var before = deployed.FirstOrDefault(earlier => earlier.Service.Id == state.Service.Id);
-            if (before is not null && revivals.MustStart(before, state))
+            var isStarted = request.StartsServices
+                ? response.StartedServices.Contains(state.Name)
+                : before is not null && revivals.MustStart(before, state);
+            if (isStarted)
             {
                 toStart.Add(state.Name);
             }

@@ -2,6 +2,7 @@ using System.Globalization;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using Condition = SwarmOrleans.Contracts.ServiceDependency.Types.Condition;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
@@ -54,12 +55,12 @@ internal static class UpAdjustments
     private static bool IsMet(ServiceDependency dependency, IReadOnlyList<ServiceState> deployed)
     {
         var state = deployed.FirstOrDefault(candidate => candidate.Name == dependency.Service);
-        if (state is null || state.Service.DependencyWait is not null || state.Service.IsStopped())
+        if (state is null || state.Service.Wait() is not null || state.Service.IsStopped())
         {
             return false;
         }
 
-        var progress = Convergence.Of(state.Service, state.UpToDate);
+        var progress = state.Progress;
         return dependency.Condition switch
         {
             Condition.Completed => progress.HasCompleted,

@@ -7,7 +7,7 @@ using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
-/// <summary>What <c>compose up</c> does after the deployment: it starts what is down, and waits.</summary>
+/// <summary>What <c>compose up</c> does after the deployment: it waits, and sends any unstored starts.</summary>
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
 /// <param name="response">The deployment's changes.</param>
@@ -21,6 +21,9 @@ internal sealed class UpCompletion(
     List<string> toStart)
 {
     private readonly ServiceCommander _commander = new(globals, result);
+
+    /// <summary>The deployment has stored the starts, so the managers carry them out.</summary>
+    public required bool IsStored { get; init; }
 
     private IEnumerable<Service> Stopped =>
         toStart.Select(name => services.Single(service => service.Spec.Annotations.Name == name));
@@ -43,13 +46,17 @@ internal sealed class UpCompletion(
         foreach (var service in Stopped)
         {
             var name = service.Spec.Annotations.Name;
-            if (service.DependencyWait is { } wait)
+            if (!IsStored && service.DependencyWait is { } wait)
             {
                 StackReport.Warn(globals, [$"{name} stays stopped until \"swarmctl compose start\": {wait.Message}"]);
                 continue;
             }
 
-            await _commander.SendAsync(Action.Start, service, cancellationToken);
+            if (!IsStored)
+            {
+                await _commander.SendAsync(Action.Start, service, cancellationToken);
+            }
+
             await _commander.Output.WriteLineAsync($"Starting service {name}");
         }
     }
@@ -66,6 +73,7 @@ internal sealed class UpCompletion(
             Goal = flags.Goal(result)!.Value,
             Release = wait.Release,
             Tolerated = wait.Tolerated,
+            IsStored = IsStored,
         };
         wait.AwaitsRelease = start.Goal != WaitGoal.Started;
         try
@@ -73,9 +81,9 @@ internal sealed class UpCompletion(
             await wait.RunAsync(
                 stop => start.RunAsync(Action.Start, toStart, stop), flags.Limit(result), cancellationToken);
         }
-        catch (CommandException e) when (cancellationToken.IsCancellationRequested && toStart.Count > 0)
+        catch (CommandException e) when (cancellationToken.IsCancellationRequested && toStart.Count > 0 && !IsStored)
         {
-            // Managers go on with a rollout, but only this client sends the start commands.
+            // Older managers go on with a rollout, but only this client sends the start commands.
             var names = string.Join(", ", toStart);
             throw new CommandException($"{e.Message}; run \"up\" again if these are down: {names}");
         }

@@ -62,11 +62,8 @@ internal sealed class StackWaitFlags
             }
         }
 
-        async Task<IReadOnlyList<ServiceState>> ReadAsync(IReadOnlyCollection<string> ids, CancellationToken stop)
-        {
-            var states = await StackState.ReadByIdAsync(globals.Client(result), ids, stop);
-            return [.. states.Where(state => !state.Service.PendingDelete)];
-        }
+        Task<IReadOnlyList<ServiceAssessment>> ReadAsync(IReadOnlyCollection<string> ids, CancellationToken stop) =>
+            new AssessmentReader(globals.Connect(result), TimeProvider.System).ReadAsync(ids, stop);
     }
 
     // Beside the standard output, which says what was changed.

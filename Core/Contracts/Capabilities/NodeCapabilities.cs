@@ -96,6 +96,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Update?.Defaults is not null,
     };
 
+    /// <summary>Managers start stopped services in dependency order. Until all of them do, the client does.</summary>
+    public static NodeCapability OrderedStarts { get; } = new("ordered-starts", "starts in dependency order");
+
     /// <summary>Managers store notification channels, and send to them.</summary>
     public static NodeCapability Notifications { get; } = new("notifications", "notifications");
 
@@ -148,6 +151,7 @@ public static class NodeCapabilities
         VolumeGuard,
         Lifecycle,
         Releases,
+        OrderedStarts,
         Notifications,
         OffsiteBackups,
         RouteOptions,

@@ -56,6 +56,7 @@ public static class AuditRecords
             RemoveStackRequest r => $"stack {r.Name}",
             RollBackStackRequest r => $"stack {r.Name}",
             ListReleasesRequest r => $"stack {r.Stack}",
+            StartServicesRequest r => Join(r.ServiceIds.Select(id => Name(view, ObjectKind.Service, id))),
             GrantsRequest r => $"stack {r.Stack}",
             AdoptStackRequest r => $"stack {r.Stack}",
             LocalVolumeRequest r => $"volume {r.Volume}",

@@ -16,6 +16,7 @@ public static class RpcOperations
         (Operation.Read, SwarmKit + "Health", "Check"),
         (Operation.Read, SwarmKit + "Logs", "SubscribeLogs"),
         (Operation.Read, Ours + "AccessLogs", "ReadAccessLog"),
+        (Operation.Read, Ours + "Assessments", "ListAssessments"),
         (Operation.Read, Ours + "BackupControl", "ListBackups GetVolumeRestore"),
         (Operation.Read, Ours + "ClusterStatus", "GetClusterStatus"),
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
@@ -43,7 +44,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
-        (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService RestartService"),
+        (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService StartServices RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),

@@ -27,7 +27,7 @@ public static class DeployerRequests
         // DeployerResponses filters these.
         ListServicesRequest or ListServiceStatusesRequest or ListTasksRequest or ListNetworksRequest or ListSecretsRequest or ListConfigsRequest => null,
         ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest or ListImagesRequest => null,
-        ListProblemsRequest => null,
+        ListProblemsRequest or ListAssessmentsRequest => null,
 
         // AccessLogScope filters the stream.
         ReadAccessLogRequest => null,
@@ -55,6 +55,9 @@ public static class DeployerRequests
         UpdateServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         RemoveServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         ServiceCommandRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
+        StartServicesRequest r => r.ServiceIds.Select(id => scope.Write(ObjectKind.Service, id))
+            .Concat(r.AwaitedServiceIds.Select(id => scope.Read(ObjectKind.Service, id)))
+            .FirstOrDefault(denial => denial is not null),
         PlanServiceRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         PlanRemovalRequest r => scope.Write(ObjectKind.Service, r.ServiceId),
         NoteServiceEventRequest r => scope.Write(ObjectKind.Service, r.ServiceId),

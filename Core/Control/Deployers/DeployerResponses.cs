@@ -19,6 +19,10 @@ public static class DeployerResponses
             ListServicesResponse r => new ListServicesResponse { Services = { r.Services.Where(scope.MayRead).Select(scope.Shown) } },
             ListServiceStatusesResponse r => new ListServiceStatusesResponse { Statuses = { r.Statuses.Select(s => scope.MayRead(scope.View.Find<Service>(s.ServiceId)) ? s : new() { ServiceId = s.ServiceId }) } },
             ListTasksResponse r => new ListTasksResponse { Tasks = { r.Tasks.Where(scope.MayRead).Select(scope.Shown) } },
+            ListAssessmentsResponse r => new ListAssessmentsResponse
+            {
+                Assessments = { r.Assessments.Where(a => scope.MayRead(a.Service)).Select(scope.WithoutCredentials) },
+            },
             ListNetworksResponse r => new ListNetworksResponse { Networks = { r.Networks.Where(scope.MayRead) } },
             ListSecretsResponse r => new ListSecretsResponse { Secrets = { r.Secrets.Where(scope.MayRead) } },
             ListConfigsResponse r => new ListConfigsResponse { Configs = { r.Configs.Where(scope.MayRead) } },
@@ -62,6 +66,22 @@ public static class DeployerResponses
 
     private static ImageStatus Shown(this DeployerScope scope, ImageStatus status) =>
         new() { Image = status.Image, Copies = status.Copies, Services = { status.Services.Where(name => scope.MayRead(scope.View.FindByName<Service>(name))) } };
+
+    private static ServiceAssessment WithoutCredentials(this DeployerScope scope, ServiceAssessment assessment)
+    {
+        if (scope.Owns(assessment.Service))
+        {
+            return assessment;
+        }
+
+        var shown = new ServiceAssessment(assessment) { Service = scope.Shown(assessment.Service) };
+        foreach (var task in shown.Slots.SelectMany(slot => slot.Failures.Append(slot.Task)))
+        {
+            task.Spec.Container?.PullOptions = null;
+        }
+
+        return shown;
+    }
 
     // A grant of logs does not include the service's registry credentials.
     private static T Shown<T>(this DeployerScope scope, T item)

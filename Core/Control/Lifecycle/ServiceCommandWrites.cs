@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Lifecycle;
@@ -28,10 +29,39 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
                     Sequence = (service.Command?.Sequence ?? 0) + 1,
                     StopTimeout = request.StopTimeout,
                 };
-                return new StoreTransaction().Update(new Service(service) { Command = command });
+                return new StoreTransaction().Update(new Service(service) { Command = command, PendingStart = null });
             },
             cancellationToken);
         return command;
+    }
+
+    /// <summary>Stores the starts of several services in one transaction (DEP-5).</summary>
+    /// <exception cref="UseCaseException">One is refused, or they cannot be committed.</exception>
+    public async Task StartAsync(StartServicesRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.ServiceIds.Count == 0)
+        {
+            throw UseCaseException.Invalid("service_ids: at least one service is required");
+        }
+
+        await store.DecideAsync(await store.ViewAsync(cancellationToken), Decide, cancellationToken);
+
+        StoreTransaction Decide(StoreView view)
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.OrderedStarts);
+            var selection = request.ServiceIds.Union(request.AwaitedServiceIds).Select(view.Find<Service>);
+            var order = new StartOrder(selection.OfType<Service>());
+            var transaction = new StoreTransaction();
+            foreach (var id in request.ServiceIds.Distinct())
+            {
+                var service = Find(view, id).Clone();
+                order.Request(service);
+                transaction.Update(service);
+            }
+
+            return transaction;
+        }
     }
 
     /// <exception cref="UseCaseException">The timeout is out of range.</exception>

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
 using RunState = SwarmOrleans.Contracts.ScheduledRun.Types.State;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
@@ -11,9 +12,9 @@ internal static class JobProblems
     // A run that outlasts one due time is what the overlap policy is for.
     private const int MaxOverlaps = 3;
 
-    public static void Add(Assessment assessment, Service service, List<SlotState> slots)
+    public static void Add(Assessment assessment, StoreView view, Service service, List<SlotAssessment> slots)
     {
-        var ofRun = CauseOfRun(slots);
+        var ofRun = CauseOfRun(view, slots);
         var ofSchedule = CauseOfSchedule(service.ScheduleStatus);
         var cause = ofSchedule ?? ofRun;
         if (ofSchedule is not null && ofRun is not null)
@@ -32,11 +33,11 @@ internal static class JobProblems
         assessment.Add(new Symptom(ProblemKinds.JobFailed, Severity.Warning, subject, cause, remedy));
     }
 
-    private static string? CauseOfRun(List<SlotState> slots)
+    private static string? CauseOfRun(StoreView view, List<SlotAssessment> slots)
     {
-        foreach (var slot in slots.OrderBy(slot => slot.Key))
+        foreach (var slot in slots)
         {
-            if (slot.IsFinished)
+            if (slot.Phase == SlotPhase.Completed)
             {
                 continue;
             }
@@ -48,7 +49,7 @@ internal static class JobProblems
                 return $"a task of the job has failed{failure}";
             }
 
-            if (slot.HasWantedTask && !slot.IsReady && slot.Obstacle() is { } obstacle)
+            if (slot.Task.IsWanted() && !slot.IsServing && slot.Cause(view) is { } obstacle)
             {
                 return $"the job cannot run: {obstacle}";
             }

@@ -23,26 +23,26 @@ public static class ServiceProblems
     {
         ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
-        if (service is null || service.PendingDelete || service.IsStopped())
+        if (service is null || service.PendingDelete || (service.IsStopped() && service.PendingStart is null))
         {
             return assessment;
         }
 
-        var slots = SlotState.Of(view, service);
+        var slots = view.Assess(service, now).Slots.ToList();
         if (service.IsJob())
         {
-            JobProblems.Add(assessment, service, slots);
+            JobProblems.Add(assessment, view, service, slots);
             return assessment;
         }
 
-        slots.RemoveAll(slot => !IsExpected(view, service, slot));
+        slots.RemoveAll(slot => slot.Task.IsCanary());
         var replicas = service.IsGlobal() ? slots.Count : (int)Math.Min(service.Spec.Replicated.Replicas, int.MaxValue);
-        var unready = slots.FindAll(slot => !slot.IsReady);
-        assessment.Desired = Math.Max(0, replicas - unready.Count(slot => slot.IsFinished));
+        var unready = slots.FindAll(slot => !slot.IsServing);
+        assessment.Desired = Math.Max(0, replicas - unready.Count(slot => IsFinished(service, slot)));
         assessment.Ready = Math.Min(slots.Count - unready.Count, assessment.Desired);
-        unready.RemoveAll(slot => slot.IsFinished);
+        unready.RemoveAll(slot => IsFinished(service, slot));
         var symptom = CrashLoop(assessment, service, slots, failures, now)
-            ?? BelowReplicas(assessment, service, unready, now);
+            ?? BelowReplicas(assessment, view, service, unready, now);
         if (symptom is not null)
         {
             // One ID for both kinds: an outage that turns into a crash loop has not ended.
@@ -61,32 +61,24 @@ public static class ServiceProblems
         return $"run \"swarmctl service explain {name}\" and \"swarmctl service logs {name}\"";
     }
 
-    // A global service has a slot wherever it has a task, or would have one if that had not ended.
-    private static bool IsExpected(StoreView view, Service service, SlotState slot)
+    private static bool IsServer(Service service) =>
+        ProxyItems.RoutesOf(service).Count > 0 || service.Spec.Endpoint?.Ports.Count > 0;
+
+    // Its program has done its work, as a migration does. A server, or one that was told to exit, has not.
+    private static bool IsFinished(Service service, SlotAssessment slot)
     {
-        if (!service.IsGlobal())
-        {
-            return slot.Key.Slot <= Canaries.SlotBase;
-        }
-
-        var task = slot.Current;
-        var node = view.Find<Node>(task.NodeId);
-        if (TaskFacts.IsInvalid(node))
-        {
-            return false;
-        }
-
-        return slot.HasWantedTask || (task.HasEndedItself() && NormalSpec.Equal(task.Spec, service.Spec.Task));
+        var wasInterrupted = slot.Task.Lifecycle()?.LastExit is { Cause: not ContainerExit.Types.Cause.Exited };
+        return slot.Phase == SlotPhase.Completed && !slot.Task.HasFailed() && !wasInterrupted && !IsServer(service);
     }
 
     private static Symptom? CrashLoop(
-        Assessment assessment, Service service, List<SlotState> slots, FailureLog? failures, DateTimeOffset now)
+        Assessment assessment, Service service, List<SlotAssessment> slots, FailureLog? failures, DateTimeOffset now)
     {
-        var looping = new List<SlotState>();
+        var looping = new List<SlotAssessment>();
         var isQuiet = assessment.Ready >= assessment.Desired;
         foreach (var slot in slots)
         {
-            if (failures?.LoopOf(slot.Key) is { } loop && loop.End > now && slot.HasWantedTask)
+            if (failures?.LoopOf(slot.Key()) is { } loop && loop.End > now && slot.Task.IsWanted())
             {
                 assessment.Recheck(loop.Due > now ? loop.Due : loop.End);
                 isQuiet &= loop.Due <= now;
@@ -110,19 +102,19 @@ public static class ServiceProblems
     }
 
     private static Symptom? BelowReplicas(
-        Assessment assessment, Service service, List<SlotState> unready, DateTimeOffset now)
+        Assessment assessment, StoreView view, Service service, List<SlotAssessment> unready, DateTimeOffset now)
     {
         if (assessment.Ready >= assessment.Desired)
         {
             return null;
         }
 
-        var oldestFirst = unready.OrderBy(slot => slot.Current.StateTime()).ThenBy(slot => slot.Key).ToList();
-        var obstacle = FirstObstacle(assessment, oldestFirst, now);
+        var oldestFirst = unready.OrderBy(slot => slot.Task.StateTime()).ThenBy(slot => slot.Key()).ToList();
+        var obstacle = FirstObstacle(assessment, view, oldestFirst, now);
         var since = service.Meta.UpdatedAt?.ToDateTimeOffset() ?? now;
-        if (oldestFirst.Count > 0 && oldestFirst[0].Current.StateTime() > since)
+        if (oldestFirst.Count > 0 && oldestFirst[0].Task.StateTime() > since)
         {
-            since = oldestFirst[0].Current.StateTime();
+            since = oldestFirst[0].Task.StateTime();
         }
 
         var isDown = assessment.Ready == 0;
@@ -135,7 +127,12 @@ public static class ServiceProblems
             assessment.Recheck(overdueAt);
         }
 
-        var reason = obstacle ?? WaitOf(service) ?? oldestFirst.FirstOrDefault()?.Progress() ?? "it has too few tasks";
+        // Whatever else is wrong, no task replaces another while such a hold lasts.
+        var reason = Holds.Of(service).AgainstCreation()?.Text
+            ?? obstacle
+            ?? WaitOf(service)
+            ?? oldestFirst.FirstOrDefault()?.Progress(view)
+            ?? "it has too few tasks";
         var cause = $"{assessment.Ready} of {assessment.Desired} replicas are ready: {reason}";
         var severity = isDown ? Severity.Critical : Severity.Warning;
         return new Symptom(ProblemKinds.BelowReplicas, severity, ProblemObjects.Of(service), cause, Remedy(service))
@@ -145,15 +142,16 @@ public static class ServiceProblems
         };
     }
 
-    private static string? FirstObstacle(Assessment assessment, List<SlotState> slots, DateTimeOffset now)
+    private static string? FirstObstacle(
+        Assessment assessment, StoreView view, List<SlotAssessment> slots, DateTimeOffset now)
     {
         foreach (var slot in slots)
         {
-            if (slot.WaitsForPredecessor(now - HandoverDelay))
+            if (slot.VacatedAt?.ToDateTimeOffset() > now - HandoverDelay)
             {
                 assessment.Recheck(now + HandoverDelay);
             }
-            else if (slot.Obstacle() is { } obstacle)
+            else if (slot.Cause(view) is { } obstacle)
             {
                 return obstacle;
             }
@@ -163,9 +161,12 @@ public static class ServiceProblems
     }
 
     private static string? WaitOf(Service service) =>
-        service.WaitsFor.Length > 0 ? service.WaitsFor : service.DependencyWait?.Message;
+        service.WaitsFor.Length > 0
+            ? service.WaitsFor
+            : Holds.Of(service).AgainstCreation()?.Text ?? service.Wait()?.Message;
 
-    private static void AddNoEligibleNode(Assessment assessment, StoreView view, Service service, List<SlotState> slots)
+    private static void AddNoEligibleNode(
+        Assessment assessment, StoreView view, Service service, List<SlotAssessment> slots)
     {
         if (service.IsGlobal() && slots.Count == 0)
         {
@@ -175,7 +176,7 @@ public static class ServiceProblems
             // An agent for a kind of node that the swarm does not have is no outage.
             var hasLostTasks = view.Tasks.OfService(service.Id)
                 .Any(task => view.Find<Node>(task.NodeId) is { } node && TaskFacts.HasLostItsTasks(node));
-            var severity = hasLostTasks || SlotState.IsServer(service) ? Severity.Critical : Severity.Warning;
+            var severity = hasLostTasks || IsServer(service) ? Severity.Critical : Severity.Warning;
             assessment.Add(new Symptom(ProblemKinds.NoEligibleNode, severity, subject, cause, Remedy(service))
             {
                 Delay = OutageDelay,
@@ -199,7 +200,7 @@ public static class ServiceProblems
         var name = service.Spec.Annotations.Name;
         var remedy = $"run \"swarmctl service rollback {name}\" or \"swarmctl service resume {name}\"";
         var subject = ProblemObjects.Of(service);
-        if (Rollouts.IsPausedByOperator(status))
+        if (StatusCauses.IsPausedByOperator(service))
         {
             assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Advice, subject, status.Message, remedy));
             return;

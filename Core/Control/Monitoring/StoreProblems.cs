@@ -157,7 +157,7 @@ public sealed class StoreProblems(ProblemList list)
         _dirty.Add(new Subject(Type.Node, id));
         var affectsTasks = TaskFacts.IsInvalid(before) != TaskFacts.IsInvalid(after)
             || TaskFacts.IsDown(before) != TaskFacts.IsDown(after)
-            || SlotState.HasUnresponsiveEngine(before) != SlotState.HasUnresponsiveEngine(after);
+            || (NodeConditions.OfEngine(before) is null) != (NodeConditions.OfEngine(after) is null);
         if (affectsTasks)
         {
             _dirty.UnionWith(view.Tasks.OfNode(id).Select(task => new Subject(Type.Service, task.ServiceId)));

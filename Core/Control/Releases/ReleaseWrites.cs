@@ -153,7 +153,10 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
 
             var entry = EntryOf(service, Change.None);
             entries.TryAdd(entry.Name, entry);
-            entries[entry.Name].AwaitedCommand = (service.Command?.Sequence ?? 0) + 1;
+            if (!request.StartsServices)
+            {
+                entries[entry.Name].AwaitedCommand = (service.Command?.Sequence ?? 0) + 1;
+            }
         }
     }
 

@@ -58,6 +58,8 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.Deployers && view.Cluster?.Logins?.Logins.FirstOrDefault(l => l is { Stacks.Count: > 0, RevokedAt: null }) is { } login ? $"login {login.Name}"
         : capability == NodeCapabilities.ClusterVolumes && view.All<Volume>().FirstOrDefault() is { } volume ? $"volume {volume.Spec.Annotations.Name}"
         : capability == NodeCapabilities.Lifecycle && view.All<Service>().Any(s => s.IsStopped()) ? "a stopped service"
+        : capability == NodeCapabilities.OrderedStarts && view.All<Service>().Any(s => s.PendingStart is not null)
+            ? "a pending start"
         : capability == NodeCapabilities.Releases && view.Count<Release>() > 0 ? "the swarm"
         : capability == NodeCapabilities.Notifications && view.Count<NotificationChannel>() > 0 ? "the swarm"
         : capability == NodeCapabilities.OffsiteBackups

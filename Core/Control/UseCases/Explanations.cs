@@ -41,6 +41,14 @@ public sealed class Explanations(ISwarmStore store, TimeProvider time)
         return ServiceExplainer.Explain(service, InputOf(view, time.GetUtcNow()));
     }
 
+    /// <summary>The assessments of those of the services that exist, all from one view.</summary>
+    public async Task<IReadOnlyList<ServiceAssessment>> AssessAsync(
+        IEnumerable<string> ids, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        return [.. view.Assess(ids, time.GetUtcNow())];
+    }
+
     /// <summary>The view as explanations look at it.</summary>
     public static ExplainInput InputOf(StoreView view, DateTimeOffset now)
     {

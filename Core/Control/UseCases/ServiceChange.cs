@@ -90,6 +90,7 @@ internal static class ServiceChange
         next.PreviousSpec = null;
         next.PreviousSpecVersion = null;
         next.DependencyWait = null;
+        next.PendingStart = null;
         next.JobStatus?.JobIteration = new ObjectVersion { Index = lastIteration };
         return next;
     }
@@ -112,6 +113,7 @@ internal static class ServiceChange
         var leaving = stored.Clone();
         leaving.PendingDelete = true;
         leaving.DependencyWait = null;
+        leaving.PendingStart = null;
         leaving.Canary = null;
         leaving.Spec?.Task?.Container?.Secrets.Clear();
         leaving.Spec?.Task?.Container?.Configs.Clear();

@@ -37,6 +37,11 @@ internal sealed class ServiceDependencies
 
     private static string NameOf(Service service) => service.Spec.Annotations.Name;
 
+    // A pending start holds the same key.
+    private static bool HoldsRolloutFor(Service service, string name) =>
+        service.DependencyWait is not null
+        && service.Spec.DependsOn.Any(d => d.Service.Equals(name, StringComparison.OrdinalIgnoreCase));
+
     private Service? Find(string name) => (_written.GetValueOrDefault(name) ?? _view.FindByName<Service>(name)) is { PendingDelete: false } service ? service : null;
 
     private void RequireAcyclic(Service service, List<string> path)
@@ -98,7 +103,8 @@ internal sealed class ServiceDependencies
         var names = new Queue<string>(_written.Keys);
         while (names.TryDequeue(out var name))
         {
-            foreach (var stored in _view.Services.HoldingKey(StoreKeys.WaitsFor(name)).Where(s => seen.Add(s.Id)))
+            var waiting = _view.Services.HoldingKey(StoreKeys.WaitsFor(name)).Where(s => HoldsRolloutFor(s, name));
+            foreach (var stored in waiting.Where(s => seen.Add(s.Id)))
             {
                 var dependant = stored.Clone();
                 dependant.DependencyWait = DependencyCheck.Waiting(stored.Spec.DependsOn.First(d => d.Service.Equals(name, StringComparison.OrdinalIgnoreCase)));

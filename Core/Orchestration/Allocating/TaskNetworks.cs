@@ -118,6 +118,7 @@ public sealed partial class TaskNetworks
                 State = note.Observed(),
                 Message = note.Status?.Message ?? "",
                 Err = ReasonOf(_waiting[id], id),
+                Cause = StatusCause.Network,
             };
             notes.Add(note);
         }

@@ -1,6 +1,5 @@
 using SwarmOrleans.Contracts;
 using Condition = SwarmOrleans.Contracts.ServiceDependency.Types.Condition;
-using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Orchestration;
 
@@ -9,8 +8,20 @@ namespace SwarmOrleans.Orchestration;
 /// <param name="dependant">The service that waits.</param>
 internal sealed class DependencyCheck(ServiceDependency dependency, Workspace dependant)
 {
-    // A task is STARTING from just before its container starts until it is healthy, which may need the dependant.
-    private static readonly TimeSpan AssumedStart = TimeSpan.FromSeconds(5);
+    private const int MaxOptionalFailures = 3;
+
+    // No event tells the dependant that a pending task has got a reason.
+    private static readonly TimeSpan OptionalRecheck = TimeSpan.FromSeconds(3);
+
+    /// <summary>A start waits for it, not a rollout.</summary>
+    public bool IsStart { get; init; }
+
+    /// <summary>The dependency to wait for, a failed one first; null if all are met.</summary>
+    public static DependencyWait? FirstUnmet(IEnumerable<DependencyCheck> checks, Func<string, ServiceInput?> find)
+    {
+        var unmet = checks.Select(check => check.Unmet(find)).OfType<DependencyWait>().ToList();
+        return unmet.Find(wait => wait.Failed) ?? unmet.FirstOrDefault();
+    }
 
     /// <summary>Why a service with that spec can never meet the condition; null if it can.</summary>
     public static string? Impossible(ServiceDependency dependency, ServiceSpec? spec) => spec switch
@@ -37,85 +48,118 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
             return Failed(reason);
         }
 
-        if (service!.DependencyWait is { } its)
+        if (service!.Wait() is { } its)
         {
             return its.Failed ? new DependencyWait { Service = its.Service, Message = its.Message, Failed = true, FailedTaskId = its.FailedTaskId } : Waiting(dependency);
         }
 
         var work = new Workspace(input!);
-        return work.SpecVersion < dependant.Service.DependencyWait.SpecVersions.GetValueOrDefault(dependency.Service) ? Failed("was rolled back", LastFailure(work)) : OfTasks(work);
+        var requested = dependant.Service.DependencyWait?.SpecVersions.GetValueOrDefault(dependency.Service);
+        return work.SpecVersion < requested ? Failed("was rolled back", LastFailure(work)) : OfSlots(work);
     }
 
-    private DependencyWait? OfTasks(Workspace work)
+    private DependencyWait? Unmet(Func<string, ServiceInput?> find)
     {
-        var (service, open) = (work.Service, work.Service.IsPerNode() ? NodeTasks.OpenNodes(work) : null);
-        var slots = CurrentSlots(work).Where(s => s.Updatable.Length > 0 && open?.Contains(s.Key) != false).ToList();
-        var desired = service.Spec.Replicated?.Replicas ?? service.Spec.ReplicatedJob?.TotalCompletions ?? (ulong)Math.Max(1, open!.Count);
-        var unmet = slots.FindAll(s => !Array.Exists(s.Updatable, t => Meets(work, t)));
-        if ((ulong)(slots.Count - unmet.Count) >= desired)
+        var wait = Of(find(dependency.Service));
+        return dependency.Optional && wait is { Failed: true } ? null : wait;
+    }
+
+    private DependencyWait? OfSlots(Workspace work)
+    {
+        var service = work.Service;
+        var assessment = ServiceAssessor.Assess(work);
+        var slots = assessment.Slots.Where(slot => !slot.Task.IsCanary()).ToList();
+        var unmet = slots.FindAll(slot => !Meets(service, slot));
+        var met = (ulong)(slots.Count - unmet.Count);
+        var desired = assessment.Desired - (ulong)unmet.RemoveAll(slot => slot.IsFrozen);
+        if (met >= desired && (met > 0 || !service.IsPerNode()))
         {
             return null;
         }
 
-        var waited = unmet.SelectMany(s => s.Updatable).ToList();
-        if (service.IsStopped() || waited.Exists(t => t.IsStopped()))
+        unmet.RemoveAll(slot => slot.IsOutdated);
+        if (service.IsStopped() || unmet.Exists(slot => slot.IsStopped()))
         {
             var wait = Waiting(dependency);
             wait.Message += $"; it is stopped until \"swarmctl service start {dependency.Service}\"";
             return wait;
         }
 
-        if (dependency.Condition == Condition.Healthy && waited.Find(t => t.IsUnhealthy()) is { } unhealthy)
+        if (FailureAmong(unmet) is { } failed)
         {
-            return Failed("is unhealthy", unhealthy);
+            return failed;
         }
 
-        // A kept task has ended and will not be replaced.
-        if (unmet.SelectMany(s => s.Updatable).FirstOrDefault(work.IsKept) is { } ended)
-        {
-            return Failed(ended.Observed() == TaskState.Complete ? "has exited" : "has failed", ended);
-        }
-
-        return service.UpdateStatus?.State is State.Paused or State.RollbackPaused && LastFailure(work) is { } failure && !work.IsDirty(failure)
+        var isPaused = assessment.FindHold(Hold.Types.Kind.UpdatePaused) is not null;
+        return isPaused && !IsStart && LastFailure(work) is { } failure && !work.IsDirty(failure)
             ? Failed("has failed to update", failure)
             : Waiting(dependency);
     }
 
-    private static IEnumerable<SlotView> CurrentSlots(Workspace work) => work.Service.IsJob()
-        ? work.Slots.Where(k => JobFacts.StateOf(work, k) != JobSlotState.Free).Select(k => new SlotView(k, Array.FindAll(work.InSlot(k), t => JobFacts.IsCurrent(work, t))))
-        : SlotView.Of(work).Select(s => s with { Updatable = Array.FindAll(s.Updatable, t => !work.IsDirty(t)) });
-
-    private bool Meets(Workspace work, SwarmTask task)
+    private DependencyWait? FailureAmong(List<SlotAssessment> unmet)
     {
-        if (task.Observed() == TaskState.Complete)
+        var unhealthy = unmet.Find(slot => slot.Obstacle == SlotObstacle.Unhealthy);
+        if (dependency.Condition == Condition.Healthy && unhealthy is not null)
         {
-            return dependency.Condition != Condition.Healthy || work.Service.IsJob();
+            return Failed("is unhealthy", unhealthy.Task);
         }
 
-        if (dependency.Condition == Condition.Completed
-            || !task.IsWanted()
-            || TaskFacts.HasLostItsTasks(work.NodeOf(task)))
+        if (unmet.Find(slot => slot.IsFinal) is { } ended)
+        {
+            return Failed(ended.Phase == SlotPhase.Completed ? "has exited" : "has failed", ended.Task);
+        }
+
+        if (!IsStart || !dependency.Optional)
+        {
+            return null;
+        }
+
+        // A service that is down must not stay so for one that it can do without.
+        dependant.Wake(dependant.Now + OptionalRecheck);
+        return unmet.Find(IsStuck) is { } stuck ? Failed("does not come up", stuck.Task) : null;
+
+        static bool IsStuck(SlotAssessment slot) =>
+            slot.IsBlocked()
+            || CrashLoopStep.IsLooping(slot.Task)
+            || slot is { FollowsFailure: true, Failures.Count: >= MaxOptionalFailures };
+    }
+
+    private bool Meets(Service service, SlotAssessment slot)
+    {
+        if (slot.ServesCurrentSpec)
+        {
+            return dependency.Condition != Condition.Completed;
+        }
+
+        if (slot.IsOutdated)
         {
             return false;
         }
 
-        if (task.LivePhase() is not null)
+        if (slot.Phase == SlotPhase.Completed)
         {
-            return dependency.Condition == Condition.Started ? !task.IsStopped() : task.IsServing();
+            return dependency.Condition != Condition.Healthy || service.IsJob();
         }
 
-        if (dependency.Condition != Condition.Started || task.Observed() != TaskState.Starting)
+        return dependency.Condition == Condition.Started && HasStarted(slot);
+    }
+
+    private bool HasStarted(SlotAssessment slot)
+    {
+        if (!slot.MayHaveStarted())
         {
-            return task.Observed() == TaskState.Running;
+            // As in Compose, a start goes on if its dependency exits at once.
+            return slot.HasStarted && (IsStart || slot.Task.Observed() != TaskState.Failed);
         }
 
-        var started = task.StateTime() + AssumedStart;
-        if (started > work.Now)
+        // Its health may need the dependant.
+        var started = slot.Task.StateTime() + SlotFacts.AssumedStart;
+        if (started > dependant.Now)
         {
             dependant.Wake(started);
         }
 
-        return started <= work.Now;
+        return started <= dependant.Now;
     }
 
     private static SwarmTask? LastFailure(Workspace work) => work.Tasks.Where(t => t.FailsRollout()).InTime().LastOrDefault();

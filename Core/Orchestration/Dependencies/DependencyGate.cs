@@ -17,6 +17,13 @@ internal static class DependencyGate
             (next.PreviousSpec, next.PreviousSpecVersion) = isRollback ? (null, null) : (stored.PreviousSpec, stored.PreviousSpecVersion);
         }
 
+        // New tasks need no start, unless the service is stopped. A rollback leaves a stopped service stopped.
+        if (stored?.PendingStart is not null
+            && (isRollback || (!next.IsStopped() && !RolloutRules.HaveSameTasks(stored.Spec, next.Spec))))
+        {
+            next.PendingStart = null;
+        }
+
         var waits = next.Spec.DependsOn.Count > 0 && (!hasStarted || (!isRollback && StartsTasks(next)));
         next.DependencyWait = waits ? DependencyCheck.Waiting(next.Spec.DependsOn[0]) : null;
     }

@@ -5,18 +5,17 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Holds a rollout until the service's dependencies meet their conditions (DEP-1 to DEP-4).</summary>
 internal static class DependencyStep
 {
-    /// <summary>False while the service has no spec to run.</summary>
-    public static bool Run(Workspace work, Func<string, ServiceInput?> findService)
+    public static void Run(Workspace work, Func<string, ServiceInput?> findService)
     {
         if (work.Service.DependencyWait is not { } stored)
         {
-            return true;
+            return;
         }
 
-        var unmet = work.Service.Spec.DependsOn.Select(d => Unmet(work, d, findService(d.Service))).OfType<DependencyWait>().ToList();
-        if ((unmet.Find(w => w.Failed) ?? unmet.FirstOrDefault() ?? Release(work)) is not { } wait)
+        var checks = work.Service.Spec.DependsOn.Select(dependency => new DependencyCheck(dependency, work));
+        if ((DependencyCheck.FirstUnmet(checks, findService) ?? Release(work)) is not { } wait)
         {
-            return true;
+            return;
         }
 
         wait.SpecVersions.Add(stored.SpecVersions);
@@ -25,21 +24,16 @@ internal static class DependencyStep
             work.EditService().DependencyWait = wait;
         }
 
-        // The previous spec of a job has had its run, unless it has a schedule.
-        if (work.Service.PreviousSpec is not { } previous || (work.Service.IsJob() && (previous.Schedule is null || work.Service.Spec.Schedule is null)))
+        if (RunsPreviousSpec(work.Service))
         {
-            return false;
+            work.UsePreviousSpec();
         }
-
-        work.UsePreviousSpec();
-        return true;
     }
 
-    private static DependencyWait? Unmet(Workspace work, ServiceDependency dependency, ServiceInput? input)
-    {
-        var wait = new DependencyCheck(dependency, work).Of(input);
-        return dependency.Optional && wait is { Failed: true } ? null : wait;
-    }
+    /// <summary>Whether it has a spec to run while it waits. That of an unscheduled job has had its run.</summary>
+    public static bool RunsPreviousSpec(Service service) =>
+        service.PreviousSpec is { } previous
+        && (!service.IsJob() || (previous.Schedule is not null && service.Spec.Schedule is not null));
 
     // The published ports stay those of the previous spec until now.
     private static DependencyWait? Release(Workspace work)

@@ -32,20 +32,21 @@ public static class ServiceExplainer
             Now = input.Now,
             Ids = RandomIdSource.Secure,
         });
+        var assessment = ServiceAssessor.Assess(work);
         var wanted = tasks.Where(t => t.IsWanted() && !t.HasEnded()).ToList();
         var pending = wanted.FindAll(t => t.Observed() < TaskState.Assigned);
         var explanation = new ServiceExplanation
         {
             ServiceId = service.Id,
             Name = service.Spec.Annotations.Name,
-            Desired = Desired(service, work),
-            Running = (ulong)wanted.Count(t => t.IsServing() && !TaskFacts.HasLostItsTasks(input.FindNode(t.NodeId))),
-            Starting = (ulong)wanted.Count(IsStarting),
+            Desired = Desired(service, assessment),
+            Running = (ulong)assessment.Slots.Count(slot => slot.IsServing),
+            Starting = (ulong)assessment.Slots.Count(slot => slot.Phase == SlotPhase.Starting),
             Pending = (ulong)pending.Count,
             Outdated = (ulong)wanted.Count(work.IsDirty),
             WaitsFor = service.WaitsFor,
             UpdateStatus = service.UpdateStatus,
-            Holds = { ServiceHolds.Of(work) },
+            Holds = { ServiceHolds.Of(work, assessment) },
         };
         explanation.Holds.AddRange(CapacityHold.Of(work, input));
         AddPending(explanation, pending, input);
@@ -53,16 +54,12 @@ public static class ServiceExplainer
         return explanation;
     }
 
-    private static bool IsStarting(SwarmTask task) => task.LivePhase() is { } phase
-        ? phase == ContainerLifecycle.Types.Phase.Starting
-        : task.Observed() is >= TaskState.Assigned and < TaskState.Running;
-
-    private static ulong Desired(Service service, Workspace work) => service.Spec.ModeCase switch
+    private static ulong Desired(Service service, ServiceAssessment assessment) => service.Spec.ModeCase switch
     {
         _ when service.PendingDelete => 0,
         ServiceSpec.ModeOneofCase.Replicated => service.Spec.Replicated.Replicas + service.CanaryReplicas(),
         ServiceSpec.ModeOneofCase.ReplicatedJob => service.Spec.ReplicatedJob.MaxConcurrent,
-        _ => (ulong)NodeTasks.OpenNodes(work).Count,
+        _ => assessment.Desired - (ulong)assessment.Slots.Count(slot => slot.IsFrozen),
     };
 
     private static void AddPending(ServiceExplanation explanation, List<SwarmTask> pending, ExplainInput input)
@@ -86,6 +83,9 @@ public static class ServiceExplainer
         Hold.Types.Kind.EndlessRestarts => hold.Count == 0,
         Hold.Types.Kind.UnequippedNodes => !isPerNode,
         Hold.Types.Kind.HealthCheck => true,
+
+        // The reason of the pending tasks says the same.
+        Hold.Types.Kind.VolumeLock => true,
         _ => false,
     };
 

@@ -2,37 +2,28 @@ using System.Globalization;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
-using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>The steps that a service's reconciler takes later, or not by itself: one entry a kind, for any number of tasks.</summary>
 internal static class ServiceHolds
 {
-    public static IReadOnlyList<Hold> Of(Workspace work)
+    public static IReadOnlyList<Hold> Of(Workspace work, ServiceAssessment assessment)
     {
-        var holds = new List<Hold?>();
-        if (work.Service.PendingDelete)
+        assessment.FindHold(Kind.Removal)?.Count = (ulong)work.Tasks.Count;
+        if (assessment.Holds.AgainstCreation() is { Kind: not Kind.Dependency })
         {
-            return [new Hold { Kind = Kind.Removal, Text = "the service is being removed: waiting for its tasks to stop", Count = (ulong)work.Tasks.Count }];
+            return assessment.Holds;
         }
 
-        if (work.Service.RecoveryHold.Length > 0)
-        {
-            return [new Hold { Kind = Kind.Recovery, Text = $"held by the recovery: {work.Service.RecoveryHold}" }];
-        }
-
-        if (work.Service.IsStopped())
-        {
-            return [.. LifecycleHolds.Of(work)];
-        }
-
-        AddWaits(holds, work.Service);
-        holds.AddRange(LifecycleHolds.Of(work));
-        AddUpdate(holds, work);
+        var holds = new List<Hold?>(assessment.Holds);
+        AddSchedule(holds, work.Service);
+        holds.AddRange(LifecycleHolds.Of(assessment));
+        AddUpdate(holds, work, assessment.FindHold(Kind.UpdatePaused));
         AddStarts(holds, work);
-        AddRestartsExhausted(holds, work);
-        AddCrashLoops(holds, work);
+        AddRestartsExhausted(holds, assessment);
+        AddCrashLoops(holds, work, assessment);
+        AddUnresponsiveEngines(holds, work, assessment);
         holds.AddRange(ReadinessHolds.Of(work));
         AddRebalance(holds, work);
         AddNodes(holds, work);
@@ -40,18 +31,19 @@ internal static class ServiceHolds
         return [.. holds.OfType<Hold>()];
     }
 
-    private static void AddWaits(List<Hold?> holds, Service service)
+    private static void AddUnresponsiveEngines(List<Hold?> holds, Workspace work, ServiceAssessment assessment)
     {
-        if (service.DependencyWait is { } wait)
+        var unknown = assessment.Slots.Where(slot => slot.Obstacle == SlotObstacle.EngineUnresponsive).ToList();
+        if (unknown.Count > 0)
         {
-            holds.Add(new Hold { Kind = Kind.Dependency, Text = wait.Message, ExampleTaskId = wait.FailedTaskId });
+            var node = work.NodeOf(unknown[0].Task)!.DisplayName();
+            var text = $"the engine on {node} is not responding, so the state of its task is unknown";
+            holds.Add(Of(Kind.UnresponsiveEngine, unknown, slot => slot.Task.Id, _ => null, text));
         }
+    }
 
-        if (service.Canary is not null)
-        {
-            holds.Add(new Hold { Kind = Kind.Canary, Text = CanaryAnalysis.Describe(service.Spec.Update.Canary), Count = service.CanaryReplicas() });
-        }
-
+    private static void AddSchedule(List<Hold?> holds, Service service)
+    {
         if (service.ScheduleStatus is ({ NextDue: not null } or { Error.Length: > 0 }) and var schedule)
         {
             var text = schedule.Error.Length > 0 ? schedule.Error : string.Create(CultureInfo.InvariantCulture, $"the next run is due at {schedule.NextDue?.ToDateTimeOffset():u}");
@@ -59,15 +51,15 @@ internal static class ServiceHolds
         }
     }
 
-    private static void AddUpdate(List<Hold?> holds, Workspace work)
+    private static void AddUpdate(List<Hold?> holds, Workspace work, Hold? paused)
     {
         var slots = SlotView.Of(work);
         var run = work.Progress.Update;
         var tried = (run?.Slots ?? []).Select(s => new SlotKey(s.Slot_, s.NodeId)).ToHashSet();
         var behind = (ulong)slots.Count(s => !tried.Contains(s.Key) && Array.Exists(s.Updatable, work.IsDirty));
-        if (work.Service.UpdateStatus is { State: State.Paused or State.RollbackPaused } paused)
+        if (paused is not null)
         {
-            holds.Add(new Hold { Kind = Kind.UpdatePaused, Text = $"{paused.Message}; run \"service resume\" to continue", Count = behind });
+            paused.Count = behind;
         }
         else if (run is { Done: false } && run.SpecVersion == work.SpecVersion)
         {
@@ -128,12 +120,12 @@ internal static class ServiceHolds
             "waiting for the slot's previous task to stop"));
     }
 
-    private static void AddRestartsExhausted(List<Hold?> holds, Workspace work)
+    private static void AddRestartsExhausted(List<Hold?> holds, ServiceAssessment assessment)
     {
-        var ended = work.Slots.Select(work.InSlot).Where(tasks => !Array.Exists(tasks, t => t.IsWanted()))
-            .Select(SlotView.Newest).OfType<SwarmTask>()
-            .Where(t => t.DesiredState < TaskState.Remove && !t.IsLost && JobFacts.IsCurrent(work, t)
-                && !RestartStep.IsDue(work, t)).ToList();
+        var ended = assessment.Slots.Where(slot => slot.IsFinal && slot.Phase != SlotPhase.Unknown)
+            .Where(slot => slot.Phase != SlotPhase.Completed || !assessment.Service.IsJob())
+            .Select(slot => slot.Task)
+            .ToList();
         holds.Add(Of(
             Kind.RestartAttempts,
             ended.FindAll(IsOutOfAttempts),
@@ -144,11 +136,11 @@ internal static class ServiceHolds
     }
 
     // Said also while such a task happens to run; for a limit that is never reached, before any has failed.
-    private static void AddCrashLoops(List<Hold?> holds, Workspace work)
+    private static void AddCrashLoops(List<Hold?> holds, Workspace work, ServiceAssessment assessment)
     {
         var policy = work.Service.Spec.Task.Restart;
-        var failures = work.Slots.Where(k => SlotHealth.IsFailing(work, k))
-            .Select(k => Array.FindAll(work.InSlot(k), t => t.HasFailed() && !work.IsDirty(t)))
+        var failures = assessment.Slots.Where(slot => slot.Failures.Count > 0 && SlotHealth.IsFailing(work, slot.Key()))
+            .Select(slot => slot.Failures.Where(task => task.HasFailed()).ToArray())
             .Where(f => f.Length > 0).ToList();
         var last = failures.SelectMany(f => f).InTime().LastOrDefault();
         var error = last?.Status.Err is { Length: > 0 } text ? $"; the last failure: {text}" : "";

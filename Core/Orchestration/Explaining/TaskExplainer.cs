@@ -52,7 +52,7 @@ public static class TaskExplainer
         _ when task.IsStopped() => Phase.Stopped,
         { DesiredState: TaskState.Ready } when task.Observed() == TaskState.Ready => Phase.Held,
         _ when task.Observed() >= TaskState.Assigned => Phase.Starting,
-        _ when task.Status?.Err.StartsWith(TaskNetworks.NotePrefix, StringComparison.Ordinal) == true => Phase.Allocating,
+        _ when task.Cause() == StatusCause.Network => Phase.Allocating,
         _ => Phase.Placing,
     };
 

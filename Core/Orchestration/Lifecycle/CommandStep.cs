@@ -9,18 +9,12 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class CommandStep
 {
-    /// <summary>False while the service is stopped: no other step may create or start a task then.</summary>
-    public static bool Run(Workspace work, Func<SwarmTask, bool>? usesLockedVolume)
+    /// <summary>Applies a start or restart. No hold may forbid it.</summary>
+    public static void Start(Workspace work)
     {
-        if (work.Service.Command is not { } command)
+        if (work.Service.Command is not { Action: not Action.Stop } command)
         {
-            return true;
-        }
-
-        if (command.Action == Action.Stop)
-        {
-            Stop(work, command, usesLockedVolume);
-            return false;
+            return;
         }
 
         foreach (var key in work.Slots)
@@ -31,17 +25,20 @@ internal static class CommandStep
                 Start(work, key, tasks, command);
             }
         }
-
-        return true;
     }
 
-    private static void Stop(Workspace work, ServiceCommand command, Func<SwarmTask, bool>? usesLockedVolume)
+    /// <summary>Applies a stop, whatever holds the service.</summary>
+    public static void Stop(Workspace work)
     {
+        if (work.Service.Command is not { Action: Action.Stop } command)
+        {
+            return;
+        }
+
         foreach (var task in work.Tasks.Where(task => task.DesiredState < TaskState.Shutdown))
         {
             var node = work.NodeOf(task);
-            var mustLeave = node is null or { Spec.Availability: NodeSpec.Types.Availability.Drain }
-                || usesLockedVolume?.Invoke(task) == true;
+            var mustLeave = node is null or { Spec.Availability: NodeSpec.Types.Availability.Drain };
             if (task.LivePhase() is null || mustLeave)
             {
                 ShutDown(work, task, command);

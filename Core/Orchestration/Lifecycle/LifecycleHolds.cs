@@ -1,37 +1,38 @@
 using SwarmOrleans.Contracts;
 using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
-using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>Explains the containers of a service that restart in place and do not serve.</summary>
 internal static class LifecycleHolds
 {
-    public static IEnumerable<Hold> Of(Workspace work)
+    public static IEnumerable<Hold> Of(ServiceAssessment assessment)
     {
-        var start = $"run \"swarmctl service start {work.Service.Spec.Annotations.Name}\"";
-        if (work.Service.IsStopped())
+        var start = $"run \"swarmctl service start {assessment.Service.Spec.Annotations.Name}\"";
+        var slots = assessment.Slots
+            .Where(slot => slot.Phase != SlotPhase.Unknown && slot.Task.LivePhase() is not null)
+            .OrderBy(slot => slot.Task.StateTime())
+            .ToList();
+        if (slots.FindAll(slot => slot.IsStopped()) is [.., var stopped] all)
         {
-            yield return new Hold { Kind = Kind.Stopped, Text = $"the service is stopped; {start}" };
-            yield break;
+            yield return HoldOf(Kind.Stopped, all, $"a container is {stopped.Task.Status.Err}; {start}");
         }
 
-        var tasks = work.Tasks.Where(task => task.IsWanted() && task.LivePhase() is not null).InTime().ToList();
-        if (tasks.FindAll(task => task.IsStopped()) is [.., var stopped] all)
+        if (slots.FindAll(slot => slot.Obstacle == SlotObstacle.StartCommand) is { Count: > 0 } commanded)
         {
-            yield return HoldOf(Kind.Stopped, all, $"a container is {stopped.Status.Err}; {start}");
+            yield return HoldOf(Kind.Stopped, commanded, "containers are waiting to be started");
         }
 
         // The failures of an outdated task say nothing about the current spec.
-        tasks.RemoveAll(work.IsDirty);
-        if (tasks.FindAll(task => task.IsUnhealthy()) is { Count: > 0 } unhealthy)
+        slots.RemoveAll(slot => slot.IsOutdated);
+        if (slots.FindAll(slot => slot.Obstacle == SlotObstacle.Unhealthy) is { Count: > 0 } unhealthy)
         {
             yield return HoldOf(Kind.Unhealthy, unhealthy, "containers are unhealthy, and are left running");
         }
 
-        if (tasks.FindAll(IsFailing) is [.., var last] failing)
+        if (slots.FindAll(IsFailing) is [.., var last] failing)
         {
-            var lifecycle = last.Lifecycle()!;
+            var lifecycle = last.Task.Lifecycle()!;
             var text = FormattableString.Invariant(
                 $"containers fail and are restarted in place; restarts: {lifecycle.Restarts}");
             var hold = HoldOf(Kind.RestartInPlace, failing, $"{text}; the last: {lifecycle.LastExit?.Describe()}");
@@ -40,9 +41,9 @@ internal static class LifecycleHolds
         }
     }
 
-    private static bool IsFailing(SwarmTask task) =>
-        task.LivePhase() == Phase.Restarting || (task.Lifecycle()!.ConsecutiveFailures > 0 && !task.IsStopped());
+    private static bool IsFailing(SlotAssessment slot) =>
+        slot.IsRestarting() || (slot.Task.Lifecycle()!.ConsecutiveFailures > 0 && !slot.IsStopped());
 
-    private static Hold HoldOf(Kind kind, List<SwarmTask> tasks, string text) =>
-        new() { Kind = kind, Text = text, Count = (ulong)tasks.Count, ExampleTaskId = tasks[^1].Id };
+    private static Hold HoldOf(Kind kind, List<SlotAssessment> slots, string text) =>
+        new() { Kind = kind, Text = text, Count = (ulong)slots.Count, ExampleTaskId = slots[^1].Task.Id };
 }

@@ -7,7 +7,11 @@ namespace SwarmOrleans.Orchestration;
 /// <param name="NodeId">The node to use.</param>
 /// <param name="WaitReason">Why it must not be placed now.</param>
 /// <param name="IsTemporary">The wait ends without an operator.</param>
-internal sealed record AffinityDecision(IReadOnlyList<VolumeLocation> Locations, string? NodeId = null, string? WaitReason = null, bool IsTemporary = false);
+internal sealed record AffinityDecision(IReadOnlyList<VolumeLocation> Locations, string? NodeId = null, string? WaitReason = null, bool IsTemporary = false)
+{
+    /// <summary>The task waits for an operation on its volume.</summary>
+    public bool IsLocked { get; init; }
+}
 
 /// <summary>The volume affinity policies (VOL-3, VOL-4). Pure.</summary>
 internal static class AffinityRules
@@ -19,7 +23,7 @@ internal static class AffinityRules
             .Where(o => locations.Find(l => l.Volume == v.Name) is not { } location || o.NodeIds.Any(location.NodeIds.Contains))).ToList();
         if (operations.Find(o => o.IsLocking) is { } locking)
         {
-            return new(locations, WaitReason: VolumeMessages.Locked(locking), IsTemporary: true);
+            return new(locations, WaitReason: VolumeMessages.Locked(locking), IsTemporary: true) { IsLocked = true };
         }
 
         if (demand.Policy == VolumeAffinity.None && operations.Count == 0)

@@ -8,25 +8,43 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class EvictionStep
 {
-    public static void Run(Workspace work, Func<SwarmTask, bool>? isLocked)
+    /// <param name="work">The decision.</param>
+    /// <param name="isLocked">Null while nothing is locked.</param>
+    /// <param name="hold">What forbids replacements; null if nothing does.</param>
+    public static void Run(Workspace work, Func<SwarmTask, bool>? isLocked, Hold? hold)
     {
         if (isLocked is null)
         {
             return;
         }
 
-        foreach (var task in work.Tasks.Where(t => t.IsWanted() && t.Observed() is >= TaskState.Assigned and <= TaskState.Running && isLocked(t)))
+        foreach (var task in work.Tasks.Where(task => MustLeave(work, task, hold) && isLocked(task)))
         {
-            if (work.Service.IsJob() && !task.Status.WaitsForVolume)
+            work.SetDesired(task, TaskState.Shutdown);
+            if (work.Service.IsStopped())
             {
-                continue;
+                work.Edit(task).StopTimeout = work.Service.Command.StopTimeout;
             }
 
-            work.SetDesired(task, TaskState.Shutdown);
-            if (!Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
+            if (hold is null && !Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
             {
                 StartStep.Create(work, work.KeyOf(task));
             }
         }
+    }
+
+    private static bool MustLeave(Workspace work, SwarmTask task, Hold? hold)
+    {
+        // A recovery does not wait for a job, whose node may never report again.
+        var mayFinish = work.Service.IsJob() && !task.Status.WaitsForVolume && hold?.Kind != Hold.Types.Kind.Recovery;
+        if (mayFinish)
+        {
+            return false;
+        }
+
+        // Under a hold, no other step gives up the tasks that are lost or have ended.
+        return hold is null
+            ? task.IsWanted() && task.Observed() is >= TaskState.Assigned and <= TaskState.Running
+            : task.DesiredState < TaskState.Shutdown;
     }
 }

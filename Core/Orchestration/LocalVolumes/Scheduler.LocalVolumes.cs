@@ -45,9 +45,10 @@ public sealed partial class Scheduler
             if (IsWaiting(ref entry, task))
             {
                 waits?.Remove(task.Id);
-                if ((entry.IsPreassigned ? AdmitPreassigned(task) : PlaceWithVolumes(task, ref entry, decisions)) is { } reason && ChangesStatus(task, reason))
+                var wait = entry.IsPreassigned ? AdmitPreassigned(task) : PlaceWithVolumes(task, ref entry, decisions);
+                if (wait is not null && ChangesStatus(task, wait.Explanation))
                 {
-                    (waits ??= []).Add(task.Id, new PlacementDecision(task, null, reason));
+                    (waits ??= []).Add(task.Id, wait);
                 }
             }
         }
@@ -79,8 +80,8 @@ public sealed partial class Scheduler
         return _volumeWaiters.Take();
     }
 
-    // Returns the reason if the task has to wait.
-    private string? AdmitPreassigned(SwarmTask task)
+    // Returns a decision only if the task has to wait.
+    private PlacementDecision? AdmitPreassigned(SwarmTask task)
     {
         var operation = LocalMounts.SourcesOf(task, _nodesById.GetValueOrDefault(task.NodeId)?.Node).SelectMany(_claims.OperationsOn)
             .FirstOrDefault(o => o.IsLocking && o.NodeIds.Contains(task.NodeId));
@@ -91,11 +92,11 @@ public sealed partial class Scheduler
         }
 
         _volumeWaiters.Park(task, [.. operation.Volumes]);
-        return VolumeMessages.Locked(operation);
+        return new PlacementDecision(task, null, VolumeMessages.Locked(operation)) { Cause = StatusCause.VolumeLock };
     }
 
-    // Returns the reason if the task has to wait.
-    private string? PlaceWithVolumes(SwarmTask task, ref TaskEntry entry, List<PlacementDecision> decisions)
+    // Returns a decision only if the task has to wait.
+    private PlacementDecision? PlaceWithVolumes(SwarmTask task, ref TaskEntry entry, List<PlacementDecision> decisions)
     {
         var (group, nodes) = (entry.Group, new Eligibility(_nodesById, entry.Group));
         var demand = WritesClaims ? VolumeDemand.Of(task, _cluster) : new VolumeDemand(task, VolumeAffinity.None, []);
@@ -103,13 +104,14 @@ public sealed partial class Scheduler
         if (affinity.WaitReason is { } reason)
         {
             _volumeWaiters.Park(task, [.. demand.Volumes.Select(v => v.Name), .. affinity.Locations.SelectMany(l => l.NodeIds)]);
-            return reason;
+            var cause = affinity.IsLocked ? StatusCause.VolumeLock : StatusCause.VolumeData;
+            return new PlacementDecision(task, null, reason) { Cause = cause };
         }
 
         if ((affinity.NodeId is { } id ? _nodesById[id] : PreferredNode(task, group) ?? PickAny(group)) is not { } node)
         {
             _volumeWaiters.Park(task, [group, .. demand.Volumes.Select(v => v.Name)]);
-            return _unplaceable[group].Text;
+            return new PlacementDecision(task, null, _unplaceable[group].Text);
         }
 
         var changes = task.Spec.OneOff is not null || task.IsCanary() ? [] : ClaimChange.For(demand, affinity, node.Id, _claims, nodes);

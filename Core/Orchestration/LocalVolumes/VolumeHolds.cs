@@ -3,7 +3,7 @@ using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>The part of a service's explanation that is about the volume guard and lost tasks.</summary>
+/// <summary>The part of a service's explanation that is about volume warnings and lost tasks.</summary>
 internal static class VolumeHolds
 {
     private const int MaxTexts = 5;
@@ -11,14 +11,11 @@ internal static class VolumeHolds
     public static IEnumerable<Hold> Of(Workspace work)
     {
         var live = work.Tasks.Where(t => t.IsWanted() && !t.HasEnded()).ToList();
-        var waiting = live.Where(t => t.Status.WaitsForVolume).Select(t => (t, t.Status.Err));
         var warned = live.SelectMany(t => t.Status.Warnings, (task, text) => (task, $"warning: {text}"));
         var lost = work.Tasks
             .Where(t => t.IsLost && t.DesiredState <= TaskState.Complete)
             .Select(t => (t, $"lost with node {work.NodeOf(t)?.DisplayName()}, and kept in case the node returns"));
-        return Group(Kind.VolumeGuard, waiting)
-            .Concat(Group(Kind.VolumeWarning, warned))
-            .Concat(Group(Kind.LostTasks, lost));
+        return Group(Kind.VolumeWarning, warned).Concat(Group(Kind.LostTasks, lost));
     }
 
     private static IEnumerable<Hold> Group(Kind kind, IEnumerable<(SwarmTask Task, string Text)> notes)

@@ -12,7 +12,9 @@ public static class VolumeMessages
 
     /// <summary>Whether the scheduler keeps the task pending for its volumes. Its status then has the whole explanation.</summary>
     public static bool IsWaiting(SwarmTask task) =>
-        task is { Status: { State: TaskState.Pending } status } && task.IsWanted() && status.Err.StartsWith(Waiting, StringComparison.Ordinal);
+        task.Observed() == TaskState.Pending
+        && task.IsWanted()
+        && task.Cause() is StatusCause.VolumeData or StatusCause.VolumeLock;
 
     internal static string Locked(VolumeOperation operation) =>
         $"{Waiting}the {operation.Title} is in progress; to abort it, run \"swarmctl volume cancel {operation.Volumes[0]}\"";

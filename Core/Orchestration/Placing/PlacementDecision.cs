@@ -28,6 +28,9 @@ public sealed record PlacementDecision(SwarmTask Task, Node? Node, string Explan
     /// <summary>What became of it.</summary>
     public PlacementOutcome Outcome { get; init; } = Node is null ? PlacementOutcome.Waits : PlacementOutcome.Assigned;
 
+    /// <summary>What a task that stays pending waits for.</summary>
+    public StatusCause Cause { get; init; } = StatusCause.NoSuitableNode;
+
     /// <summary>What ran on the chosen node before: tasks of the service, and all.</summary>
     public (int OfService, int All) TasksThere { get; init; }
 
@@ -66,6 +69,7 @@ public sealed record PlacementDecision(SwarmTask Task, Node? Node, string Explan
                 task.Status.State = TaskState.Pending;
                 task.Status.Message = "pending task scheduling";
                 task.Status.Err = Explanation;
+                task.Status.Cause = Cause;
                 break;
         }
 

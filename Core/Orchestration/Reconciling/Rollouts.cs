@@ -9,10 +9,6 @@ public static class Rollouts
 {
     private const string PausedByOperator = "paused by an operator";
 
-    /// <summary>Whether an operator has paused the rollout, and not a failure.</summary>
-    public static bool IsPausedByOperator(UpdateStatus? status) =>
-        status?.Message.EndsWith(PausedByOperator, StringComparison.Ordinal) == true;
-
     /// <summary>No further slot is begun until <see cref="Resume"/>; null unless an update or rollback is in progress.</summary>
     public static Service? Pause(Service service)
     {
@@ -68,6 +64,12 @@ public static class Rollouts
         var next = service.Clone();
         next.UpdateStatus.State = state;
         next.UpdateStatus.Message = message;
+        if (state is State.Paused or State.RollbackPaused)
+        {
+            next.Rollout ??= new RolloutStatus();
+            next.Rollout.PausedByOperator = true;
+        }
+
         if (state == State.Updating && next.Rollout is { } rollout)
         {
             next.Rollout = new RolloutStatus { Rule = rollout.Rule };

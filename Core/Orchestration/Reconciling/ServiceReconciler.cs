@@ -18,25 +18,25 @@ public static class ServiceReconciler
             return RemovalStep.Run(work, input.Service);
         }
 
-        if (!RecoveryHoldStep.Run(work, input.UsesLockedVolume))
+        // A recovery has its own order of services, and decides itself which tasks are lost (BAK-7).
+        if (input.Service.RecoveryHold.Length == 0)
         {
-            return work.Finish();
+            RevisionStep.Run(work);
+            ImageVolumeStep.Learn(work);
+            DependencyStep.Run(work, input.FindDependency);
+            LostTaskStep.Run(work);
+            PendingStartStep.Run(work, input.FindDependency);
         }
 
-        RevisionStep.Run(work);
-        ImageVolumeStep.Learn(work);
-        if (!DependencyStep.Run(work, input.FindDependency))
+        CommandStep.Stop(work);
+        if (Holds.Of(work.Service).Find(hold => hold.ForbidsCreate || hold.ForbidsStart) is { } held)
         {
-            return work.Finish();
-        }
-
-        LostTaskStep.Run(work);
-        if (!CommandStep.Run(work, input.UsesLockedVolume))
-        {
+            EvictionStep.Run(work, input.UsesLockedVolume, held);
             HistoryStep.RemoveRetired(work);
             return work.Finish();
         }
 
+        CommandStep.Start(work);
         ImageVolumeStep.Replace(work);
         switch (input.Service.Spec.ModeCase)
         {
@@ -57,7 +57,7 @@ public static class ServiceReconciler
                 break;
         }
 
-        EvictionStep.Run(work, input.UsesLockedVolume);
+        EvictionStep.Run(work, input.UsesLockedVolume, hold: null);
         StaleSocketStep.Run(work);
         if (ConversionStep.Run(work))
         {

@@ -1,7 +1,6 @@
 using SwarmOrleans.Contracts;
 using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 using Slot = SwarmOrleans.Contracts.UpdateRun.Types.Slot;
-using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Orchestration;
 
@@ -27,7 +26,11 @@ internal sealed class UpdateStep
     public static void Run(Workspace work, List<SlotView> slots)
     {
         PrefetchStep.DropStale(work);
-        if (work.Service is { DependencyWait: not null } or { Canary: not null })
+        var hold = Holds.Of(work.Service).Find(hold => hold.ForbidsUpdate);
+
+        // Only a paused update has begun, and keeps its run.
+        var isPaused = hold?.Kind == Hold.Types.Kind.UpdatePaused;
+        if (hold is not null && !isPaused)
         {
             work.Progress.Update = null;
             return;
@@ -36,7 +39,6 @@ internal sealed class UpdateStep
         Predicate<SwarmTask> isDirty = work.IsDirty;
         var dirty = slots.FindAll(s => Array.Exists(s.Updatable, isDirty));
         var run = work.Progress.Update;
-        var isPaused = work.Service.UpdateStatus?.State is State.Paused or State.RollbackPaused;
         if (run?.SpecVersion != work.SpecVersion || work.Service is { SpecVersion: null, UpdateStatus: null })
         {
             work.Progress.Update = null;

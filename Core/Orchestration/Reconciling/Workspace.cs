@@ -54,6 +54,8 @@ internal sealed class Workspace
 
     public ServiceProgress Progress { get; }
 
+    public bool HasStoredProgress => _input.Progress is not null;
+
     public ProgressIndex<string, DelayedStart> Starts { get; }
 
     public ProgressIndex<SlotKey, SlotRestarts> Restarts { get; }

@@ -27,9 +27,7 @@ public static class ReleaseJudge
         {
             if (verdicts[entry.Name].Wait is { } wait)
             {
-                var config = RolloutRules.ConfigOf(inputOf(entry.ServiceId).Service!);
-                var deadline = config.ProgressDeadline.Or(RolloutRules.DefaultDeadline);
-                var isOverdue = deadline > TimeSpan.Zero && now >= release.StartedAt.ToDateTimeOffset() + deadline;
+                var isOverdue = IsOverdue(release, inputOf(entry.ServiceId).Service!, now);
                 verdicts[entry.Name] = OfWait(wait, verdicts.GetValueOrDefault(wait.Service), isOverdue);
                 if (verdicts[entry.Name].Outcome == Outcome.Failed && wait.Service.Length > 0)
                 {
@@ -82,6 +80,13 @@ public static class ReleaseJudge
         return awaited.Select(dependency => dependency.Service).ToHashSet(StringComparer.OrdinalIgnoreCase);
     }
 
+    /// <summary>The service's progress deadline has passed since the release began.</summary>
+    internal static bool IsOverdue(Release release, Service service, DateTimeOffset now)
+    {
+        var deadline = RolloutRules.ConfigOf(service).ProgressDeadline.Or(RolloutRules.DefaultDeadline);
+        return deadline > TimeSpan.Zero && now >= release.StartedAt.ToDateTimeOffset() + deadline;
+    }
+
     private static Dictionary<string, ServiceVerdict> JudgeServices(
         Release release, ReleaseSpecs specs, Func<string, ServiceInput> inputOf, DateTimeOffset now)
     {
@@ -97,7 +102,7 @@ public static class ReleaseJudge
             }
 
             var input = inputOf(entry.ServiceId);
-            if (input.Service is { DependencyWait: null })
+            if (input.Service is { RecoveryHold: "" } service && service.Wait() is null)
             {
                 entry.UnblockedAt ??= Timestamp.FromDateTimeOffset(now);
             }
@@ -163,7 +168,8 @@ public static class ReleaseJudge
         foreach (var released in specs.Services)
         {
             var input = inputOf(released.ServiceId);
-            if (input.Service is not null && SlotJudge.HasCompleted(new Workspace(input)))
+            var slots = input.Service is null ? [] : ServiceAssessor.Assess(input).Slots;
+            if (slots.Count > 0 && slots.All(slot => slot.Phase == SlotPhase.Completed))
             {
                 yield return released.Spec.Annotations.Name;
             }

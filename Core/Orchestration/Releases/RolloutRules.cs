@@ -45,6 +45,7 @@ internal static class RolloutRules
     public static void NoteFailure(Service service, string cause, string taskId)
     {
         service.Rollout ??= new RolloutStatus();
+        service.Rollout.PausedByOperator = false;
         if (service.Rollout.Failure.Length == 0)
         {
             service.Rollout.Failure = cause;

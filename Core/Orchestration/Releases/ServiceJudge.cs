@@ -22,9 +22,26 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return new ServiceVerdict(Outcome.Superseded, "another command has removed it");
         }
 
+        var holds = Holds.Of(service);
+        var verdict = Decide(service, isHeld: holds.AgainstCreation() is not null);
+
+        // The end of a recovery starts its tasks again, so their state decides nothing before.
+        var isUndecided = verdict.Outcome is Outcome.Running or Outcome.Failed
+            && service.Rollout is not { Failure.Length: > 0 };
+        if (isUndecided && holds.Find(hold => hold.Kind == Hold.Types.Kind.Recovery) is { } recovery)
+        {
+            var isOverdue = ReleaseJudge.IsOverdue(release, service, input.Now);
+            return isOverdue ? ServiceVerdict.Failed($"it is {recovery.Text}") : ServiceVerdict.Pending;
+        }
+
+        return verdict;
+    }
+
+    private ServiceVerdict Decide(Service service, bool isHeld)
+    {
         if (!RolloutRules.HaveSameTasks(service.Spec, released.Spec))
         {
-            return OfReplacedSpec(service);
+            return OfReplacedSpec(service, isHeld);
         }
 
         if (service.Spec.Schedule is not null)
@@ -32,13 +49,13 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return ServiceVerdict.Succeeded;
         }
 
-        if (service.DependencyWait is { } wait)
+        if (service.Wait() is { } wait)
         {
             return ServiceVerdict.Pending with { Wait = wait };
         }
 
         var state = service.UpdateStatus?.State;
-        var isRolling = state is State.Updating or State.RollbackStarted && !service.IsStopped();
+        var isRolling = state is State.Updating or State.RollbackStarted && !isHeld;
         if (isRolling && service.Canary is null)
         {
             return ServiceVerdict.Pending;
@@ -54,7 +71,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         return OfTasks(work);
     }
 
-    private static ServiceVerdict OfReplacedSpec(Service service)
+    private static ServiceVerdict OfReplacedSpec(Service service, bool isHeld)
     {
         if (service.Rollout is not { Failure.Length: > 0 } rollout)
         {
@@ -64,7 +81,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         var verdict = new ServiceVerdict(Outcome.Running, rollout.Failure, rollout.FailedTaskId);
         return service.UpdateStatus?.State switch
         {
-            State.RollbackStarted when !service.IsStopped() => verdict,
+            State.RollbackStarted when !isHeld => verdict,
             State.RollbackCompleted => verdict with { Outcome = Outcome.RolledBack },
             _ => verdict with { Outcome = Outcome.Failed, Reason = $"{rollout.Failure}; its rollback has not ended" },
         };
@@ -94,7 +111,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return decided;
         }
 
-        var slots = new SlotJudge(work, entry, release.StartedAt.ToDateTimeOffset())
+        var slots = new SlotJudge(ServiceAssessor.Assess(work), entry, release.StartedAt.ToDateTimeOffset())
         {
             MustComplete = IsMigration || service.IsJob(),
             Monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config),

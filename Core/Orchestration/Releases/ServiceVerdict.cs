@@ -13,7 +13,7 @@ internal sealed record ServiceVerdict(Outcome Outcome, string Reason = "", strin
 
     public static ServiceVerdict Succeeded { get; } = new(Outcome.Succeeded);
 
-    /// <summary>Set while its rollout has not started.</summary>
+    /// <summary>Set while its rollout or start waits for a dependency.</summary>
     public DependencyWait? Wait { get; init; }
 
     public static ServiceVerdict Failed(string reason, SwarmTask? task = null) =>

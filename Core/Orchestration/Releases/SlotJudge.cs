@@ -1,24 +1,20 @@
 using SwarmOrleans.Contracts;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
-using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 
 namespace SwarmOrleans.Orchestration;
 
 /// <summary>
-/// Judges the tasks of a service that no update is monitoring. A new service may fail for a minute, because many exit
-/// until their database is up (REL-2). Pure.
+/// The thresholds of a release for the slots of a service that no update is monitoring. A new service may fail for a
+/// minute, because many exit until their database is up (REL-2). Pure.
 /// </summary>
-internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeOffset releasedAt)
+internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService entry, DateTimeOffset releasedAt)
 {
-    private const int MaxRejections = 3;
     private const ulong MaxLateFailures = 3;
-
-    // With a backoff of 1, 2, 4, 8 and 16 seconds.
-    private const uint MaxFailuresInARow = 6;
 
     private static readonly TimeSpan StartAllowance = TimeSpan.FromMinutes(1);
 
-    private readonly DateTimeOffset _since = entry.UnblockedAt?.ToDateTimeOffset() ?? work.Now;
+    private readonly DateTimeOffset _now = assessment.Time.ToDateTimeOffset();
+    private readonly DateTimeOffset _since = (entry.UnblockedAt ?? assessment.Time).ToDateTimeOffset();
 
     /// <summary>Its tasks must exit with 0, not just run.</summary>
     public required bool MustComplete { get; init; }
@@ -32,20 +28,10 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
     /// <summary>How long a task that must complete may run; zero for no limit.</summary>
     public required TimeSpan RunLimit { get; init; }
 
-    /// <summary>All tasks of the service have exited with 0, and are not restarted.</summary>
-    public static bool HasCompleted(Workspace work)
-    {
-        var tasks = work.Slots.Select(key => SlotView.Newest(work.InSlot(key))).OfType<SwarmTask>().ToList();
-        return tasks.Count > 0
-            && tasks.TrueForAll(task => task.Observed() == TaskState.Complete && !RestartStep.IsDue(work, task));
-    }
-
     public ServiceVerdict Decide()
     {
-        var service = work.Service;
-        var open = service.IsPerNode() ? NodeTasks.OpenNodes(work) : null;
-        var tasks = CurrentTasks().Where(task => open?.Contains(work.KeyOf(task)) != false);
-        var verdicts = tasks.Select(Judge).ToList();
+        var progress = new RolloutProgress(assessment);
+        var verdicts = progress.Slots.Select(Judge).ToList();
         if (verdicts.Find(verdict => verdict.Outcome == Outcome.Failed) is { } failure)
         {
             return failure;
@@ -56,14 +42,14 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
             return ServiceVerdict.Pending;
         }
 
-        if ((ulong)verdicts.Count >= WantedCount(open?.Count))
+        if ((ulong)verdicts.Count >= progress.Wanted)
         {
             return ServiceVerdict.Succeeded;
         }
 
         // The reconciler is about to create the missing tasks, unless it has no node for them or may not.
-        var cannotCreate = service.IsStopped() || open?.Count == 0;
-        return cannotCreate ? UntilDeadline(_since, task: null) : ServiceVerdict.Pending;
+        var cannotCreate = assessment.Holds.AgainstCreation() is not null || progress.Wanted is null;
+        return cannotCreate ? UntilDeadline(_since, slot: null) : ServiceVerdict.Pending;
     }
 
     private static DateTimeOffset CreationOf(SwarmTask task) =>
@@ -72,68 +58,30 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
     private static ServiceVerdict KeepsFailing(SwarmTask task) =>
         ServiceVerdict.Failed($"{TaskFailures.Describe(task)}, and keeps failing", task);
 
-    private ulong WantedCount(int? openNodes)
+    private ServiceVerdict Judge(SlotAssessment slot)
     {
-        var service = work.Service;
-        if (openNodes is { } count)
+        var task = slot.Task;
+        if (slot.IsOutdated || AwaitsStart(slot) || (slot.IsStopped() && task.HasEnded()))
         {
-            return (ulong)Math.Max(1, count);
+            return UntilDeadline(_since, slot);
         }
 
-        if (service.Canary is not null)
+        if (slot.Phase == SlotPhase.Completed)
         {
-            return service.CanaryReplicas();
+            var mustServe = !MustComplete && assessment.Service.Spec.IsRouted();
+            return mustServe ? ServiceVerdict.Failed("its task has exited with 0", task) : ServiceVerdict.Succeeded;
         }
 
-        return service.Spec.Replicated?.Replicas ?? service.Spec.ReplicatedJob.TotalCompletions;
-    }
-
-    // The task that stands for each slot.
-    private IEnumerable<SwarmTask> CurrentTasks()
-    {
-        if (work.Service.Canary is not null)
+        var failures = slot.Failures.Where(failed => failed.StateTime() >= releasedAt).ToList();
+        if (FindFailure(slot, failures) is { } failure)
         {
-            return work.Tasks.Where(task => task.IsCanary() && task.IsWanted() && !work.IsDirty(task));
+            return failure;
         }
 
-        if (!work.Service.IsJob())
-        {
-            return SlotView.Of(work).Select(slot => OverlapStep.Best(work, slot.Updatable) ?? slot.Updatable[0]);
-        }
-
-        var begun = work.Slots.Where(key => JobFacts.StateOf(work, key) != JobSlotState.Free).ToList();
-        var runs = begun.Select(key => Array.FindAll(work.InSlot(key), task => JobFacts.IsCurrent(work, task)));
-        return runs.Select(tasks => Array.Find(tasks, work.IsKept) ?? Array.Find(tasks, task => task.IsWanted())!);
-    }
-
-    private ServiceVerdict Judge(SwarmTask task)
-    {
-        var isOutdated = !work.Service.IsJob() && work.IsDirty(task);
-        if (isOutdated || (AwaitsStart(task) && !task.IsServing()))
-        {
-            return UntilDeadline(_since, task);
-        }
-
-        if (work.IsKept(task) && task.HasEnded())
-        {
-            return JudgeEnd(task);
-        }
-
-        var failures = Array.FindAll(work.InSlot(work.KeyOf(task)), IsNewFailure);
-        if (FindCrashLoop(task, failures) is { } loop)
-        {
-            return loop;
-        }
-
-        if (task.IsUnhealthy())
-        {
-            return ServiceVerdict.Failed(TaskFailures.Describe(task), task);
-        }
-
-        var isReady = task.IsWanted() && task.IsServing() && task.Status.ClosedPorts is null;
+        var isReady = slot is { Phase: SlotPhase.Ready, Obstacle: SlotObstacle.None };
         if (isReady && MustComplete)
         {
-            var isOverdue = RunLimit > TimeSpan.Zero && work.Now >= task.StateTime() + RunLimit;
+            var isOverdue = RunLimit > TimeSpan.Zero && _now >= task.StateTime() + RunLimit;
             return isOverdue
                 ? ServiceVerdict.Failed("it has not completed within its progress deadline", task)
                 : ServiceVerdict.Pending;
@@ -141,93 +89,72 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
 
         if (isReady)
         {
-            var isStable = work.Now - task.StateTime() >= Monitor
-                && task.Lifecycle() is not { ConsecutiveFailures: > 0 };
+            var isStable = _now - task.StateTime() >= Monitor && task.Lifecycle() is not { ConsecutiveFailures: > 0 };
             return isStable ? ServiceVerdict.Succeeded : ServiceVerdict.Pending;
         }
 
-        if (task.HasEnded() && failures.Length == 0)
+        if (failures is [.., var last])
+        {
+            var isOverdue = UntilDeadline(_since, slot).Outcome == Outcome.Failed;
+            return isOverdue ? KeepsFailing(last) : ServiceVerdict.Pending;
+        }
+
+        // Its replacement will have a deadline of its own.
+        var isLeaving = task.HasEnded() || !task.IsWanted() || slot.Obstacle == SlotObstacle.NodeDown;
+        if (isLeaving && !slot.IsFinal && assessment.Holds.AgainstCreation() is null)
         {
             return ServiceVerdict.Pending;
         }
 
-        if (failures.InTime().LastOrDefault() is { } last)
-        {
-            var isOverdue = UntilDeadline(_since, task).Outcome == Outcome.Failed;
-            return isOverdue ? KeepsFailing(last) : ServiceVerdict.Pending;
-        }
-
         var unreadySince = task.Observed() == TaskState.Running ? task.StateTime() : CreationOf(task);
-        return UntilDeadline(unreadySince < _since ? _since : unreadySince, task);
+        return UntilDeadline(unreadySince < _since ? _since : unreadySince, slot);
     }
 
-    private ServiceVerdict JudgeEnd(SwarmTask task)
+    private ServiceVerdict? FindFailure(SlotAssessment slot, List<SwarmTask> failures)
     {
-        if (task.Observed() == TaskState.Complete)
+        var task = slot.Task;
+        if (slot.Obstacle == SlotObstacle.NotRestarted)
         {
-            var mustServe = !MustComplete && work.Service.Spec.IsRouted();
-            return mustServe ? ServiceVerdict.Failed("its task has exited with 0", task) : ServiceVerdict.Succeeded;
+            var cause = task.HasFailed() ? $"; {TaskFailures.Describe(task)}" : "";
+            return ServiceVerdict.Failed($"its tasks are not restarted{cause}", task);
         }
 
-        if (work.Service.IsStopped())
-        {
-            return UntilDeadline(_since, task);
-        }
-
-        var cause = task.HasFailed() ? $"; {TaskFailures.Describe(task)}" : "";
-        return ServiceVerdict.Failed($"its tasks are not restarted{cause}", task);
-    }
-
-    private ServiceVerdict? FindCrashLoop(SwarmTask task, SwarmTask[] failures)
-    {
         // The history drops the oldest tasks first.
-        var last = failures.InTime().LastOrDefault() ?? task;
-        if (task.Observed() < TaskState.Starting && failures.Count(IsRejected) >= MaxRejections)
+        var last = failures.LastOrDefault() ?? task;
+        if (slot.CannotStart(failures))
         {
             return ServiceVerdict.Failed("its tasks cannot start", last);
         }
 
-        var isRestarting = task.LivePhase() == Phase.Restarting;
         var allowanceEnd = _since + StartAllowance;
         var count = failures.Aggregate(task.FailureCount(), (sum, failed) => sum + Math.Max(1, failed.FailureCount()));
-        var failsLate = isRestarting ? work.Now > allowanceEnd : failures.Any(t => t.StateTime() > allowanceEnd);
-        var failsQuickly = isRestarting && task.Lifecycle()!.ConsecutiveFailures >= MaxFailuresInARow;
-        if (failsQuickly || (failsLate && count >= MaxLateFailures))
+        var failsLate = slot.IsRestarting() ? _now > allowanceEnd : failures.Exists(t => t.StateTime() > allowanceEnd);
+        if (slot.FailsQuickly() || (failsLate && count >= MaxLateFailures))
         {
-            return KeepsFailing(isRestarting ? task : last);
+            return KeepsFailing(slot.IsRestarting() ? task : last);
         }
 
-        return null;
-
-        static bool IsRejected(SwarmTask failed) => failed.Observed() == TaskState.Rejected;
+        var isUnhealthy = slot.Obstacle == SlotObstacle.Unhealthy;
+        return isUnhealthy ? ServiceVerdict.Failed(TaskFailures.Describe(task), task) : null;
     }
 
-    private bool IsNewFailure(SwarmTask task) =>
-        (task.HasFailed() || (task.HasEnded() && task.FailureCount() > 0))
-        && task.StateTime() >= releasedAt
-        && JobFacts.IsCurrent(work, task)
-        && !work.IsDirty(task);
-
-    // It is from before the release, and the client's start command has not reached it.
-    private bool AwaitsStart(SwarmTask task)
+    // An older client sends its start command after the deployment.
+    private bool AwaitsStart(SlotAssessment slot)
     {
-        if (entry.AwaitedCommand == 0 || CreationOf(task) >= releasedAt)
-        {
-            return false;
-        }
-
-        var command = work.Service.Command;
-        return command is null || command.Sequence < entry.AwaitedCommand || !task.HasCarriedOut(command);
+        var isUnsent = (assessment.Service.Command?.Sequence ?? 0) < entry.AwaitedCommand;
+        return slot.Obstacle == SlotObstacle.StartCommand
+            || (isUnsent && CreationOf(slot.Task) < releasedAt && slot.Phase != SlotPhase.Ready);
     }
 
-    private ServiceVerdict UntilDeadline(DateTimeOffset since, SwarmTask? task)
+    private ServiceVerdict UntilDeadline(DateTimeOffset since, SlotAssessment? slot)
     {
-        if (Deadline <= TimeSpan.Zero || work.Now < since + Deadline)
+        if (Deadline <= TimeSpan.Zero || _now < since + Deadline)
         {
             return ServiceVerdict.Pending;
         }
 
-        var isStopped = work.Service.IsStopped() || task?.IsStopped() == true;
+        var task = slot?.Task;
+        var isStopped = assessment.Service.IsStopped() || slot?.IsStopped() == true;
         return ServiceVerdict.Failed(isStopped ? "it is stopped" : TaskFailures.DescribeOverdue(task, Deadline), task);
     }
 }

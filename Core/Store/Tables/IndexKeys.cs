@@ -136,6 +136,11 @@ internal static class IndexKeys
     // The previous spec still starts tasks, so what it refers to is in use.
     private static void CollectHeldRollout(Service service, List<(IndexName Index, string Key)> keys)
     {
+        foreach (var dependency in service.PendingStart?.Dependencies ?? [])
+        {
+            AddOnce(keys, IndexName.HolderOfKey, StoreKeys.WaitsFor(dependency.Service));
+        }
+
         if (service is { DependencyWait: null, Canary: null })
         {
             return;

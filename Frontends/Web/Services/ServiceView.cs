@@ -40,7 +40,7 @@ public sealed class ServiceView
         var progress = view.Find<ServiceProgress>(id);
         return new ServiceView
         {
-            Summary = ServiceSummary.Of(service, tasks),
+            Summary = ServiceSummary.Of(service, view),
             Explanation = ServiceExplainer.Explain(service, Explanations.InputOf(view, now)),
             Tasks = list,
             VolumeWarnings = [.. LocalVolumeQueries.LeftBehindBy(view, service)],

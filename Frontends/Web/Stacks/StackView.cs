@@ -40,7 +40,7 @@ public sealed class StackView
         return new StackView
         {
             Name = name,
-            Services = services.ConvertAll(service => ServiceSummary.Of(service, view.Tasks.OfService(service.Id))),
+            Services = services.ConvertAll(service => ServiceSummary.Of(service, view)),
             Routes = new ListRoutesResponse
             {
                 IngressEnabled = routes.IngressEnabled,

@@ -29,11 +29,11 @@ public sealed class Overview
         foreach (var service in view.All<Service>())
         {
             var tasks = view.Tasks.OfService(service.Id);
-            var glance = ServiceSummary.Of(service, tasks);
+            var glance = ServiceSummary.Of(service, view);
             services.Add(glance);
             foreach (var task in tasks)
             {
-                var condition = TaskConditions.Of(task);
+                var condition = TaskConditions.Of(task, view);
                 all.Add(condition);
                 if (condition != TaskCondition.Past && nodes.TryGetValue(task.NodeId, out var node))
                 {

@@ -1,7 +1,9 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
 using SwarmOrleans.Web.Tasks;
+using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
 using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Web.Swarm;
@@ -17,7 +19,7 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public string Stack => StackOf(service);
 
     /// <summary>Without those that are to stop, as one on a node that is down.</summary>
-    public ulong Running => (ulong)Tasks[TaskCondition.Running];
+    public ulong Running { get; init; }
 
     public ulong Desired => status.DesiredTasks;
 
@@ -34,7 +36,7 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     };
 
     /// <summary>The operation in progress, or the reason it is blocked; empty if there is none.</summary>
-    public string Doing => service.PendingDelete ? "is being removed" : service.DependencyWait?.Message ?? service.UpdateStatus?.State switch
+    public string Doing => service.PendingDelete ? "is being removed" : Wait ?? service.UpdateStatus?.State switch
     {
         UpdateState.Updating => service.Canary is null ? "is being updated" : $"canary at {service.CanaryPercent()}%",
         UpdateState.Paused => "update paused",
@@ -49,25 +51,37 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     /// <summary>Ports that the swarm publishes for it, as <c>8080</c>.</summary>
     public IEnumerable<PortConfig> Ports => (service.Endpoint?.Ports ?? []).Where(p => p.PublishedPort > 0);
 
-    public static ServiceSummary Of(Service service, IReadOnlyCollection<SwarmTask> tasks)
+    private string? Wait =>
+        Holds.Of(service).Find(hold => hold.Kind is Kind.Recovery or Kind.StartOrder or Kind.Dependency)?.Text;
+
+    public static ServiceSummary Of(Service service, StoreView view)
     {
+        // Nothing that is shown depends on the time.
+        var assessment = view.Assess(service, DateTimeOffset.MaxValue);
+        var tasks = view.Tasks.OfService(service.Id);
         var tally = new Tally();
         foreach (var task in tasks)
         {
-            tally.Add(TaskConditions.Of(task));
+            tally.Add(TaskConditions.Of(task, view));
         }
 
         var status = ServiceStatuses.Of(service.Id, service, tasks);
-        return new ServiceSummary(service, status) { Tasks = tally, Rest = RestOf(service, tasks, tally) };
+        return new ServiceSummary(service, status)
+        {
+            Tasks = tally,
+            Running = (ulong)assessment.Slots.Count(slot => slot.IsServing),
+            Rest = RestOf(assessment, tally),
+        };
     }
 
     /// <summary>The service's stack or Compose project; empty for none.</summary>
     public static string StackOf(Service service) =>
         service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
 
-    private static string? RestOf(Service service, IReadOnlyCollection<SwarmTask> tasks, Tally tally)
+    private static string? RestOf(ServiceAssessment assessment, Tally tally)
     {
-        if (service.IsStopped() && tally[TaskCondition.Running] == 0)
+        var service = assessment.Service;
+        if (assessment.FindHold(Kind.Stopped) is not null && tally[TaskCondition.Running] == 0)
         {
             return "stopped";
         }
@@ -77,12 +91,11 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
             return null;
         }
 
-        if (tasks.Count == 0)
+        if (assessment.Slots.Count == 0)
         {
             return service.Spec.Schedule is null ? null : "scheduled";
         }
 
-        var lastOfSlots = tasks.GroupBy(RestartCount.KeyOf).Select(slot => slot.InTime().Last());
-        return lastOfSlots.All(TaskConditions.HasCompleted) ? "completed" : null;
+        return assessment.Slots.All(slot => slot.Phase == SlotPhase.Completed) ? "completed" : null;
     }
 }

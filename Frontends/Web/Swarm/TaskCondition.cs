@@ -1,6 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
-using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Web.Swarm;
 
@@ -23,7 +23,7 @@ public enum TaskCondition
     /// <summary>It has ended badly, and nothing takes its place.</summary>
     Failed,
 
-    /// <summary>Its node is down, and nothing has replaced it yet.</summary>
+    /// <summary>Its node or engine is down, and nothing has replaced it yet.</summary>
     Lost,
 }
 
@@ -37,24 +37,21 @@ public static class TaskConditions
         return task.Observed() == TaskState.Complete && task.HasEndedItself() && (isOfJob || !task.HasFailed());
     }
 
-    public static TaskCondition Of(SwarmTask task)
+    public static TaskCondition Of(SwarmTask task, StoreView view)
     {
-        if (task.IsLost)
+        if (task.IsSpent())
         {
-            return task.DesiredState <= TaskState.Complete ? TaskCondition.Lost : TaskCondition.Stopping;
+            var isFailure = task.IsWanted() && task.HasFailed() && !HasCompleted(task);
+            return isFailure ? TaskCondition.Failed : TaskCondition.Past;
         }
 
-        var state = task.Observed();
-        return (task.IsWanted(), state) switch
+        return TaskPhases.Of(task, view.Find<Node>(task.NodeId)) switch
         {
-            _ when HasCompleted(task) => TaskCondition.Past,
-            (true, > TaskState.Running) => task.HasFailed() ? TaskCondition.Failed : TaskCondition.Past,
-            (false, > TaskState.Running or < TaskState.Assigned) => TaskCondition.Past,
-            (false, _) => TaskCondition.Stopping,
-            (true, _) when task.IsServing() => TaskCondition.Running,
-            (true, _) when task.IsStopped() => TaskCondition.Waiting,
-            (true, _) when task.LivePhase() is Phase.Restarting or Phase.Unhealthy => TaskCondition.Failed,
-            (true, < TaskState.Assigned) => TaskCondition.Waiting,
+            _ when task.DesiredState > TaskState.Complete => TaskCondition.Stopping,
+            SlotPhase.Unknown => TaskCondition.Lost,
+            SlotPhase.Ready => TaskCondition.Running,
+            SlotPhase.Pending => TaskCondition.Waiting,
+            SlotPhase.Down => task.IsStopped() ? TaskCondition.Waiting : TaskCondition.Failed,
             _ => TaskCondition.Starting,
         };
     }

@@ -14,13 +14,13 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     public string Note => Task.Status?.Err is { Length: > 0 } error ? error : Condition switch
     {
         TaskCondition.Waiting => Task.Status?.Message ?? "",
-        _ when Task.IsLost => "its node or engine is down",
+        _ when IsLost => "its node or engine is down",
         TaskCondition.Stopping => "stopping",
         _ => string.Join("; ", Task.Status?.Warnings ?? []),
     };
 
     public string State =>
-        Task.IsLost ? "lost" : (Task.LivePhase()?.ToString() ?? Task.Observed().ToString()).ToLowerInvariant();
+        IsLost ? "lost" : (Task.LivePhase()?.ToString() ?? Task.Observed().ToString()).ToLowerInvariant();
 
     public RestartCount Restarts { get; init; } = RestartCount.Of(Task, []);
 
@@ -28,8 +28,10 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
 
     public string Image => Task.Spec?.Container?.Image ?? "";
 
+    private bool IsLost => Task.IsLost || Condition == TaskCondition.Lost;
+
     public static TaskRow Of(SwarmTask task, StoreView view) =>
-        new(task, NameOf(task, view), TaskConditions.Of(task), task.NodeId.Length == 0 ? "" : view.Find<Node>(task.NodeId)?.DisplayName() ?? task.NodeId);
+        new(task, NameOf(task, view), TaskConditions.Of(task, view), task.NodeId.Length == 0 ? "" : view.Find<Node>(task.NodeId)?.DisplayName() ?? task.NodeId);
 
     /// <summary>As <c>web.3</c>, or <c>agent.worker-1</c> for a service with one task a node.</summary>
     public static string NameOf(SwarmTask task, StoreView view)
@@ -60,7 +62,7 @@ public sealed class TaskList
         var tally = new Tally();
         var parts = tasks.ToLookup(t =>
         {
-            var condition = TaskConditions.Of(t);
+            var condition = TaskConditions.Of(t, view);
             tally.Add(condition);
             return condition == TaskCondition.Past;
         });
@@ -69,7 +71,8 @@ public sealed class TaskList
         {
             Present =
             [
-                .. parts[false].OrderByDescending(TaskConditions.Of).ThenBy(t => t.ServiceAnnotations?.Name, StringComparer.Ordinal)
+                .. parts[false].OrderByDescending(t => TaskConditions.Of(t, view))
+                    .ThenBy(t => t.ServiceAnnotations?.Name, StringComparer.Ordinal)
                     .ThenBy(t => t.Slot).ThenBy(t => t.NodeId, StringComparer.Ordinal).Take(MaxPresent)
                     .Select(t => TaskRow.Of(t, view) with
                     {

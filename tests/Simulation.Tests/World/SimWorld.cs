@@ -120,6 +120,7 @@ internal sealed class SimWorld
     private List<IChecker> Checkers()
     {
         List<IChecker> checkers = [new TaskLifeChecker(), new StateTimeChecker(), new PlacementChecker(), new SlotChecker(), new UpdateBudgetChecker(), new JobChecker(), Secrets];
+        checkers.Add(new AgreementChecker(() => Observer.Current, Time));
         if (Environment.GetEnvironmentVariable("SIMULATION_HISTORY") is { } serviceName)
         {
             checkers.Insert(0, new History(serviceName));

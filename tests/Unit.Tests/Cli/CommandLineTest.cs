@@ -28,6 +28,9 @@ public abstract class CommandLineTest : IAsyncDisposable
     /// <summary>Answers for the ingress proxies.</summary>
     private protected IProxyStatuses? Proxies { get; set; }
 
+    /// <summary>False for an older manager.</summary>
+    private protected bool ServesAssessments { get; set; } = true;
+
     /// <summary>Further gRPC services that a test needs.</summary>
     private protected List<object> OtherServices { get; } = [];
 
@@ -70,7 +73,8 @@ public abstract class CommandLineTest : IAsyncDisposable
         var stacks = new StackService(deployments, new StackRemovals(World.Store), planner);
         var releases = new ReleaseService(new StackReleases(World.Store, _stackIds, World.Time), deployments, planner);
         var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), Proxies!);
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, releases, ingress, Logs, Directories, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        object[] newer = ServesAssessments ? [new AssessmentService(World.Explanations)] : [];
+        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, releases, ingress, Logs, Directories, .. newer, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();

@@ -28,7 +28,7 @@ public sealed class JobTaskTests : CommandLineTest
     public async Task UpWaitsForItsStart_AndRmForItsEnd(TaskState state, bool hasStarted, bool isAtRest)
     {
         var job = await JobAsync(state);
-        Assert.Equal(hasStarted, StartWatch.HasStarted(job.Tasks[0]));
+        Assert.Equal(hasStarted, job.Assessment.Slots[0].HasStarted);
         Assert.Equal(isAtRest, ComposeRemoveCommand.IsAtRest(job));
     }
 
@@ -52,6 +52,6 @@ public sealed class JobTaskTests : CommandLineTest
             tasks.Add(task);
         }
 
-        return new ServiceState(service, tasks, tasks);
+        return new ServiceState(TestAssessments.Of(service, tasks), tasks);
     }
 }

@@ -13,7 +13,9 @@ public sealed class ProgressTests : IDisposable
     private readonly VirtualThread _thread = new();
     private readonly StringWriter _shown = new() { NewLine = "\n" };
     private readonly List<SwarmTask> _tasks = [];
-    private readonly Service _service = new() { Id = "s", Spec = new ServiceSpec { Replicated = new ReplicatedService { Replicas = 2 } } };
+    private readonly Service _service = new() { Id = "s", Spec = new ServiceSpec { Task = new(), Replicated = new ReplicatedService { Replicas = 2 } } };
+
+    private int _made;
 
     public void Dispose() => _thread.Dispose();
 
@@ -41,6 +43,20 @@ public sealed class ProgressTests : IDisposable
             "0 of 2 tasks running\n1 of 2 tasks running\nverifying that the tasks are stable\n1 of 2 tasks running\ntask 1: exit 1\n"
                 + "verifying that the tasks are stable\n2 of 2 tasks running\nthe service has converged\n",
             _shown.ToString());
+    }
+
+    [Fact]
+    public void TasksThatCannotStart_EndTheWait_AsInAStack()
+    {
+        var wait = Wait();
+        for (var i = 0; i < 3; i++)
+        {
+            Assert.False(wait.IsCompleted);
+            _tasks.Add(Of(1, TaskState.Rejected, "no such image", TaskState.Shutdown));
+            Advance(1);
+        }
+
+        Assert.Equal("its tasks cannot start", Assert.Throws<CommandException>(() => _thread.Finish(wait)).Message);
     }
 
     [Fact]
@@ -118,15 +134,15 @@ public sealed class ProgressTests : IDisposable
     {
         var display = new TerminalDisplay(_shown, width: 24);
         Put(1, TaskState.Preparing, error: "no such image: nowhere/none");
-        display.Show(Convergence.Of(_service, _tasks), "");
+        display.Show(new(TestAssessments.Of(_service, _tasks)), "");
         Put(1, TaskState.Running);
-        display.Show(Convergence.Of(_service, _tasks), "a note");
+        display.Show(new(TestAssessments.Of(_service, _tasks)), "a note");
         display.End("done");
         Assert.Equal("0 of 2 tasks running\n1: preparing  no such i\n\e[2A\e[J1 of 2 tasks running\n1: running\na note\ndone\n", _shown.ToString());
     }
 
-    private static SwarmTask Of(ulong slot, TaskState state, string error = "", TaskState desired = TaskState.Running) =>
-        new() { Slot = slot, DesiredState = desired, Status = new SwarmTaskStatus { State = state, Err = error } };
+    private SwarmTask Of(ulong slot, TaskState state, string error = "", TaskState desired = TaskState.Running) =>
+        new() { Id = $"{_made++}", Slot = slot, DesiredState = desired, Status = new() { State = state, Err = error } };
 
     private void Put(ulong slot, TaskState state, string error = "", TaskState desired = TaskState.Running)
     {
@@ -135,7 +151,7 @@ public sealed class ProgressTests : IDisposable
     }
 
     private Task Wait() => new ConvergenceWait(
-        _ => Task.FromResult<ServiceState?>(new ServiceState(_service, [.. _tasks], [.. _tasks])),
+        _ => Task.FromResult<ServiceAssessment?>(TestAssessments.Of(_service, _tasks)),
         new LineDisplay(_shown),
         _thread.Time).RunAsync(_service.Clone(), TestContext.Current.CancellationToken);
 

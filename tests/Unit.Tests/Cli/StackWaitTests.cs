@@ -38,10 +38,11 @@ public sealed class StackWaitTests : IDisposable
     {
         Put("web", TaskState.Running);
         Put("db", TaskState.Failed, "exit 1");
+        GiveUp("db");
         var wait = Wait();
-        Advance(14);
+        Advance(2);
         Assert.False(wait.IsCompleted);
-        Advance(3);
+        Advance(4);
         _thread.Finish(wait);
         Assert.Equal("its tasks are not restarted", Assert.Single(await wait).Reason);
     }
@@ -89,6 +90,7 @@ public sealed class StackWaitTests : IDisposable
         Put("web", TaskState.Complete);
         Put("db", TaskState.Complete);
         Put("db", TaskState.Failed);
+        GiveUp("db");
         var wait = Wait();
         Advance(17);
         _thread.Finish(wait);
@@ -99,14 +101,15 @@ public sealed class StackWaitTests : IDisposable
     [Fact]
     public void OldTaskOfASpecThatCameBack_DoesNotFailASlowRollout()
     {
-        var ((web, tasks), watch) = (_services["web"], new FailureWatch(_thread.Time));
+        var (web, tasks) = _services["web"];
+        var watch = new ServiceWatch(_thread.Time, WaitGoal.Converged, isUnchanged: false, TimeSpan.Zero);
         Put("web", TaskState.Shutdown);
         Put("web", TaskState.Running);
         web.SpecVersion = new ObjectVersion { Index = 9 };
-        var state = new ServiceState(web, tasks, [tasks[0]]);
-        watch.Observe(state);
+        var state = TestAssessments.Of(web, tasks, outdated: [tasks[1].Id]);
+        watch.Observe(state, []);
         Advance(60);
-        Assert.Null(watch.Observe(state));
+        Assert.Equal(Outcome.None, watch.Observe(state, []).Outcome);
     }
 
     [Fact]
@@ -120,6 +123,17 @@ public sealed class StackWaitTests : IDisposable
 
     private static (Service, List<SwarmTask>) New(string name) => (
         new Service { Id = name, Spec = new ServiceSpec { Annotations = new Annotations { Name = name }, Task = new TaskSpec(), Replicated = new ReplicatedService { Replicas = 1 } } }, []);
+
+    // As the reconciler leaves a slot that has used up its attempts.
+    private void GiveUp(string service)
+    {
+        var (owner, tasks) = _services[service];
+        owner.Spec.Task.Restart = new() { Condition = RestartPolicy.Types.RestartCondition.OnFailure, MaxAttempts = 1 };
+        foreach (var task in tasks)
+        {
+            task.DesiredState = TaskState.Shutdown;
+        }
+    }
 
     private void Put(string service, TaskState state, string error = "")
     {
@@ -136,7 +150,8 @@ public sealed class StackWaitTests : IDisposable
     }
 
     private Task<IReadOnlyList<ServiceFailure>> Wait(params string[] jobs) => new StackWait(
-        (ids, _) => Task.FromResult<IReadOnlyList<ServiceState>>([.. _services.Values.Where(s => ids.Contains(s.Service.Id)).Select(s => new ServiceState(s.Service, [.. s.Tasks], [.. s.Tasks]))]),
+        (ids, _) => Task.FromResult<IReadOnlyList<ServiceAssessment>>(
+            [.. ids.Select(id => TestAssessments.Of(_services[id].Service, _services[id].Tasks))]),
         new StackLines(_shown),
         _thread.Time)
     { Jobs = [.. jobs] }.RunAsync(_services.Keys, TestContext.Current.CancellationToken);

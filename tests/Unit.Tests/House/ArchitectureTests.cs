@@ -29,7 +29,7 @@ public sealed class ArchitectureTests
         ["Compose"] = ["Contracts"],
         ["ServiceDefaults"] = [],
         ["Node"] = ["Silo", "Agent", "EngineApi", "Web", "Proxy", "ServiceDefaults"],
-        ["Cli"] = ["Contracts", "Compose"],
+        ["Cli"] = ["Contracts", "Compose", "Orchestration"],
         ["Client"] = [],
         ["Hosting"] = ["Contracts"],
         ["AppHost"] = ["Hosting", "Node", "Cli"],

@@ -179,7 +179,8 @@ internal sealed class LocalOnlyImages(
         var state = deployed.FirstOrDefault(candidate => candidate.Name == spec.Annotations.Name);
         return state is not null
             && !SwarmImage.IsNamedBy(state.Service.Spec.Task.Container?.Image)
-            && (state.Latest.Any(StartWatch.HasStarted) || state.Tasks.All(t => t.Status.State != TaskState.Rejected));
+            && (state.Assessment.Slots.Any(slot => slot.HasStarted)
+                || state.Tasks.All(t => t.Status.State != TaskState.Rejected));
     }
 
     // The names of the services whose tasks the deployment would keep if no local image were pushed.

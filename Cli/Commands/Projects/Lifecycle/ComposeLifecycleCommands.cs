@@ -104,7 +104,7 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
         foreach (var state in selected)
         {
             var spec = state.Service.Spec;
-            var hasCompleted = Convergence.Of(state.Service, state.UpToDate) is { HasCompleted: true, Done: > 0 };
+            var hasCompleted = state.Progress is { HasCompleted: true, Done: > 0 };
             if (!Revivals.IsJob(spec) && !hasCompleted)
             {
                 stoppable.Add(state);

@@ -51,7 +51,7 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
         {
             var stoppable = ComposeLifecycleCommands.Stoppable(globals, project.Select(named));
             await new ServiceActions(globals, result, null).StopAsync(stoppable, project.Services, cancellationToken);
-            var services = await StackState.ReadAsync(globals.Client(result), project.Name, cancellationToken);
+            var services = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
             project = project with { Services = services };
         }
 

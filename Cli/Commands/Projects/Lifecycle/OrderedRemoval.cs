@@ -17,7 +17,7 @@ internal sealed class OrderedRemoval(GlobalOptions globals, ParseResult result, 
     {
         // Tasks on a node that is down may vanish from the store with their service.
         var ids = selected.Select(state => state.Service.Id).ToList();
-        foreach (var state in await StackState.ReadByIdAsync(globals.Client(result), ids, cancellationToken))
+        foreach (var state in await StackState.ReadByIdAsync(globals.Connect(result), ids, cancellationToken))
         {
             await ReportAsync(state, CommandProgress.OfRemoval(state), cancellationToken);
         }
@@ -85,7 +85,7 @@ internal sealed class OrderedRemoval(GlobalOptions globals, ParseResult result, 
         while (waiting.Count > 0)
         {
             var pause = new PollInterval(TimeProvider.System);
-            var states = await StackState.ReadByIdAsync(globals.Client(result), waiting, cancellationToken);
+            var states = await StackState.ReadByIdAsync(globals.Connect(result), waiting, cancellationToken);
             waiting.Clear();
             foreach (var state in states)
             {

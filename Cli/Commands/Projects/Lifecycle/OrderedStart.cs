@@ -6,7 +6,10 @@ using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
-/// <summary>Starts or restarts services once the conditions of their dependencies are met, and waits for all.</summary>
+/// <summary>
+/// Waits for services that start in dependency order. It keeps that order itself only for restarts, and for managers
+/// that are too old to.
+/// </summary>
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
 /// <param name="commander">Sends the commands.</param>
@@ -40,11 +43,33 @@ internal sealed class OrderedStart(
     /// <summary>Collects the names of the optional dependencies that have failed.</summary>
     public HashSet<string> Tolerated { get; init; } = [];
 
+    /// <summary>The managers have stored the starts already, so no command is sent.</summary>
+    public bool IsStored { get; init; }
+
     /// <param name="action">Start or restart.</param>
     /// <param name="names">The services that get the command.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>The services that have failed or, if the goal is only their start, cannot be placed.</returns>
     public async Task<IReadOnlyList<ServiceFailure>> RunAsync(
+        Action action, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    {
+        if (IsStored)
+        {
+            foreach (var name in _graph.StartOrder(names).SelectMany(group => group))
+            {
+                await commander.Output.WriteLineAsync($"Starting service {name}");
+            }
+        }
+        else
+        {
+            await SendInOrderAsync(action, names, cancellationToken);
+        }
+
+        await WaitForAllAsync(cancellationToken);
+        return _failures;
+    }
+
+    private async Task SendInOrderAsync(
         Action action, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         var commanded = new HashSet<string>(StringComparer.Ordinal);
@@ -70,9 +95,6 @@ internal sealed class OrderedStart(
                 Release.IsAbandoned = true;
             }
         }
-
-        await WaitForAllAsync(cancellationToken);
-        return _failures;
     }
 
     private List<string> WithoutBlocked(IEnumerable<string> names) =>
@@ -127,7 +149,8 @@ internal sealed class OrderedStart(
     private async Task<IReadOnlyList<ServiceFailure>> WaitAsync(
         Dictionary<string, WaitGoal> goals, HashSet<string> migrations, CancellationToken cancellationToken)
     {
-        var wait = new StackWait(ReadAsync, Display, TimeProvider.System)
+        var reader = new AssessmentReader(globals.Connect(result), TimeProvider.System);
+        var wait = new StackWait(reader.ReadAsync, Display, TimeProvider.System)
         {
             Goals = goals,
             Jobs = migrations,
@@ -147,13 +170,6 @@ internal sealed class OrderedStart(
                 Warn(warning);
             }
         }
-    }
-
-    private async Task<IReadOnlyList<ServiceState>> ReadAsync(
-        IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
-    {
-        var states = await StackState.ReadByIdAsync(globals.Client(result), ids, cancellationToken);
-        return [.. states.Where(state => !state.Service.PendingDelete)];
     }
 
     private void Warn(string warning)

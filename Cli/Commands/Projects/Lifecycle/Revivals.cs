@@ -1,6 +1,6 @@
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
-using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
+using SwarmOrleans.Orchestration;
 using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
@@ -26,7 +26,7 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
         }
 
         // A container that is slow to turn healthy pauses its update, and must not be killed for that.
-        var progress = Convergence.Of(state.Service, state.UpToDate);
+        var progress = state.Progress;
         if (progress.HasAllContainers)
         {
             return false;
@@ -46,7 +46,7 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
     /// <param name="now">After it. A task that it has started is not started again, even if it has ended.</param>
     public bool MustStart(ServiceState before, ServiceState now)
     {
-        var progress = Convergence.Of(now.Service, now.UpToDate);
+        var progress = now.Progress;
         var runsOnce = KeepsExited || migrations.Contains(now.Name);
         var hasSucceeded = runsOnce && progress is { HasCompleted: true, Done: > 0 };
         if (IsJob(now.Service.Spec) || (hasSucceeded && now.Service.DependencyWait is null))
@@ -54,11 +54,8 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
             return false;
         }
 
-        var wereDown = before.Latest.Where(IsDown).Select(task => task.Id).ToHashSet(StringComparer.Ordinal);
-        var current = progress.Tasks.IntersectBy(now.Latest.Select(task => task.Id), task => task.Id);
-        return now.Service.IsStopped() || current.Any(task => IsDown(task) && wereDown.Contains(task.Id));
+        var wereDown = before.Assessment.Slots.Select(slot => slot.Task).Where(TaskPhases.CanBeStarted);
+        var areDown = progress.Current.Select(slot => slot.Task).Where(TaskPhases.CanBeStarted);
+        return now.Service.IsStopped() || areDown.IntersectBy(wereDown.Select(task => task.Id), task => task.Id).Any();
     }
-
-    private static bool IsDown(SwarmTask task) =>
-        task.Status.State > TaskState.Running || task.IsStopped() || task.LivePhase() == Phase.Restarting;
 }

@@ -40,15 +40,22 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
 
         var held = selected.Where(s => action == Action.Restart && s.Service.DependencyWait is not null).ToList();
         var services = selected.Except(held).Select(state => state.Service).ToList();
+        var commanded = selected.Except(held).Where(state => TakesCommand(action, state)).ToList();
+        var isStored = action == Action.Start && await _commander.ManagersOrderStartsAsync(cancellationToken);
+        if (isStored && commanded.Count > 0)
+        {
+            await _commander.StoreStartsAsync(commanded.Select(state => state.Service), services, cancellationToken);
+        }
+
         var start = new OrderedStart(globals, result, _commander, services)
         {
             Display = StackWaitFlags.DisplayOf(globals, isQuiet: false),
             Unchanged = [.. services.Select(service => service.Id)],
             Migrations = [.. StackWait.JobsAmong(services.Select(service => service.Spec))],
             Goal = goal,
+            IsStored = isStored,
         };
-        var commanded = selected.Except(held).Where(state => TakesCommand(action, state)).Select(state => state.Name);
-        var failures = await start.RunAsync(action, [.. commanded], cancellationToken);
+        var failures = await start.RunAsync(action, commanded.ConvertAll(state => state.Name), cancellationToken);
 
         // Their rollout may wait for ever, and meanwhile they run their previous spec.
         await _commander.RunAsync(Action.Restart, held.Select(state => state.Service), cancellationToken);

@@ -22,6 +22,24 @@ internal sealed class ServiceCommander(GlobalOptions globals, ParseResult result
     public Task RequireSupportAsync(CancellationToken cancellationToken) =>
         CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Lifecycle], cancellationToken);
 
+    /// <summary>Whether every manager can start services in dependency order.</summary>
+    public async Task<bool> ManagersOrderStartsAsync(CancellationToken cancellationToken)
+    {
+        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        var managers = await globals.Client(result).ListNodesAsync(request, cancellationToken: cancellationToken);
+        return NodeCapabilities.OrderedStarts.UnsupportedError(managers.Nodes) is null;
+    }
+
+    /// <summary>Has the managers start services, each after those of the selection that it depends on.</summary>
+    public async Task StoreStartsAsync(
+        IEnumerable<Service> services, IEnumerable<Service> selection, CancellationToken cancellationToken)
+    {
+        var client = new ServiceLifecycle.ServiceLifecycleClient(globals.Connect(result));
+        var request = new StartServicesRequest { ServiceIds = { services.Select(service => service.Id) } };
+        request.AwaitedServiceIds.AddRange(selection.Select(service => service.Id).Except(request.ServiceIds));
+        await client.StartServicesAsync(request, cancellationToken: cancellationToken);
+    }
+
     public async Task<ServiceCommand> SendAsync(Action action, Service service, CancellationToken cancellationToken)
     {
         var client = new ServiceLifecycle.ServiceLifecycleClient(globals.Connect(result));
@@ -49,7 +67,7 @@ internal sealed class ServiceCommander(GlobalOptions globals, ParseResult result
         while (open.Count > 0)
         {
             var pause = new PollInterval(TimeProvider.System);
-            var states = await StackState.ReadByIdAsync(globals.Client(result), open.Keys, cancellationToken);
+            var states = await StackState.ReadByIdAsync(globals.Connect(result), open.Keys, cancellationToken);
             var left = new Dictionary<string, OpenCommand>(StringComparer.Ordinal);
             foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
             {

@@ -19,7 +19,7 @@ internal static class ComposeListCommand
         var command = new Command("ls", "List the projects and other stacks that run") { all, quiet, format };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var states = await StackState.ReadAsync(globals.Client(result), stack: "", cancellationToken);
+            var states = await StackState.ReadAsync(globals.Connect(result), stack: "", cancellationToken);
             var projects = states.GroupBy(state => state.Service.Spec.Annotations.Labels[StackNames.StackLabel])
                 .Where(project => result.GetValue(all) || project.SelectMany(s => s.Latest).Any(ContainerRow.IsUp))
                 .OrderBy(project => project.Key, StringComparer.Ordinal)

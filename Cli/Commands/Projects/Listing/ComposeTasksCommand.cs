@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
@@ -39,7 +40,8 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         var client = globals.Client(result);
         var name = await input.ReadNameAsync(result, cancellationToken);
         var found = await ComposeCommands.ServicesAsync(client, name, result.GetValue(_services)!, cancellationToken);
-        var states = await StackState.ReadByIdAsync(client, [.. found.Select(s => s.Id)], cancellationToken);
+        var states = await StackState.ReadByIdAsync(
+            globals.Connect(result), [.. found.Select(s => s.Id)], cancellationToken);
         var listed = states.SelectMany(
             state => result.GetValue(_all) ? state.Tasks : state.Latest,
             (state, task) => ContainerRow.WithLoss(task, state));
@@ -55,8 +57,8 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         else
         {
             await TaskTable.WriteAsync(globals, client, tasks, all: true, result, cancellationToken);
-            var held = found.Where(service => service.DependencyWait is not null);
-            StackReport.Warn(globals, held.Select(s => $"{s.Spec.Annotations.Name}: {s.DependencyWait.Message}"));
+            var held = found.Where(service => service.Wait() is not null);
+            StackReport.Warn(globals, held.Select(s => $"{s.Spec.Annotations.Name}: {s.Wait()!.Message}"));
             var idle = states.Where(state => state.Service.IsStopped() && !state.Latest.Any(task => task.IsStopped()));
             StackReport.Warn(globals, idle.Select(state => $"{state.Name} is stopped, and gets no tasks"));
         }
@@ -72,7 +74,8 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         var named = result.GetValue(_services)!;
         var client = globals.Client(result);
         var (project, found) = await FindAsync(result, named, cancellationToken);
-        var states = await StackState.ReadByIdAsync(client, [.. found.Select(s => s.Id)], cancellationToken);
+        var states = await StackState.ReadByIdAsync(
+            globals.Connect(result), [.. found.Select(s => s.Id)], cancellationToken);
         var nodes = await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
         var nodeNames = globals.ShowsIds(result) ? [] : nodes.Nodes.ToDictionary(node => node.Id, Lookup.NameOf);
         var rows = new List<Dictionary<string, object?>>();

@@ -51,7 +51,7 @@ public sealed class StackDeployments(
             changes = [.. changes, .. await store.RetireAsync(request, cancellationToken)];
         }
 
-        return new DeployedStack(changes, run.Release);
+        return new DeployedStack(changes, run.Release) { Started = run.Started };
     }
 
     /// <summary>Waits until nothing that the request needs is being removed.</summary>

@@ -30,6 +30,9 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     /// <summary>After the deployment, the release to wait for; null if there is none.</summary>
     public Release? Release { get; private set; }
 
+    /// <summary>After the deployment, the names of the services that the managers start.</summary>
+    public IReadOnlyList<string> Started { get; private set; } = [];
+
     /// <summary>Deploys.</summary>
     /// <returns>What has changed, and what has stayed.</returns>
     /// <exception cref="UseCaseException">It is refused, or nothing can be written. <see cref="UndoAsync"/> removes what was written before.</exception>
@@ -122,6 +125,11 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
         plan.Relabelled.ToList().ForEach(item => transaction.Update(item));
         removed.ForEach(s => transaction.Update(s));
+        if (request.StartsServices)
+        {
+            Started = new DeploymentStarts(view, request, now.ToDateTimeOffset()).Add(transaction);
+        }
+
         if (makesRelease)
         {
             var id = ids.Of(ObjectKind.Release, request.Name);

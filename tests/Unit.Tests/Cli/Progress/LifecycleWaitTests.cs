@@ -26,7 +26,7 @@ public sealed class LifecycleWaitTests : IDisposable
     private ServiceWatch? _watch;
 
     private ServiceState State =>
-        new(_service, _tasks, _tasks.FindAll(task => !_outdated.Contains(task.Id))) { DownNodes = _downNodes };
+        new(TestAssessments.Of(_service, _tasks, _outdated, _downNodes), _tasks) { DownNodes = _downNodes };
 
     public void Dispose() => _thread.Dispose();
 
@@ -41,7 +41,7 @@ public sealed class LifecycleWaitTests : IDisposable
     {
         Add(TaskState.Running, phase);
 
-        Assert.Equal(hasConverged, Convergence.Of(_service, _tasks).HasConverged);
+        Assert.Equal(hasConverged, State.Progress.HasConverged);
     }
 
     [Fact]
@@ -112,7 +112,8 @@ public sealed class LifecycleWaitTests : IDisposable
         Add(TaskState.Running, Phase.Running);
         _service.Command = new ServiceCommand { Action = ServiceCommand.Types.Action.Stop, Sequence = 1 };
 
-        var status = new ConvergenceWatch(_thread.Time).Observe(_service, _tasks);
+        Watch(WaitGoal.Converged);
+        var status = After(0);
 
         Assert.Equal(Outcome.Failed, status.Outcome);
         Assert.Equal("the service is stopped; start it with \"swarmctl service start web\"", status.Note);
@@ -180,7 +181,7 @@ public sealed class LifecycleWaitTests : IDisposable
         var task = Add(TaskState.Failed);
         task.Status.Err = error;
 
-        Assert.Equal(hasStarted, StartWatch.HasStarted(task));
+        Assert.Equal(hasStarted, State.Assessment.Slots[0].HasStarted);
     }
 
     [Fact]
@@ -218,8 +219,8 @@ public sealed class LifecycleWaitTests : IDisposable
     // Polls now, and again after that time.
     private ConvergenceStatus After(int seconds)
     {
-        _watch!.Observe(State, []);
+        _watch!.Observe(State.Assessment, []);
         _thread.Advance(TimeSpan.FromSeconds(seconds));
-        return _watch.Observe(State, []);
+        return _watch.Observe(State.Assessment, []);
     }
 }

@@ -120,7 +120,8 @@ public sealed class OwnChangeTests : IDisposable
         return wait.RunAsync(_service.Clone(), TestContext.Current.CancellationToken);
     }
 
-    private ServiceState? Read() => _isGone ? null : new ServiceState(_service, [.. _old, .. _current], _current);
+    private ServiceAssessment? Read() =>
+        _isGone ? null : TestAssessments.Of(_service, [.. _old, .. _current], outdated: ["old"]);
 
     private void Advance(int seconds) => _thread.Advance(TimeSpan.FromSeconds(seconds));
 }

@@ -137,7 +137,7 @@ public sealed class ReleaseWaitTests : IDisposable
         return wait.RunAsync(["web"], TestContext.Current.CancellationToken);
     }
 
-    private IReadOnlyList<ServiceState> Read() => [new ServiceState(_service, [.. _old, _task], [_task])];
+    private IReadOnlyList<ServiceAssessment> Read() => [TestAssessments.Of(_service, [.. _old, _task], ["old"])];
 
     private void Advance(int seconds) => _thread.Advance(TimeSpan.FromSeconds(seconds));
 }

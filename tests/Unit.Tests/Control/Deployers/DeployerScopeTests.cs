@@ -66,6 +66,25 @@ public sealed class DeployerScopeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ServiceOfAnotherStack_IsNeitherAssessedNorStartedNorAwaited()
+    {
+        await RunAsync(_world.Admin, "service create --detach --name other_web --image web");
+        await RunAsync(_world.Grpc, "service create --detach --name shop_web --image web");
+        var other = _world.View.FindByName<Service>("other_web")!.Id;
+        var own = _world.View.FindByName<Service>("shop_web")!.Id;
+        var lifecycle = new ServiceLifecycle.ServiceLifecycleClient(_world.Grpc);
+        var options = new CallOptions(cancellationToken: Stop);
+
+        var listed = await new Assessments.AssessmentsClient(_world.Grpc)
+            .ListAssessmentsAsync(new() { ServiceIds = { other, own, "unknown" } }, options);
+
+        Assert.Equal(own, Assert.Single(listed.Assessments).Service.Id);
+        var awaiting = new StartServicesRequest { ServiceIds = { own }, AwaitedServiceIds = { other } };
+        await AssertDeniedAsync("outside", lifecycle.StartServicesAsync(new() { ServiceIds = { other } }, options));
+        await AssertDeniedAsync("outside", lifecycle.StartServicesAsync(awaiting, options));
+    }
+
+    [Fact]
     public async Task OtherStacks_AreHidden()
     {
         foreach (var kind in (string[])["service", "task", "secret", "config", "network", "volume", "route"])

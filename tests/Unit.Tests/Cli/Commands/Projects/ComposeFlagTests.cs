@@ -128,7 +128,8 @@ public sealed class ComposeFlagTests : ComposeTest
     public async Task Copy_UploadsToEveryReplica_AndDownloadsFromOne()
     {
         await DoAsync(Up);
-        var web = new ServiceState(Stored("web"), [new() { Id = "b", Slot = 2 }, new() { Id = "a", Slot = 1 }], []);
+        var web = new ServiceState(
+            new() { Service = Stored("web") }, [new() { Id = "b", Slot = 2 }, new() { Id = "a", Slot = 1 }]);
 
         Assert.Equal(["a", "b"], CopyCommand.ReplicasOf(web, slot: null, CopyPath.Parse("file")));
         Assert.Equal(["shop_web.2"], CopyCommand.ReplicasOf(web, slot: 2, CopyPath.Parse("file")));

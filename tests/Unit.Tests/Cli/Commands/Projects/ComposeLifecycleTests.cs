@@ -51,6 +51,43 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
         Assert.Equal(events, string.Join('|', Events));
     }
 
+    [Theory]
+    [InlineData("start")]
+    [InlineData("up -d --no-push-local")]
+    public async Task WithManagersThatNeitherAssessNorOrder_TheClientDoesBoth(string line)
+    {
+        var node = World.Store.Current.Find<Node>("node1")!.Clone();
+        node.Role = NodeRole.Manager;
+        var older = NodeCapabilities.All.Except([NodeCapabilities.OrderedStarts]);
+        node.Description.Capabilities.Add(older.Select(capability => capability.Name));
+        await CommitAsync(new StoreTransaction().Update(node));
+        ServesAssessments = false;
+        await UpAsync();
+        await ComposeAsync("stop");
+        Events.Clear();
+
+        await ComposeAsync(line);
+
+        Assert.Equal(["Start db", "Start app", "Start web"], Events);
+    }
+
+    [Fact]
+    public async Task StoppedServices_StartInOrder_AfterTheClientHasGone()
+    {
+        await UpAsync();
+        await ComposeAsync("stop");
+        Events.Clear();
+        BeforeCall = _ => Task.CompletedTask;
+
+        await DoAsync(Up);
+        for (var round = 0; round < 3; round++)
+        {
+            await ReconcileAsync();
+        }
+
+        Assert.Equal(["Start db", "Start app", "Start web"], Events);
+    }
+
     [Fact]
     public async Task Dependant_StaysStopped_WhileItsDependencyIsNotHealthy()
     {

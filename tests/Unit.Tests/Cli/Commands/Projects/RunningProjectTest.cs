@@ -1,5 +1,7 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Control.Lifecycle;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.Lifecycle;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
@@ -8,7 +10,7 @@ using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
 /// <summary>
-/// Stands in for the reconciler and the agent: before the client lists tasks, each service has one, and that has
+/// Stands in for the reconciler and the agent: before the client reads tasks, each service has one, and that has
 /// carried out the last command. The leader judges a release when the client reads it.
 /// </summary>
 public abstract class RunningProjectTest : ComposeTest
@@ -19,7 +21,7 @@ public abstract class RunningProjectTest : ComposeTest
         OtherServices.Add(Volumes);
         BeforeCall = method => method switch
         {
-            "ListTasks" => ReconcileAsync(),
+            "ListTasks" or "ListAssessments" => ReconcileAsync(),
             "GetRelease" => JudgeAsync(),
             _ => Task.CompletedTask,
         };
@@ -55,8 +57,9 @@ public abstract class RunningProjectTest : ComposeTest
         return CommitAsync(new StoreTransaction().Update(task));
     }
 
-    private async Task ReconcileAsync()
+    private protected async Task ReconcileAsync()
     {
+        await IssueStartsAsync();
         var round = new List<string>();
         foreach (var service in World.Store.Current.All<Service>().OrderBy(s => s.Spec.Annotations.Name).ToList())
         {
@@ -71,6 +74,22 @@ public abstract class RunningProjectTest : ComposeTest
         {
             Events.Add(string.Join(", ", round));
         }
+    }
+
+    private async Task IssueStartsAsync()
+    {
+        var view = World.Store.Current;
+        foreach (var service in view.All<Service>())
+        {
+            var work = new Workspace(InputOf(service));
+            PendingStartStep.Run(work, name => InputOf(view.FindByName<Service>(name)!));
+            if (work.Finish().Service is { } changed)
+            {
+                await CommitAsync(new StoreTransaction().Update(changed));
+            }
+        }
+
+        ServiceInput InputOf(Service service) => ServiceAssessments.InputOf(view, service, World.Time.GetUtcNow());
     }
 
     private async Task<string?> ReconcileAsync(Service service, string key)

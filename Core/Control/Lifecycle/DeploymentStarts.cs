@@ -1,0 +1,54 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Lifecycle;
+
+/// <summary>Adds the starts of a deployment to its transaction, so that they do not need its client (DEP-5).</summary>
+internal sealed class DeploymentStarts(StoreView view, DeployStackRequest request, DateTimeOffset now)
+{
+    /// <param name="transaction">It writes the changed services. They are modified, so it is not committed yet.</param>
+    /// <returns>The names of the services that are started.</returns>
+    /// <exception cref="UseCaseException">A manager would ignore a pending start.</exception>
+    public List<string> Add(StoreTransaction transaction)
+    {
+        ManagerCapabilities.Require(view, NodeCapabilities.OrderedStarts);
+        var written = transaction.Objects.Select(write => write.Item).OfType<Service>().ToDictionary(NameOf);
+        var services = request.Services
+            .Select(spec => spec.Annotations.Name)
+            .Select(name => written.GetValueOrDefault(name) ?? view.FindByName<Service>(name))
+            .OfType<Service>()
+            .ToList();
+        var order = new StartOrder(services);
+        var started = services.FindAll(MustStart);
+        foreach (var service in started)
+        {
+            var isWritten = written.ContainsKey(NameOf(service));
+            var next = isWritten ? service : service.Clone();
+            order.Request(next);
+            if (!isWritten)
+            {
+                transaction.Update(next);
+            }
+        }
+
+        return [.. started.Select(NameOf).Order(StringComparer.Ordinal)];
+    }
+
+    private static string NameOf(Service service) => service.Spec.Annotations.Name;
+
+    // The client has chosen before it knew which tasks the deployment replaces.
+    private bool MustStart(Service service)
+    {
+        var isNamed = request.StartingServices.Contains(NameOf(service)) || service.PendingStart is not null;
+        if (service.IsJob() || (!isNamed && !service.IsStopped()))
+        {
+            return false;
+        }
+
+        var progress = new RolloutProgress(view.Assess(service, now));
+        return service.IsStopped()
+            ? isNamed || !progress.HasCompleted || service.DependencyWait is not null
+            : progress.Current.Any(slot => TaskPhases.CanBeStarted(slot.Task));
+    }
+}

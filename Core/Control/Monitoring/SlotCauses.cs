@@ -1,0 +1,71 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>What a problem says about an assessed slot. Pure.</summary>
+internal static class SlotCauses
+{
+    /// <summary>Why it is not ready, if that is more than a task that starts; else null.</summary>
+    public static string? Cause(this SlotAssessment slot, StoreView view)
+    {
+        var task = slot.Task;
+        var node = view.NodeName(task.NodeId);
+        var failure = slot.LastFailure();
+        return slot.Obstacle switch
+        {
+            SlotObstacle.EngineUnresponsive =>
+                $"the engine on {node} is not responding, so the state of its task is unknown",
+            _ when task.NodeId.Length > 0 && TaskFacts.IsDown(view.Find<Node>(task.NodeId)) => $"node {node} is down",
+            SlotObstacle.Predecessor or SlotObstacle.StartCommand => null,
+            SlotObstacle.NoSuitableNode or SlotObstacle.Network => task.Status.Err,
+            SlotObstacle.VolumeData or SlotObstacle.VolumeLock or SlotObstacle.VolumeGuard => task.Status.Err,
+            SlotObstacle.Unhealthy => "its container fails its health check",
+            SlotObstacle.Stopped => "its container was stopped outside the swarm",
+            SlotObstacle.Paused => "its container is paused",
+            _ when slot is { IsFinal: true, IsOutdated: false } && task.HasEnded() =>
+                $"its task has ended, and the restart policy starts no other{failure}",
+            _ => failure.Length > 0 ? $"its task has failed{failure}" : null,
+        };
+    }
+
+    /// <summary>What a task that starts is doing.</summary>
+    public static string Progress(this SlotAssessment slot, StoreView view)
+    {
+        var task = slot.Task;
+        if (slot.Phase == SlotPhase.Pending || task.HasEnded())
+        {
+            return "a task is waiting to be scheduled";
+        }
+
+        var where = $"a task is still starting on {view.NodeName(task.NodeId)}";
+        if (task.Status.ClosedPorts is { } closed)
+        {
+            return $"{where}: {closed.Describe()}";
+        }
+
+        return task.Status.Err.Length > 0 ? $"{where}{ProblemTexts.TaskError}{task.Status.Err}" : where;
+    }
+
+    /// <summary>The end of a cause, which tells the slot's last failure since it was ready; empty for none.</summary>
+    public static string LastFailure(this SlotAssessment slot)
+    {
+        if (slot.Task.Lifecycle() is { ConsecutiveFailures: > 0, LastExit: { } exit })
+        {
+            return $"; last exit: {exit.Describe()}";
+        }
+
+        if (!slot.FollowsFailure)
+        {
+            return "";
+        }
+
+        var error = slot.Failures[^1].Status.Err;
+        return $"{ProblemTexts.TaskError}{(error.Length > 0 ? error : "it exited with status 0")}";
+    }
+
+    /// <summary>As <see cref="LastFailure"/>, for a slot that may be running again.</summary>
+    public static string LastCrash(this SlotAssessment slot) =>
+        slot.Task.Lifecycle()?.LastExit is { } exit ? $"; last exit: {exit.Describe()}" : slot.LastFailure();
+}
