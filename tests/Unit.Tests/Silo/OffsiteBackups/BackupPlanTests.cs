@@ -142,6 +142,19 @@ public sealed class BackupPlanTests
         }
     }
 
+    [Theory]
+    [InlineData("db.1", "other")]
+    [InlineData("db.2", "")]
+    public void OnlyBackup_OfAnotherLineageOrSlot_IsRestoredOnlyOnRequest(string owner, string lineage)
+    {
+        BackupSnapshot[] snapshots = [Snapshot("1", "old")];
+        var requested = new SnapshotChoice("data", [owner], lineage);
+        var automatic = requested with { IsStrict = true };
+
+        Assert.Equal("1", requested.From(snapshots, "latest").Id);
+        Assert.Throws<UseCaseException>(() => automatic.From(snapshots, "latest"));
+    }
+
     [Fact]
     public void PasswordOfAVolume_IsItsOwn()
     {
