@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 using OpenTelemetry.Metrics;
 
 namespace SwarmOrleans.ServiceDefaults;
@@ -19,12 +18,6 @@ public static class MetricLimits
 
     private static MetricStreamConfiguration? ViewOf(Instrument instrument)
     {
-        // A bare Kestrel makes its own meter. It is the registry of one image pull, whose random port is a label.
-        if (instrument.Meter.Scope?.GetType().DeclaringType == typeof(KestrelServer))
-        {
-            return MetricStreamConfiguration.Drop;
-        }
-
         var isOwn = instrument.Meter.Name.StartsWith("SwarmOrleans.", StringComparison.Ordinal);
         return isOwn && instrument.IsObservable ? new MetricStreamConfiguration { CardinalityLimit = MaxSeries } : null;
     }

@@ -1,14 +1,14 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Images;
@@ -24,15 +24,23 @@ internal sealed class LoopbackRegistry : IHttpApplication<HttpContext>, IAsyncDi
     private readonly IImageSource _source;
     private readonly StoredImage _image;
     private readonly bool _verifies;
-    private readonly KestrelServer _server;
+    private readonly WebApplication _host;
+    private readonly IServer _server;
     private ListenOptions? _listener;
 
     private LoopbackRegistry(IImageSource source, StoredImage image, bool verifies)
     {
         (_source, _image, _verifies) = (source, image, verifies);
-        var options = new KestrelServerOptions { Limits = { MinResponseDataRate = null, MaxConcurrentConnections = 256 } };
-        options.Listen(IPAddress.Loopback, 0, listener => _listener = listener);
-        _server = new KestrelServer(Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance), NullLoggerFactory.Instance);
+        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.AddSingleton<IMeterFactory>(_ => new UnexportedMeter());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(options =>
+        {
+            options.Limits.MinResponseDataRate = null;
+            options.Limits.MaxConcurrentConnections = 256;
+            options.Listen(IPAddress.Loopback, 0, listener => _listener = listener);
+        });
+        _host = builder.Build();
+        _server = _host.Services.GetRequiredService<IServer>();
     }
 
     public string Address => $"{_listener!.IPEndPoint}";
@@ -59,7 +67,7 @@ internal sealed class LoopbackRegistry : IHttpApplication<HttpContext>, IAsyncDi
     public async ValueTask DisposeAsync()
     {
         await _server.StopAsync(new CancellationToken(canceled: true));
-        _server.Dispose();
+        await _host.DisposeAsync();
     }
 
     HttpContext IHttpApplication<HttpContext>.CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
@@ -126,5 +134,15 @@ internal sealed class LoopbackRegistry : IHttpApplication<HttpContext>, IAsyncDi
             response.Clear();
             response.StatusCode = StatusCodes.Status404NotFound;
         }
+    }
+
+    // Kestrel's own meter would outlive the pull, and export its random port as a label.
+    private sealed class UnexportedMeter : IMeterFactory
+    {
+        private readonly Meter _meter = new(nameof(LoopbackRegistry));
+
+        public Meter Create(MeterOptions options) => _meter;
+
+        public void Dispose() => _meter.Dispose();
     }
 }

@@ -171,7 +171,8 @@ internal sealed partial class TaskRunner
         while (!_stop.IsCancellationRequested)
         {
             _changed = New();
-            _step = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            _step = new CancellationTokenSource();
+            using var link = _stop.Token.Register(_step.Cancel);
 
             // The wish is read only when an update can cancel this step and wake this loop: one that comes between would be lost.
             Interlocked.MemoryBarrier();

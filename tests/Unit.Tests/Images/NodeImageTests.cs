@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
@@ -49,6 +51,32 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
         Assert.Equal(HttpStatusCode.NotFound, (await client.GetAsync(new Uri($"blobs/{image.Digest}", UriKind.Relative), Stop)).StatusCode);
         client.DefaultRequestHeaders.Range = new RangeHeaderValue(10, null);
         Assert.Equal(Content[10..], await client.GetByteArrayAsync(blob, Stop));
+    }
+
+    [Fact]
+    public async Task Registry_LeavesNoInstrumentBehind()
+    {
+        var isThisTest = new AsyncLocal<bool>();
+        var live = new ConcurrentDictionary<Instrument, bool>();
+        using var listener = new MeterListener();
+        listener.MeasurementsCompleted = (instrument, state) => live.TryRemove(instrument, out _);
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (isThisTest.Value && instrument.Name.StartsWith("kestrel.", StringComparison.Ordinal))
+            {
+                live[instrument] = true;
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.Start();
+        isThisTest.Value = true;
+
+        await using (await LoopbackRegistry.StartAsync(this, new StoredImage(), verifies: false, Stop))
+        {
+            Assert.NotEmpty(live);
+        }
+
+        Assert.Empty(live);
     }
 
     [Fact]
