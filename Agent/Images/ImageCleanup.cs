@@ -109,8 +109,10 @@ internal sealed partial class ImageCleanup(
                     return;
                 }
 
+                // A removal is finished even if its operation fails meanwhile, so that the operation is repeated.
+                cancellationToken.ThrowIfCancellationRequested();
                 var before = Measure(directory).FreeBytes;
-                if (await TryRemoveAsync(image, cancellationToken))
+                if (await TryRemoveAsync(image, _stop.Token))
                 {
                     disks.RecordRemoval();
                     _lastError = null;
@@ -136,7 +138,8 @@ internal sealed partial class ImageCleanup(
             }
 
             var owned = new OwnedImage(image, await StillNamingAsync(pulls[id], cancellationToken));
-            if (!owned.HasForeignTag)
+            var isBuilding = image.Tags.Any(tag => BuildTag.IsBuilding(tag, time.GetUtcNow()));
+            if (!owned.HasForeignTag && !isBuilding)
             {
                 candidates.Add(owned);
             }

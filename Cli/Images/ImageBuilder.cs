@@ -53,26 +53,39 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
     public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
     {
         var docker = new LocalDocker(progress);
-        var stages = new BuildStages();
         if (!isOnNode)
         {
-            await docker.BuildAsync(build, stages, cancellationToken);
+            await docker.BuildAsync(build, _ => Task.CompletedTask, cancellationToken);
             return;
         }
 
-        string? result = null;
+        var name = build.Target.Name;
+        var start = TimeProvider.System.GetUtcNow();
+        var stages = new BuildStages();
         try
         {
             // The container of a failed step would keep its image for ever.
             var tidy = build with { Arguments = ["--force-rm", .. build.Arguments] };
-            await docker.BuildAsync(tidy, stages, cancellationToken);
-            result = await LocalDocker.FindAsync(build.Image, null, cancellationToken);
+            await docker.BuildAsync(tidy, KeepStageAsync, cancellationToken);
+            if (await LocalDocker.FindAsync(build.Image, null, cancellationToken) is { } id)
+            {
+                await TagAsync(id, BuildTag.Of(name, id));
+            }
         }
         finally
         {
-            foreach (var id in stages.Images.Append(result).OfType<string>().DistinctBy(ImageManifest.Abbreviate))
+            foreach (var (id, tag) in await LocalDocker.ListTagsAsync(BuildTag.StagePattern(name)))
             {
-                await TagAsync(id, BuildTag.Of(build.Target.Name, id));
+                await TagAsync(id, BuildTag.Of(name, id));
+                await LocalDocker.UntagAsync(tag);
+            }
+        }
+
+        async Task KeepStageAsync(string line)
+        {
+            if (stages.Read(line) is { } step)
+            {
+                await TagAsync(step.Image, BuildTag.OfStage(name, start, step.Stage));
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Building;
 
@@ -88,7 +89,23 @@ internal sealed partial class LocalDocker(TextWriter progress)
         return isOk ? null : error;
     }
 
-    public async Task BuildAsync(ImageBuild build, BuildStages stages, CancellationToken cancellationToken)
+    /// <summary>Removes a tag, if it can.</summary>
+    public static Task UntagAsync(string tag) =>
+        RunAsync(["image", "rm", "--no-prune", "--", tag], ReadTextAsync, CancellationToken.None);
+
+    /// <summary>The tags that match a pattern, each with the short ID of its image.</summary>
+    public static async Task<List<(string Id, string Tag)>> ListTagsAsync(string pattern)
+    {
+        string[] arguments = ["images", "--format={{.ID}} {{.Repository}}:{{.Tag}}", $"--filter=reference={pattern}"];
+        var (_, output, _) = await RunAsync(arguments, ReadTextAsync, CancellationToken.None);
+        var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+        // Some engines list all tags of an image that matches.
+        var tags = lines.Select(line => line.Split(' ')).Select(fields => (Id: fields[0], Tag: fields[^1]));
+        return [.. tags.Where(found => FileSystemName.MatchesSimpleExpression(pattern, found.Tag))];
+    }
+
+    public async Task BuildAsync(ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo("docker", ["build", .. build.Arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         if (await NeedsLoadAsync(cancellationToken))
@@ -102,7 +119,7 @@ internal sealed partial class LocalDocker(TextWriter progress)
         var input = WriteAsync(process.StandardInput, build.Input);
         while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
         {
-            stages.Read(line);
+            await onLine(line);
             await progress.WriteLineAsync(line);
         }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace SwarmOrleans.Contracts;
@@ -10,6 +11,23 @@ public static class BuildTag
 {
     /// <summary>The repository of these tags, which is followed by the image's name in the image store.</summary>
     public const string Prefix = "built.swarm.localhost/";
+
+    private const string Building = ":building-";
+
+    // A killed client never ends its build.
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromHours(6);
+
+    /// <summary>The tag that keeps a stage's newest image while its build runs.</summary>
+    public static string OfStage(string storeName, DateTimeOffset start, int stage) =>
+        FormattableString.Invariant($"{Prefix}{storeName}{Building}{start.ToUnixTimeSeconds()}-{stage}");
+
+    /// <summary>Matches the tags of the stages of all unfinished builds of an image.</summary>
+    public static string StagePattern(string storeName) => $"{Prefix}{storeName}{Building}*";
+
+    /// <summary>Whether it is the tag of a stage whose build may still be running.</summary>
+    public static bool IsBuilding(string tag, DateTimeOffset now) => tag.Split(Building) is [_, var suffix]
+        && long.TryParse(suffix.Split('-')[0], CultureInfo.InvariantCulture, out var start)
+        && start > (now - BuildTimeout).ToUnixTimeSeconds();
 
     /// <summary>The tag that hands over the image, but none of its names.</summary>
     public static string Of(string storeName, string imageId) =>

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Tests.Unit.Images;
 public sealed class BuildStagesTests
 {
     [Fact]
-    public void FailedBuild_LeavesTheLastImageOfEachStage_ButNoBaseImage()
+    public void FailedBuild_LeavesTheImagesOfEachStage_ButNoBaseImage()
     {
         const string Output = """
             Step 1/7 : FROM tiny AS unchanged
@@ -25,13 +25,9 @@ public sealed class BuildStagesTests
             Step 7/7 : RUN false
              ---> Running in bbbbbbbbbbbb
             """;
-        var stages = new BuildStages();
 
-        foreach (var line in Output.Split('\n'))
-        {
-            stages.Read(line);
-        }
+        var images = Output.Split('\n').Select(new BuildStages().Read).OfType<(int, string)>().ToList();
 
-        Assert.Equal(["222222222222", "333333333333"], stages.Images);
+        Assert.Equal([(2, "111111111111"), (2, "222222222222"), (3, "333333333333")], images);
     }
 }

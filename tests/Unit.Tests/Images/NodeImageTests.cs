@@ -138,6 +138,18 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
             _engine.Add(new EngineImage(id, [.. names, BuildTag.Of($"{project}/web", id, $"{project}-web")], []));
     }
 
+    [Fact]
+    public async Task Cleanup_SparesTheStageOfARunningBuild_ButNotForEver()
+    {
+        _engine.Add(new EngineImage("stage", [BuildTag.OfStage("shop/web", _time.GetUtcNow(), 1)], []));
+        await CleanAsync(await PullAsync(), threshold: 0);
+        Assert.Equal("stage", Left);
+
+        _time.Advance(TimeSpan.FromHours(6));
+        await CleanAsync(await PullAsync(), threshold: 0);
+        Assert.Equal("", Left);
+    }
+
     [Theory]
     [InlineData(85, "/engine", "c d e f g h")]
     [InlineData(85, "/other", "a b c d e f g h")]
