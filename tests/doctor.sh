@@ -33,5 +33,5 @@ kill -KILL $(jobs -p)
 wait || true
 start +89d m1 4251 --force-new-cluster
 await 'the first manager' ready 1
-await 'a finding about the certificate' finds 'm2: certificate expires at .* and has not been renewed'
+await 'a finding about the certificate' finds 'm2: its certificate expires at .* and has not been renewed'
 echo 'both were found'

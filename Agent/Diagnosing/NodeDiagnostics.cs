@@ -82,7 +82,7 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
             new WayProbe(time).MeasureAsync(manager, report.Session, cancellationToken),
             DescribeEngineAsync(report, cancellationToken),
             overlay?.DiagnoseAsync(report, order.Seed, cancellationToken) ?? Task.CompletedTask,
-            isManager ? Task.CompletedTask : MeasureDiskAsync(report, cancellationToken),
+            isManager ? Task.CompletedTask : MeasureDiskAsync(report, order.IsRoutine, cancellationToken),
             isManager ? Task.CompletedTask : TryManagersAsync(report, managers, cancellationToken));
         return report;
     }
@@ -119,11 +119,14 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
         }
     }
 
-    private async Task MeasureDiskAsync(NodeExamination report, CancellationToken cancellationToken)
+    private async Task MeasureDiskAsync(NodeExamination report, bool isRoutine, CancellationToken cancellationToken)
     {
         try
         {
-            report.DiskFlush = Duration.FromTimeSpan(await _disk.MeasureAsync(CheckTimeout, cancellationToken));
+            var flush = isRoutine
+                ? await _disk.RecheckAsync(CheckTimeout, cancellationToken)
+                : await _disk.MeasureAsync(CheckTimeout, cancellationToken);
+            report.DiskFlush = flush?.ToDuration();
         }
         catch (IOException e)
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Google.Protobuf.Collections;
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Commands.Monitoring;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Outcome = SwarmOrleans.Contracts.NodeExamination.Types.Outcome;
@@ -65,16 +66,12 @@ internal static class DoctorCommand
         WriteNodes(diagnosis.Nodes, output);
         WriteTaskChecks(diagnosis.Nodes, output);
         WriteForeignContainers(diagnosis.Nodes, output);
-        foreach (var advice in diagnosis.Problems.Where(p => p.Severity == Problem.Types.Severity.Advice).Take(MaxRows))
+        foreach (var group in ProblemGroup.Of([.. EntriesOf(diagnosis)]))
         {
-            output.WriteLine(ControlCharacters.EscapeCell($"Advice for {advice.Object.Title()}: {advice.Cause}"));
-            output.WriteLine($"  Remedy: {ControlCharacters.EscapeCell(advice.Remedy)}");
-        }
-
-        foreach (var finding in diagnosis.Findings.Take(MaxRows))
-        {
-            output.WriteLine(ControlCharacters.EscapeCell($"{finding.Hostname}: {finding.Text}"));
-            output.WriteLine($"  Remedy: {ControlCharacters.EscapeCell(finding.Remedy)}");
+            foreach (var entry in group.Effects.Prepend(group.Root))
+            {
+                ProblemEntry.Write(output, group, entry, entry.Cause);
+            }
         }
 
         if (diagnosis.Findings.Count > MaxRows)
@@ -85,6 +82,24 @@ internal static class DoctorCommand
         if (diagnosis.Findings.Count == 0)
         {
             output.WriteLine("No problems found.");
+        }
+    }
+
+    // The advice and the findings, each with its whole line as the cause. An older manager's findings have no IDs.
+    private static IEnumerable<Problem> EntriesOf(Diagnosis diagnosis)
+    {
+        var found = diagnosis.Findings.SelectMany(finding => finding.ProblemIds).ToHashSet();
+        var others = diagnosis.Problems.Where(problem => !found.Contains(problem.Id));
+        foreach (var advice in others.Where(problem => problem.Severity == Problem.Types.Severity.Advice).Take(MaxRows))
+        {
+            yield return new Problem(advice) { Cause = $"Advice for {advice.Object.Title()}: {advice.Cause}" };
+        }
+
+        foreach (var finding in diagnosis.Findings.Take(MaxRows))
+        {
+            var problem = diagnosis.Problems.FirstOrDefault(p => p.Id == finding.ProblemIds.FirstOrDefault()) ?? new();
+            var line = $"{finding.Hostname}: {finding.Text}";
+            yield return new Problem(problem) { Cause = line, Remedy = finding.Remedy };
         }
     }
 

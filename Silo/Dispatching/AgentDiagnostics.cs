@@ -14,8 +14,9 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
     private readonly Lock _lock = new();
     private Round? _round;
 
-    /// <summary>The current diagnostic request; null between rounds.</summary>
-    public ExaminationOrder? Order => Volatile.Read(ref _round)?.Order;
+    /// <summary>The current diagnostic request; null between rounds, and for a node that is not asked.</summary>
+    public ExaminationOrder? OrderFor(string nodeId) =>
+        Volatile.Read(ref _round) is { } round && round.Asked.Contains(nodeId) ? round.Order : null;
 
     /// <summary>The timeout of a round with this many nodes.</summary>
     public static TimeSpan TimeoutFor(int nodes) => ReportTimeout + (nodes * SpreadPerNode);
@@ -23,14 +24,23 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
     /// <summary>Requests a report from every node, and waits until all have responded or the round times out.</summary>
     /// <param name="sessions">The nodes.</param>
     /// <param name="seed">Selects the peers that each node probes.</param>
+    /// <param name="isRoutine">One of the continuous rounds, which gives way to that of <c>doctor</c>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>One report per node, ordered by node id.</returns>
-    public Task<IReadOnlyList<NodeExamination>> CollectAsync(IEnumerable<AgentSession> sessions, ulong seed, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<NodeExamination>> CollectAsync(
+        IEnumerable<AgentSession> sessions, ulong seed, bool isRoutine, CancellationToken cancellationToken)
     {
         Round round;
         lock (_lock)
         {
-            round = _round ?? Begin([.. sessions.Where(s => !s.Ended.IsCancellationRequested)], seed);
+            if (!isRoutine && _round is { Order.IsRoutine: true } routine)
+            {
+                routine.Waiting.Clear();
+                routine.Complete.TrySetResult();
+                _round = null;
+            }
+
+            round = _round ?? Begin([.. sessions.Where(s => !s.Ended.IsCancellationRequested)], seed, isRoutine);
         }
 
         return round.Result.WaitAsync(cancellationToken);
@@ -56,13 +66,15 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
         }
     }
 
-    private Round Begin(List<AgentSession> sessions, ulong seed)
+    private Round Begin(List<AgentSession> sessions, ulong seed, bool isRoutine)
     {
         var round = new Round(new ExaminationOrder { Id = ids.NewId(), Seed = seed, Spread = Duration.FromTimeSpan(sessions.Count * SpreadPerNode) });
+        round.Order.IsRoutine = isRoutine;
         foreach (var session in sessions)
         {
             if (session.TakesExaminations)
             {
+                round.Asked.Add(session.NodeId);
                 round.Waiting.Add(session.NodeId);
             }
             else
@@ -87,7 +99,7 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
         await round.Complete.Task.WithinAsync(timeout, time, CancellationToken.None);
         lock (_lock)
         {
-            Volatile.Write(ref _round, null);
+            Interlocked.CompareExchange(ref _round, null, round);
             var silent = round.Waiting.Select(id => new NodeExamination { NodeId = id, Outcome = NodeExamination.Types.Outcome.Silent });
             return [.. round.Reports.Values.Concat(silent).OrderBy(e => e.NodeId, StringComparer.Ordinal)];
         }
@@ -96,6 +108,9 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
     private sealed class Round(ExaminationOrder order)
     {
         public ExaminationOrder Order => order;
+
+        /// <summary>Does not change once the round has begun.</summary>
+        public HashSet<string> Asked { get; } = [];
 
         public HashSet<string> Waiting { get; } = [];
 

@@ -78,7 +78,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
                 throw new DispatcherException(DispatcherError.NotFound, "node not registered");
             }
 
-            var news = (node.Meta.Version.Index, _messages.CommonTo(view), (session.TakesExaminations ? _diagnostics.Order : null) ?? told.Order);
+            var news = (node.Meta.Version.Index, _messages.CommonTo(view), _diagnostics.OrderFor(nodeId) ?? told.Order);
 
             // The wait may last for months, and a view keeps all that is removed meanwhile in memory.
             view = null;
@@ -168,7 +168,15 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     /// <param name="seed">They choose by it whom they try to reach.</param>
     /// <param name="cancellationToken">Waits no longer.</param>
     public Task<IReadOnlyList<NodeExamination>> DiagnoseNodesAsync(ulong seed, CancellationToken cancellationToken) =>
-        _diagnostics.CollectAsync(_sessions.All(), seed, cancellationToken);
+        _diagnostics.CollectAsync(_sessions.All(), seed, isRoutine: false, cancellationToken);
+
+    /// <summary>The routine checks of those of these nodes that are connected to this manager.</summary>
+    public Task<IReadOnlyList<NodeExamination>> CheckNodesAsync(
+        IEnumerable<string> nodeIds, ulong seed, CancellationToken cancellationToken)
+    {
+        var sessions = nodeIds.Select(_sessions.Of).OfType<AgentSession>().ToList();
+        return _diagnostics.CollectAsync(sessions, seed, isRoutine: true, cancellationToken);
+    }
 
     /// <summary>A node has examined itself. What nobody waits for any more is forgotten.</summary>
     public void ReportDiagnostics(string nodeId, string orderId, NodeExamination examination) => _diagnostics.Report(nodeId, orderId, examination);

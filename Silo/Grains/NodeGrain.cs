@@ -7,8 +7,10 @@ using SwarmOrleans.Silo.Stats;
 namespace SwarmOrleans.Silo.Grains;
 
 [PreferLocalPlacement]
-internal sealed class NodeGrain(NodeRunner runner) : Grain, INodeGrain, INodeUsageGrain
+internal sealed class NodeGrain(NodeRunner runner) : Grain, INodeGrain, INodeUsageGrain, INodeHealthGrain
 {
+    private readonly Dictionary<bool, byte[]> _reports = [];
+
     private string NodeId => this.GetPrimaryKeyString();
 
     private INodeUsageShardGrain Shard => GrainFactory.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf(NodeId));
@@ -23,4 +25,12 @@ internal sealed class NodeGrain(NodeRunner runner) : Grain, INodeGrain, INodeUsa
     public Task<UsageHistory> GetTaskUsageAsync(string taskId) => Shard.GetTaskUsageAsync(NodeId, taskId);
 
     public Task<CurrentUsage> GetCurrentAsync() => Shard.GetCurrentAsync(NodeId);
+
+    public Task SetReportAsync(bool isOfManager, byte[] report)
+    {
+        _reports[isOfManager] = report;
+        return Task.CompletedTask;
+    }
+
+    public Task<byte[][]> GetReportsAsync() => Task.FromResult(_reports.Values.ToArray());
 }

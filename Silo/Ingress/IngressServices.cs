@@ -12,7 +12,6 @@ internal static class IngressServices
     {
         services.AddSingleton<IProxyStatuses, ProxyStatuses>();
         services.AddSingleton<IngressSettings>();
-        services.AddSingleton<IngressDiagnostics>();
         services.AddRpc<IngressService>();
         services.AddRpc<AccessLogService>();
         services.AddLeaderLoop((store, s) => new RouteCertificateLoop(

@@ -9,4 +9,7 @@ internal interface IProblemProbe
 
     /// <summary>All its symptoms. Calls never overlap.</summary>
     Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken);
+
+    /// <summary>The same for <c>doctor</c>, which does not spread the work over rounds.</summary>
+    Task<IReadOnlyList<Symptom>> ProbeAllAsync(CancellationToken cancellationToken) => ProbeAsync(cancellationToken);
 }

@@ -18,6 +18,10 @@ internal static class MonitoringServices
         services.AddSingleton<IProblemProbe, ImagesProbe>();
         services.AddSingleton<IProblemProbe, BackupsProbe>();
         services.AddSingleton<IProblemProbe, ProxiesProbe>();
+        services.AddSingleton<IProblemProbe>(s => new HostsProbe(s.Replica(), new HostLookup(s.Time())));
+        services.AddSingleton<IHealthFacts>(s =>
+            new HealthFacts(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));
+        services.AddSingleton<IProblemProbe, OomProbe>();
         services.AddSingleton<IProblemProbe>(s =>
             new RequestsProbe(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));
         services.AddSingleton(s => new ProblemMonitor(

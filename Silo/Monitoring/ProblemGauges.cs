@@ -42,7 +42,8 @@ internal static class ProblemGauges
                 Tag("Id", problem.Id),
                 Tag("Kind", problem.Kind),
                 Tag("Severity", problem.Severity.Word()),
-                Tag("Object", problem.Object.Title()));
+                Tag("Object", problem.Object.Title()),
+                Tag("caused_by", problem.CausedBy));
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed partial class ProblemMonitor(
     /// <summary>Runs every probe now, and assesses what has changed.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(probes.Select(probe => ProbeAsync(probe, cancellationToken)));
+        await Task.WhenAll(probes.Select(probe => ProbeAsync(probe, probe.ProbeAllAsync, cancellationToken)));
         await WaitForCatchUpAsync(cancellationToken);
         Step();
     }
@@ -136,18 +136,22 @@ internal sealed partial class ProblemMonitor(
     {
         while (true)
         {
-            await ProbeAsync(probe, cancellationToken);
+            await ProbeAsync(probe, probe.ProbeAsync, cancellationToken);
             await time.DelayAsync(probe.Interval, cancellationToken);
         }
     }
 
-    private async Task ProbeAsync(IProblemProbe probe, CancellationToken cancellationToken)
+    /// <summary>Replaces the symptoms of a probe with the result of one of its methods.</summary>
+    public async Task ProbeAsync(
+        IProblemProbe probe,
+        Func<CancellationToken, Task<IReadOnlyList<Symptom>>> run,
+        CancellationToken cancellationToken)
     {
         var source = probe.GetType().Name;
         try
         {
             await _gate.RunAsync(
-                source, async () => list.Set(source, await probe.ProbeAsync(cancellationToken)), cancellationToken);
+                source, async () => list.Set(source, await run(cancellationToken)), cancellationToken);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

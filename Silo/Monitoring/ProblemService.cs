@@ -29,7 +29,7 @@ internal sealed class ProblemService(ISwarmStore store, ProblemList list, Proble
         var problems = chosen.Problems;
         return new ListProblemsResponse
         {
-            Problems = { problems.Take(MaxProblems) },
+            Problems = { ProblemList.First(MaxProblems, problems) },
             Omitted = (uint)Math.Max(0, problems.Count - MaxProblems),
             Summary = Summarize(view),
         };

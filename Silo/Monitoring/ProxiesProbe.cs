@@ -9,12 +9,20 @@ namespace SwarmOrleans.Silo.Monitoring;
 /// <summary>Asks the proxy nodes whether they serve, a few in each round.</summary>
 internal sealed class ProxiesProbe(ISwarmStore store, ProxyStatuses proxies) : IProblemProbe
 {
+    private const int MaxAtOnce = 64;
+
     private readonly Rotation _rotation = new(10);
     private readonly Dictionary<string, string> _errors = [];
 
     public TimeSpan Interval => TimeSpan.FromSeconds(15);
 
-    public async Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken)
+    public Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken) =>
+        RunAsync(isFull: false, cancellationToken);
+
+    public Task<IReadOnlyList<Symptom>> ProbeAllAsync(CancellationToken cancellationToken) =>
+        RunAsync(isFull: true, cancellationToken);
+
+    private async Task<IReadOnlyList<Symptom>> RunAsync(bool isFull, CancellationToken cancellationToken)
     {
         var view = store.Current;
         if (view.IngressConfig is not { Spec.Enabled: true } config)
@@ -31,8 +39,13 @@ internal sealed class ProxiesProbe(ISwarmStore store, ProxyStatuses proxies) : I
             _errors.Remove(id);
         }
 
-        var asked = _rotation.Next([.. nodes.Keys], _errors.ContainsKey);
-        var answers = await Task.WhenAll(asked.Select(id => proxies.TryAskAsync(id, cancellationToken)));
+        var asked = isFull ? [.. nodes.Keys] : _rotation.Next([.. nodes.Keys], _errors.ContainsKey);
+        var answers = new List<ProxyStatus?>();
+        foreach (var chunk in asked.Chunk(MaxAtOnce))
+        {
+            answers.AddRange(await Task.WhenAll(chunk.Select(id => proxies.TryAskAsync(id, cancellationToken))));
+        }
+
         foreach (var (id, answer) in asked.Zip(answers))
         {
             // An agent that does not answer says nothing about its proxy, which is a process of its own.
@@ -46,6 +59,6 @@ internal sealed class ProxiesProbe(ISwarmStore store, ProxyStatuses proxies) : I
             }
         }
 
-        return [.. _errors.Select(error => RouteProblems.OfProxy(nodes[error.Key], error.Value))];
+        return [.. _errors.Select(error => ProxyProblems.OfError(nodes[error.Key], error.Value))];
     }
 }

@@ -1,3 +1,4 @@
+using SwarmOrleans.Control;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Store;
 
@@ -16,6 +17,7 @@ internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IPro
             [
                 .. ClusterProblems.Of(view, now),
                 .. CredentialProblems.Of(view.Cluster, now),
+                .. GossipFault.Of(view),
                 .. RouteProblems.OfSettings(view, now),
             ]);
     }

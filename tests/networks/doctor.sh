@@ -24,9 +24,9 @@ found 'a wrong MTU is found' 'h1: full-size overlay (VXLAN) packets are dropped 
 ip -n "$machines-switch" link set port1 mtu 1500
 
 kill -STOP "$(cat "$lab/engine2/pid")"
-found 'an engine that hangs is found' 'h2: container engine is not responding'
+found 'an engine that hangs is found' 'h2: .*engine is \(not responding\|unresponsive\)'
 kill -CONT "$(cat "$lab/engine2/pid")"
-until_true 60 'all is well again' lacks 'h2: container engine'
+until_true 60 'all is well again' lacks 'h2: .*engine is'
 
 swarm network create --name shop > /dev/null
 serve app --network shop --constraint node.hostname==h1

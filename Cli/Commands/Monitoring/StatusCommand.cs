@@ -49,18 +49,27 @@ internal static class StatusCommand
             WriteSummary(summary, output);
         }
 
-        foreach (var problem in response.Problems.Take(limit))
+        var groups = ProblemGroup.Of(response.Problems).Take(limit).ToList();
+
+        // Each event gets a line before any gets its consequences.
+        var shown = groups.Count;
+        foreach (var group in groups)
         {
-            var age = Text.Age(now - problem.Since.ToDateTimeOffset()).ToLowerInvariant();
-            var since = problem.Severity == Severity.Advice ? "" : $", for {age}";
-            var line = $"{Text.Upper(problem.Severity)} {problem.Object.Title()}{since}: {problem.Cause}";
-            output.WriteLine(ControlCharacters.EscapeCell(line));
-            output.WriteLine($"  Remedy: {ControlCharacters.EscapeCell(problem.Remedy)}");
+            var age = Text.Age(now - group.Root.Since.ToDateTimeOffset()).ToLowerInvariant();
+            var since = group.Severity == Severity.Advice ? "" : $", for {age}";
+            var heading = $"{Text.Upper(group.Severity)} {group.Root.Object.Title()}{since}: {group.Cause}";
+            ProblemEntry.Write(output, group, group.Root, heading);
+            foreach (var effect in group.Effects.Take(limit - shown))
+            {
+                var line = $"{Text.Upper(effect.Severity)} {effect.Object.Title()}: {effect.Cause}";
+                ProblemEntry.Write(output, group, effect, line);
+                shown++;
+            }
         }
 
-        if (response.Problems.Count > limit)
+        if (response.Problems.Count > shown)
         {
-            output.WriteLine($"{response.Problems.Count - limit + response.Omitted} more: --all shows them");
+            output.WriteLine($"{response.Problems.Count - shown + response.Omitted} more: --all shows them");
         }
         else if (response.Omitted > 0)
         {

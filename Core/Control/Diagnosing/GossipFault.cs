@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -9,22 +10,21 @@ namespace SwarmOrleans.Control;
 public static class GossipFault
 {
     private const string Text = "no member engine runs on a manager's machine (gossip, port 7946), so this engine is cut off from its overlay networks when it restarts";
-    private const string Remedy = "run docker swarm join with the worker token on a manager's machine, or start the engine that is a member there";
+    private const string Step = "run docker swarm join with the worker token on a manager's machine, or start the engine that is a member there";
 
     /// <summary>The fault and its remedy, as a node's status message.</summary>
-    internal const string Message = $"{Text}; {Remedy}";
+    internal const string Message = $"{Text}; {Step}";
 
-    /// <summary>A finding for each affected engine.</summary>
-    public static IReadOnlyList<Finding> Findings(StoreView view)
+    /// <summary>A symptom for each affected engine.</summary>
+    public static IEnumerable<Symptom> Of(StoreView view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var findings = new FindingList();
-        foreach (var node in (Exists(view) ? view.All<Node>() : []).Where(IsExposed).OrderBy(n => n.Description.Hostname, StringComparer.Ordinal))
+        foreach (var node in (Exists(view) ? view.All<Node>() : []).Where(IsExposed))
         {
-            findings.Add(node.Id, node.Description.Hostname, Text, Remedy);
+            var subject = ProblemObjects.Of(node);
+            yield return new Symptom(
+                ProblemKinds.EngineGossip, Problem.Types.Severity.Warning, subject, Text, Remedy.Manual(Step));
         }
-
-        return findings.All;
     }
 
     /// <summary>Whether the swarm has the fault. A single engine has no peers to lose.</summary>

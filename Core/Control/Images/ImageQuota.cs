@@ -21,7 +21,7 @@ public static class ImageQuota
         + $"{Size(kept)} of {Size(Of(cluster))}; {Remedy(retention)}";
 
     /// <summary>Offers to prune only if that removes something that does not go by itself.</summary>
-    internal static string Remedy(ImageRetention retention)
+    private static string Remedy(ImageRetention retention)
     {
         const string Raise = "raise the quota with \"swarmctl cluster update default --image-quota SIZE\"";
         return retention.KeptUnused().Any()

@@ -38,6 +38,13 @@ public static class OperationWrites
             }
         }
 
+        // The operator has now chosen the data of a task that had started without it.
+        var warned = view.LocalVolumes.ClaimsOn(operation.TargetNodeId).Where(claim => claim.Warning.Length > 0);
+        foreach (var claim in warned.Where(claim => operation.Volumes.Contains(claim.Volume)))
+        {
+            transaction.Update(claim.SwitchedTo(claim.NodeId));
+        }
+
         return SourceClaims(view, operation).Aggregate(transaction, (t, claim) => t.Update(claim.SwitchedTo(operation.TargetNodeId)));
     }
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Store;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
@@ -22,18 +23,24 @@ public static class ClusterProblems
 
         if (spec.DataLimitBytes > 0 && view.Size > spec.DataLimitBytes * NearlyFull)
         {
+            var size = CommandWords.OfSize(2 * view.Size);
             yield return Warning(
                 ProblemKinds.DataLimit,
                 $"its state has {view.Size} bytes, and nothing can be added beyond {spec.DataLimitBytes}",
-                "remove unused objects, or run \"swarmctl cluster update default --data-limit SIZE\"");
+                Remedy.Run("raise the limit", $"cluster update default --data-limit {size}"),
+                Remedy.Manual("remove unused objects"));
         }
 
         if (ValidityPeriod.Of(cluster.RootCa?.CaCert) is { } root && root.End - now < RootWarning)
         {
+            const string Finish = "start or remove the nodes that the rotation waits for, "
+                + "which \"swarmctl cluster inspect default\" names";
+            var isRotating = cluster.RootCa!.RootRotation is not null;
             yield return Warning(
                 ProblemKinds.RootCertificate,
                 $"its root CA is valid only until {root.End:u}",
-                "run \"swarmctl cluster update default --rotate-ca\"");
+                Remedy.Run("replace it", "cluster update default --rotate-ca").If(!isRotating),
+                Remedy.Manual(Finish).If(isRotating));
         }
 
         if (spec.BackupPolicy is not { IsEnabled: true } && view.Count<BackupTarget>() == 0)
@@ -43,7 +50,7 @@ public static class ClusterProblems
                 Severity.Advice,
                 ProblemObjects.Cluster,
                 "automatic backups of its state are off",
-                "run \"swarmctl backup enable TARGET --password-file FILE\"");
+                BackupProblems.Enable);
         }
 
         foreach (var channel in view.All<NotificationChannel>().Where(channel => channel.Error.Length > 0))
@@ -51,7 +58,8 @@ public static class ClusterProblems
             var symptom = Warning(
                 ProblemKinds.NotificationFailing,
                 $"notification channel {channel.Id} fails: {channel.Error}",
-                $"run \"swarmctl notify test {channel.Id}\", or replace the channel");
+                Remedy.Manual($"repair the receiver, until \"swarmctl notify test {channel.Id}\" succeeds"),
+                Remedy.Run("remove the channel", $"notify rm {channel.Id}").Losing("its unsent messages"));
             yield return symptom with
             {
                 Id = IdOfFailing(channel),
@@ -64,6 +72,6 @@ public static class ClusterProblems
     public static string IdOfFailing(NotificationChannel channel) =>
         $"{ProblemKinds.NotificationFailing}/{channel?.Id}";
 
-    private static Symptom Warning(string kind, string cause, string remedy) =>
-        new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedy);
+    private static Symptom Warning(string kind, string cause, params Remedy[] remedies) =>
+        new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedies);
 }

@@ -30,8 +30,9 @@ public static class CredentialProblems
                     ProblemKinds.LoginExpiry,
                     login.Serial,
                     $"login {login.Name} {Expiry(login.ExpiresAt, now)}",
-                    $"run \"swarmctl login create {alike.Key} --directory DIR\" and give its user the files, "
-                    + $"or \"swarmctl login revoke {login.Serial}\" if it is no longer needed");
+                    Remedy.Run(
+                        "create new files for its user", $"login create {alike.Key} --directory login-{login.Serial}"),
+                    Remedy.Run("if it is no longer needed, revoke it", $"login revoke {login.Serial}"));
             }
         }
 
@@ -43,8 +44,8 @@ public static class CredentialProblems
                     ProblemKinds.TokenExpiry,
                     token.Id,
                     $"access token {token.Name} {Expiry(token.ExpiresAt, now)}",
-                    $"run \"swarmctl access revoke {token.Name}\", "
-                    + "then create it again with \"swarmctl access create\" if it is still needed");
+                    Remedy.Run("replace it", $"access revoke {token.Name}", $"access create {ArgumentsOf(token)}"),
+                    Remedy.Run("if it is no longer needed, revoke it", $"access revoke {token.Name}"));
             }
         }
     }
@@ -70,9 +71,17 @@ public static class CredentialProblems
         return login.Name + (login.IsReadOnly ? " --read-only" : string.Concat(stacks));
     }
 
+    private static string ArgumentsOf(AccessToken token)
+    {
+        var role = token.Role == AccessRole.Operator ? " --role operator" : "";
+        var stacks = string.Concat(token.Stacks.Select(stack => $" --stack {stack}"));
+        var hours = (long)LifetimeOf(token.CreatedAt, token.ExpiresAt).TotalHours;
+        return $"{token.Name}{role}{stacks}{(token.AllowsExec ? " --exec" : "")} --expires {hours}h";
+    }
+
     private static string Expiry(Timestamp end, DateTimeOffset now) =>
         $"{(end.ToDateTimeOffset() > now ? "expires" : "expired")} at {end.ToDateTimeOffset():u}";
 
-    private static Symptom Warning(string kind, string id, string cause, string remedy) =>
-        new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedy) { Id = $"{kind}/{id}" };
+    private static Symptom Warning(string kind, string id, string cause, params Remedy[] remedies) =>
+        new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedies) { Id = $"{kind}/{id}" };
 }

@@ -46,8 +46,14 @@ public static class ImageProblems
         {
             var cause = $"its kept images use {ImageQuota.Size(kept)} of the image quota of {ImageQuota.Size(quota)}, "
                 + "beyond which pushes are refused";
+            var unused = retention.KeptUnused().Count();
             yield return new Symptom(
-                ProblemKinds.ImageQuota, Severity.Warning, ProblemObjects.Cluster, cause, ImageQuota.Remedy(retention));
+                ProblemKinds.ImageQuota,
+                Severity.Warning,
+                ProblemObjects.Cluster,
+                cause,
+                Remedy.Run("raise the quota", $"cluster update default --image-quota {CommandWords.OfSize(2 * kept)}"),
+                Remedy.Run("make room", "image prune --all").Losing($"the unused images ({unused})").If(unused > 0));
         }
     }
 
@@ -67,9 +73,10 @@ public static class ImageProblems
         var version = image.Tags.Count > 0 ? $"tag {image.Tags[0]}" : ImageManifest.Abbreviate(image.Digest);
         if (image.Blobs.All(blob => holders.Any(holder => holder.Has(blob))))
         {
-            var where = $"{version} has no complete copy on {string.Join(", ", lacking.Order(StringComparer.Ordinal))}";
-            const string Remedy = "check the swarmd log and the free disk space there";
-            return new Symptom(ProblemKinds.ImageCopies, Severity.Warning, subject, where, Remedy)
+            var names = string.Join(", ", lacking.Order(StringComparer.Ordinal));
+            var where = $"{version} has no complete copy on {names}";
+            var remedy = Remedy.Manual($"free disk space on {names}, or fix the error in the swarmd log there");
+            return new Symptom(ProblemKinds.ImageCopies, Severity.Warning, subject, where, remedy)
             {
                 Delay = CopyDelay,
             };
@@ -79,7 +86,13 @@ public static class ImageProblems
         var effect = users.Count > 0 ? "nodes without it cannot start its tasks" : "no service runs it";
         var cause = $"no {managers} has all layers of {version}, and {effect}";
         var severity = users.Count > 0 ? Severity.Warning : Severity.Advice;
-        const string Push = "push it again with \"swarmctl image push\" or \"swarmctl compose up --build\"";
-        return new Symptom(ProblemKinds.ImageLost, severity, subject, cause, Push);
+        var absent = view.All<Manager>().Where(m => holders.All(holder => holder.Name != view.NodeName(m.Id))).ToList();
+        var start = Remedy.Manual($"start or reconnect {string.Join(", ", absent.Select(m => view.NodeName(m.Id)))}");
+        var push = Remedy.Manual("push it again with \"swarmctl image push\" or \"swarmctl compose up --build\"");
+        var isIncomplete = holders.Count < view.Count<Manager>();
+        return new Symptom(ProblemKinds.ImageLost, severity, subject, cause, start.If(isIncomplete), push)
+        {
+            CausedBy = [.. absent.Select(manager => ProblemIds.OfManager(manager.Id))],
+        };
     }
 }

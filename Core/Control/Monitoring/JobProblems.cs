@@ -12,7 +12,8 @@ internal static class JobProblems
     // A run that outlasts one due time is what the overlap policy is for.
     private const int MaxOverlaps = 3;
 
-    public static void Add(Assessment assessment, StoreView view, Service service, List<SlotAssessment> slots)
+    public static void Add(
+        Assessment assessment, StoreView view, Service service, List<SlotAssessment> slots, DateTimeOffset now)
     {
         var ofRun = CauseOfRun(view, slots);
         var ofSchedule = CauseOfSchedule(service.ScheduleStatus);
@@ -27,10 +28,14 @@ internal static class JobProblems
             return;
         }
 
-        var remedy = $"{ServiceProblems.Remedy(service)}; "
-            + $"\"swarmctl service update {service.Spec.Annotations.Name} --force\" runs it again";
+        var blocked = slots.Find(slot => slot.Phase != SlotPhase.Completed && slot.Cause(view) is not null);
+        var remedies = new ServiceRemedies(view, service);
+        var help = blocked is null ? remedies.OfFailure() : remedies.Of(blocked, assessment, now);
         var subject = ProblemObjects.Of(service);
-        assessment.Add(new Symptom(ProblemKinds.JobFailed, Severity.Warning, subject, cause, remedy));
+        assessment.Add(new Symptom(ProblemKinds.JobFailed, Severity.Warning, subject, cause, help.Remedies)
+        {
+            CausedBy = help.CausedBy,
+        });
     }
 
     private static string? CauseOfRun(StoreView view, List<SlotAssessment> slots)

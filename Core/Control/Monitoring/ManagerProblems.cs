@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
@@ -26,16 +27,18 @@ public static class ManagerProblems
     // One probe can time out under load.
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan BackupGrace = TimeSpan.FromMinutes(5);
+    private static readonly string[] NoLeader = [ProblemKinds.QuorumLost, ProblemKinds.ManagerCutOff];
 
     /// <summary>The problem of a manager that has only the state from before its start.</summary>
     public static Symptom Starting()
     {
         const string Cause = "this manager has not caught up with a leader since it started, so its state may be stale";
-        const string Remedy = "wait a moment, or ask another manager";
-        return new Symptom(ProblemKinds.ManagerStarting, Severity.Warning, ProblemObjects.Cluster, Cause, Remedy)
+        var remedy = Remedy.Manual("wait until it has a leader, or ask another manager");
+        return new Symptom(ProblemKinds.ManagerStarting, Severity.Warning, ProblemObjects.Cluster, Cause, remedy)
         {
             // It qualifies this manager's answers, and is no reason for a notification.
             IsQuiet = true,
+            CausedBy = NoLeader,
         };
     }
 
@@ -55,13 +58,17 @@ public static class ManagerProblems
             var subject = ProblemObjects.OfNode(manager.Id, view.NodeName(manager.Id));
             if (SymptomOf(view, managerId, manager, probe, subject) is { } symptom)
             {
-                yield return symptom with { Id = $"manager/{manager.Id}" };
+                yield return symptom with
+                {
+                    Id = ProblemIds.OfManager(manager.Id),
+                    CausedBy = [.. NoLeader, ProblemIds.OfDownNode(manager.Id)],
+                };
             }
 
             if (BackupFailure(view.Cluster?.Spec?.BackupPolicy, probe.Backup, now) is { } cause)
             {
-                const string Remedy = "check the manager's free disk space and its swarmd log";
-                yield return new Symptom(ProblemKinds.BackupFailed, Severity.Warning, subject, cause, Remedy);
+                var remedy = Remedy.Manual($"free disk space on {subject.Name}, or fix the error in its swarmd log");
+                yield return new Symptom(ProblemKinds.BackupFailed, Severity.Warning, subject, cause, remedy);
             }
         }
     }
@@ -69,29 +76,32 @@ public static class ManagerProblems
     private static Symptom? SymptomOf(
         StoreView view, string askerId, Manager manager, ManagerProbe probe, ProblemObject subject)
     {
-        const string Unlock = "run \"swarmctl cluster unlock\" on it";
+        var unlock = NodeRemedies.Unlock(subject.Name);
         if (probe.IsLocked)
         {
             const string Cause = "the manager is locked, and does not count for quorum";
-            return new Symptom(ProblemKinds.ManagerLocked, Severity.Warning, subject, Cause, Unlock);
+            return new Symptom(ProblemKinds.ManagerLocked, Severity.Warning, subject, Cause, unlock);
         }
 
         if (probe.Error is not null)
         {
             // The others may well reach it.
             var cause = $"unreachable from {view.NodeName(askerId)} at {manager.Addr}: the manager does not answer";
-            var hasAutolock = view.Cluster?.Spec?.EncryptionConfig?.AutoLockManagers == true;
-            var remedy = $"start it{(hasAutolock ? $" and {Unlock}" : "")}, or demote and remove it";
+            var connect = $"start swarmd on {subject.Name}, or let {view.NodeName(askerId)} connect to {manager.Addr}";
+            var remedy = view.Find<Node>(manager.Id) is { } node && TaskFacts.IsDown(node)
+                ? NodeRemedies.Start(view, node)
+                : Remedy.Manual(connect);
             return new Symptom(ProblemKinds.ManagerUnreachable, Severity.Warning, subject, cause, remedy)
             {
                 Delay = ProbeDelay,
+                IsFinding = true,
             };
         }
 
         if (manager.Problem.Length > 0)
         {
-            const string Remedy = "see its swarmd log and \"swarmctl cluster status\"";
-            return new Symptom(ProblemKinds.ManagerDegraded, Severity.Warning, subject, manager.Problem, Remedy)
+            var remedy = Remedy.Manual($"fix that on {subject.Name}; its swarmd log has the details");
+            return new Symptom(ProblemKinds.ManagerDegraded, Severity.Warning, subject, manager.Problem, remedy)
             {
                 Delay = ProbeDelay,
             };

@@ -30,7 +30,7 @@ public static class NetworkProblems
                     Severity.Warning,
                     ProblemObjects.Cluster,
                     $"network {network.Spec.Annotations.Name} uses {used} of its {capacity} addresses",
-                    RemedyFor(network.Spec))
+                    RemediesFor(network.Spec))
                 {
                     Id = $"{ProblemKinds.NetworkAddresses}/{network.Id}",
                 };
@@ -38,17 +38,18 @@ public static class NetworkProblems
         }
     }
 
-    private static string RemedyFor(NetworkSpec spec)
+    private static Remedy[] RemediesFor(NetworkSpec spec)
     {
+        var name = spec.Annotations.Name;
         if (spec.Ingress)
         {
-            return "run fewer tasks with published ports or routes; or remove those ports and routes, then run "
-                + $"\"swarmctl network rm {spec.Annotations.Name}\" and "
-                + $"\"swarmctl network create --ingress --subnet CIDR {spec.Annotations.Name}\" with a larger subnet";
+            var recreate = $"remove those ports and routes, then run \"swarmctl network rm {name}\" and "
+                + $"\"swarmctl network create --ingress --subnet CIDR {name}\" with a larger subnet";
+            return [Remedy.Manual("run fewer tasks with published ports or routes"), Remedy.Manual(recreate)];
         }
 
-        return "run fewer tasks on it, or move its services to a larger one: "
-            + "\"swarmctl network create --subnet CIDR NEW\", then "
-            + $"\"swarmctl service update --network-add NEW --network-rm {spec.Annotations.Name} SERVICE\"";
+        var move = "move its services to a larger network: \"swarmctl network create --subnet CIDR NEW\", then "
+            + $"\"swarmctl service update --network-add NEW --network-rm {name} SERVICE\"";
+        return [Remedy.Manual("run fewer tasks on it"), Remedy.Manual(move)];
     }
 }

@@ -9,9 +9,6 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>The problems of one node. Pure.</summary>
 public static class NodeProblems
 {
-    // A certificate is renewed from half of its lifetime on.
-    private const double RenewalOverdue = 0.9;
-
     private static readonly TimeSpan CutOffRecheck = TimeSpan.FromSeconds(10);
 
     /// <summary>Assesses a node; null stands for one that was removed.</summary>
@@ -26,7 +23,7 @@ public static class NodeProblems
 
         if (TaskFacts.IsDown(node))
         {
-            assessment.Add(Down(node));
+            assessment.Add(Down(view, node));
         }
         else
         {
@@ -35,6 +32,7 @@ public static class NodeProblems
                 assessment.Add(Of(view, node, condition));
             }
 
+            AddEngineKind(assessment, node);
             if (node.Description is { OverlayProblem.Length: > 0 })
             {
                 AddOverlay(assessment, view, node, now);
@@ -46,18 +44,18 @@ public static class NodeProblems
             assessment.Add(Duplicate(node, clone));
         }
 
-        AddCertificate(assessment, node, now);
+        AddCertificate(assessment, view, node, now);
         return assessment;
     }
 
-    private static Symptom Down(Node node)
+    private static Symptom Down(StoreView view, Node node)
     {
         // A drained node is in maintenance, and one without a description has never finished joining.
         var isExpected = node.IsDrained() || node.Description is null;
         var cause = node.Status.Message.Length > 0 ? $"it is down: {node.Status.Message}" : "it is down";
-        var remedy = $"start the machine and its swarmd, or run \"swarmctl node rm {node.DisplayName()}\"";
+        Remedy[] remedies = [NodeRemedies.Start(view, node), NodeRemedies.Remove(view, node)];
         var severity = isExpected ? Severity.Advice : Severity.Warning;
-        return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedy)
+        return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedies)
         {
             Since = node.Meta.UpdatedAt?.ToDateTimeOffset(),
         };
@@ -71,8 +69,8 @@ public static class NodeProblems
         {
             var hasTasks = view.Tasks.OfNode(node.Id).Any(task => task.IsWanted() && !task.HasEnded());
             var impact = hasTasks ? Severity.Critical : Severity.Warning;
-            const string Remedy = "check the engine's log and restart it: until then, no task on the node can start";
-            return new Symptom(ProblemKinds.EngineUnresponsive, impact, subject, condition.Message, Remedy)
+            var restart = NodeRemedies.RestartEngine(subject.Name);
+            return new Symptom(ProblemKinds.EngineUnresponsive, impact, subject, condition.Message, restart)
             {
                 Since = since,
             };
@@ -80,7 +78,8 @@ public static class NodeProblems
 
         var severity = condition.IsExhausted ? Severity.Critical : Severity.Warning;
         var resource = condition.Type.ToString().ToLowerInvariant();
-        return new Symptom(ProblemKinds.NodePressure, severity, subject, condition.Message, RemedyOf(condition))
+        var remedy = Remedy.Manual(RemedyOf(condition));
+        return new Symptom(ProblemKinds.NodePressure, severity, subject, condition.Message, remedy)
         {
             Id = $"{ProblemKinds.NodePressure}/{node.Id}/{resource}/{condition.Subject}".TrimEnd('/'),
             Since = since,
@@ -92,7 +91,7 @@ public static class NodeProblems
         ConditionType.DiskPressure or ConditionType.InodePressure => condition.Subject switch
         {
             "engine" => "delete files or enlarge the disk; \"docker system df\" on the node shows what uses it",
-            "images" => "run \"swarmctl image prune\", or enlarge the disk",
+            "images" => "delete files or enlarge the disk; \"swarmctl image ls\" shows the stored images",
             _ => "delete files or enlarge the disk",
         },
         ConditionType.MemoryPressure => "find the tasks with \"swarmctl stats\", and limit or move them",
@@ -106,36 +105,63 @@ public static class NodeProblems
     {
         var severity = Severity.Advice;
         var cause = $"it has no overlay networking: {node.Description.OverlayProblem}";
+        List<Remedy> remedies = [Remedy.Manual($"fix that on {node.DisplayName()}, which keeps retrying")];
         var tasks = view.Tasks.OfNode(node.Id).Where(task => task.IsWanted() && !task.HasEnded());
         if (tasks.Any(task => task.Networks.Any(attachment => attachment.Addresses.Count > 0)))
         {
             severity = Severity.Critical;
             cause = $"its tasks are unreachable, because {cause}";
+            remedies.Add(NodeRemedies.Drain(view, node));
             assessment.Recheck(now + CutOffRecheck);
         }
 
-        const string Remedy = "fix the cause on the node, which keeps retrying, or drain it";
-        assessment.Add(new Symptom(ProblemKinds.NoOverlay, severity, ProblemObjects.Of(node), cause, Remedy));
+        assessment.Add(new Symptom(ProblemKinds.NoOverlay, severity, ProblemObjects.Of(node), cause, [.. remedies])
+        {
+            IsFinding = true,
+        });
+    }
+
+    private static void AddEngineKind(Assessment assessment, Node node)
+    {
+        if (node.Description is { LacksEngine: true })
+        {
+            Advise(
+                ProblemKinds.NoEngine,
+                "has no Docker engine, so it cannot run containers",
+                Remedy.Manual("install and start Docker; swarmd uses it after a restart, or once it runs no process"),
+                Remedy.Manual("if that is intended, start swarmd with --executor process"));
+        }
+
+        if (node.Description?.EngineConfinement is { Length: > 0 } confinement)
+        {
+            Advise(
+                ProblemKinds.ConfinedEngine,
+                $"has a {confinement} Docker engine, where overlay networks, secrets and bind mounts may fail",
+                Remedy.Manual("use the engine of the package docker.io or docker-ce"));
+        }
+
+        void Advise(string kind, string cause, params Remedy[] remedies) => assessment.Add(
+            new Symptom(kind, Severity.Advice, ProblemObjects.Of(node), cause, remedies) { IsFinding = true });
     }
 
     private static Symptom Duplicate(Node node, DuplicateIdentity clone)
     {
         var cause = $"two machines have the same node ID: a clone, {clone.Hostname} at {clone.Addr}, is refused";
-        const string Remedy = "stop swarmd on the clone; its log says how to join it as a new node";
-        return new Symptom(ProblemKinds.DuplicateIdentity, Severity.Warning, ProblemObjects.Of(node), cause, Remedy)
+        var remedy = Remedy.Manual($"stop swarmd at {clone.Addr}; its log says how to join it as a new node");
+        return new Symptom(ProblemKinds.DuplicateIdentity, Severity.Warning, ProblemObjects.Of(node), cause, remedy)
         {
             Since = clone.Since?.ToDateTimeOffset(),
         };
     }
 
-    private static void AddCertificate(Assessment assessment, Node node, DateTimeOffset now)
+    private static void AddCertificate(Assessment assessment, StoreView view, Node node, DateTimeOffset now)
     {
         if (ValidityPeriod.Of(node.Certificate?.Certificate_) is not { } period)
         {
             return;
         }
 
-        var overdueAt = period.Begin + ((period.End - period.Begin) * RenewalOverdue);
+        var overdueAt = period.RenewalOverdueAt;
         if (now < overdueAt)
         {
             assessment.Recheck(overdueAt);
@@ -143,12 +169,11 @@ public static class NodeProblems
         }
 
         var cause = $"its certificate expired at {period.End:u}";
-        var remedy = "start swarmd on the node: it renews the certificate, or says how to join again";
+        var remedy = TaskFacts.IsDown(node) ? NodeRemedies.Start(view, node) : NodeRemedies.Renew(node.DisplayName());
         if (now < period.End)
         {
             assessment.Recheck(period.End);
             cause = $"its certificate expires at {period.End:u} and has not been renewed";
-            remedy = "check the node's swarmd log for renewal errors";
         }
         else if (!TaskFacts.IsDown(node))
         {
@@ -160,6 +185,7 @@ public static class NodeProblems
         assessment.Add(new Symptom(ProblemKinds.NodeCertificate, Severity.Warning, subject, cause, remedy)
         {
             Since = overdueAt,
+            CausedBy = [ProblemIds.OfDownNode(node.Id)],
         });
     }
 }

@@ -42,4 +42,27 @@ internal static class ProblemKinds
     public const string ImageLost = "image-lost";
     public const string ImageCopies = "image-copies";
     public const string NotificationFailing = "notification-failing";
+    public const string OomKills = "oom-kills";
+    public const string RouteAddress = "route-address";
+    public const string RouteHost = "route-host";
+    public const string ProxyPort = "proxy-port";
+    public const string ProxyOverlay = "proxy-overlay";
+    public const string StagingCertificate = "staging-certificate";
+    public const string NoEngine = "no-engine";
+    public const string ConfinedEngine = "confined-engine";
+    public const string EngineGossip = "engine-gossip";
+    public const string OutboundNat = "outbound-nat";
+    public const string TaskDns = "task-dns";
+    public const string TaskPeers = "task-peers";
+    public const string OverlayBlocked = "overlay-blocked";
+    public const string PathMtu = "path-mtu";
+    public const string MtuMismatch = "mtu-mismatch";
+    public const string ManagerPort = "manager-port";
+    public const string ClockSkew = "clock-skew";
+    public const string SlowDisk = "slow-disk";
+    public const string DiskFailed = "disk-failed";
+    public const string VersionMismatch = "version-mismatch";
+    public const string ChecksTimeout = "checks-timeout";
+    public const string NotConverted = "not-converted";
+    public const string LeftoverContainer = "leftover-container";
 }

@@ -8,7 +8,11 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <param name="IsListed">It has outlasted its delay.</param>
 /// <param name="Age">For how long this manager has seen it, by no wall clock, and only until it became quiet.</param>
 /// <param name="CriticalAge">The part of its age for which it has been critical.</param>
-public sealed record ObservedProblem(Problem Problem, bool IsListed, TimeSpan Age, TimeSpan CriticalAge);
+public sealed record ObservedProblem(Problem Problem, bool IsListed, TimeSpan Age, TimeSpan CriticalAge)
+{
+    /// <inheritdoc cref="Symptom.IsFinding" />
+    public bool IsFinding { get; init; }
+}
 
 /// <summary>A manager's list of problems. Each source replaces its own symptoms. Safe for concurrent use.</summary>
 public sealed class ProblemList(TimeProvider time)
@@ -23,12 +27,26 @@ public sealed class ProblemList(TimeProvider time)
     private readonly Dictionary<string, Ending> _endings = [];
     private readonly Queue<Ending> _endingsInOrder = [];
     private readonly Lock _lock = new();
+    private Dictionary<string, Entry>? _byId;
 
     /// <summary>The most severe first, then the oldest.</summary>
     public static IEnumerable<Problem> InOrder(IEnumerable<Problem> problems) => problems
         .OrderByDescending(problem => problem.Severity)
         .ThenBy(problem => problem.Since)
         .ThenBy(problem => problem.Id, StringComparer.Ordinal);
+
+    /// <summary>The first of these, in order. A cause is not cut off in favour of its consequences.</summary>
+    public static IReadOnlyList<Problem> First(int count, IReadOnlyList<Problem> ordered)
+    {
+        ArgumentNullException.ThrowIfNull(ordered);
+        if (ordered.Count <= count)
+        {
+            return ordered;
+        }
+
+        var causes = ordered.Take(count / 2).Select(problem => problem.CausedBy).ToHashSet();
+        return [.. InOrder(ordered.OrderByDescending(problem => causes.Contains(problem.Id)).Take(count))];
+    }
 
     /// <summary>Replaces the symptoms of a source. Those that it had before keep their start time.</summary>
     public void Set(string source, IEnumerable<Symptom> symptoms)
@@ -39,6 +57,11 @@ public sealed class ProblemList(TimeProvider time)
         {
             ForgetOldEndings();
             _sources.Remove(source, out var before);
+            if (before is not null || current.Count > 0)
+            {
+                _byId = null;
+            }
+
             var entries = new Dictionary<string, Entry>();
             foreach (var symptom in current)
             {
@@ -67,12 +90,17 @@ public sealed class ProblemList(TimeProvider time)
         var observed = new List<ObservedProblem>();
         lock (_lock)
         {
-            foreach (var entry in _sources.Values.SelectMany(entries => entries.Values))
+            var byId = _byId ??= IndexById();
+            Func<string, bool> lists = id => byId.TryGetValue(id, out var other) && IsListed(other);
+            var hasQuorum = !lists(ProblemKinds.QuorumLost);
+            foreach (var entry in byId.Values)
             {
                 var end = entry.QuietAt ?? time.GetTimestamp();
                 var age = time.GetElapsedTime(entry.SeenAt, end);
                 var criticalAge = entry.CriticalAt < end ? time.GetElapsedTime(entry.CriticalAt.Value, end) : default;
-                observed.Add(new ObservedProblem(entry.Problem, IsListed(entry), age, criticalAge));
+                entry.SetCause(entry.CausedBy.FirstOrDefault(lists) ?? "");
+                var problem = hasQuorum ? entry.Problem : WithoutCommands(entry.Problem);
+                observed.Add(new(problem, IsListed(entry), age, criticalAge) { IsFinding = entry.IsFinding });
             }
         }
 
@@ -82,6 +110,42 @@ public sealed class ProblemList(TimeProvider time)
     /// <summary>The problems, in order.</summary>
     public IReadOnlyList<Problem> List() =>
         [.. InOrder(Observe().Where(observed => observed.IsListed).Select(observed => observed.Problem))];
+
+    // Every command of a remedy changes the swarm.
+    private static Problem WithoutCommands(Problem problem)
+    {
+        if (problem.Remedies.All(remedy => remedy.Commands.Count == 0))
+        {
+            return problem;
+        }
+
+        var manual = problem.Remedies.Where(remedy => remedy.Commands.Count == 0);
+        var shown = problem.Clone();
+        SetRemedies(shown, manual.DefaultIfEmpty(Remedy.Manual("restore quorum first").ToMessage()));
+        return shown;
+    }
+
+    private static void SetRemedies(Problem problem, IEnumerable<ProblemRemedy> remedies)
+    {
+        problem.Remedies.Clear();
+        problem.Remedies.AddRange(remedies);
+        problem.Remedy = string.Join("; or ", problem.Remedies.Select(remedy => remedy.Text));
+    }
+
+    // A check can find what the store shows a moment later.
+    private Dictionary<string, Entry> IndexById()
+    {
+        var byId = new Dictionary<string, Entry>();
+        foreach (var (id, entry) in _sources.Values.SelectMany(entries => entries))
+        {
+            if (!byId.TryAdd(id, entry) && !entry.IsFinding)
+            {
+                byId[id] = entry;
+            }
+        }
+
+        return byId;
+    }
 
     private bool IsListed(Entry entry) => time.GetElapsedTime(entry.SeenAt) >= entry.Delay;
 
@@ -129,8 +193,8 @@ public sealed class ProblemList(TimeProvider time)
             Object = symptom.Subject,
             Since = before?.Problem.Since ?? Timestamp.FromDateTimeOffset(since),
             Cause = Truncation.To(MaxCauseLength, symptom.Cause),
-            Remedy = symptom.Remedy,
         };
+        SetRemedies(problem, symptom.Remedies.Select(remedy => remedy.ToMessage()));
 
         // A listed problem stays listed: a service that has failed is not well again because its next task starts.
         var delay = before is not null && IsListed(before) ? TimeSpan.Zero : symptom.Delay;
@@ -139,6 +203,8 @@ public sealed class ProblemList(TimeProvider time)
         var isQuiet = symptom.IsQuiet || symptom.Delay == Symptom.Unlimited;
         return new Entry(problem, before?.SeenAt ?? timestamp, delay)
         {
+            CausedBy = symptom.CausedBy,
+            IsFinding = symptom.IsFinding,
             CriticalAt = isCritical ? before?.CriticalAt ?? timestamp : null,
             QuietAt = isQuiet ? before?.QuietAt ?? timestamp : null,
         };
@@ -146,9 +212,23 @@ public sealed class ProblemList(TimeProvider time)
 
     private sealed record Entry(Problem Problem, long SeenAt, TimeSpan Delay)
     {
+        public Problem Problem { get; private set; } = Problem;
+
+        public IReadOnlyList<string> CausedBy { get; init; } = [];
+
+        public bool IsFinding { get; init; }
+
         public long? CriticalAt { get; init; }
 
         public long? QuietAt { get; init; }
+
+        public void SetCause(string id)
+        {
+            if (Problem.CausedBy != id)
+            {
+                Problem = new Problem(Problem) { CausedBy = id };
+            }
+        }
     }
 
     private sealed record Ending(Entry Entry, long At);

@@ -45,7 +45,7 @@ public static class QuorumProblems
         var other = view.NodeName(witness.ManagerId);
         var cause = $"manager {self} is cut off from the leader {leader}, so its state may be stale; "
             + $"the swarm has quorum, so ask {other}. {running}";
-        var remedy = $"restore the connection between {self} and {leader}";
+        var remedy = Remedy.Manual($"restore the connection between {self} and {leader}");
         return new Symptom(ProblemKinds.ManagerCutOff, Severity.Warning, ProblemObjects.Cluster, cause, remedy)
         {
             Delay = ElectionDelay,
@@ -61,13 +61,19 @@ public static class QuorumProblems
         var doubt = 2 * silent.Count > probes.Count ? $", unless only {self} is cut off" : "";
         var cause = $"quorum is lost{doubt}: manager {self} has no leader{reach}. {running}. "
             + "Without quorum nothing is rescheduled, and other problems go unnoticed";
-        var remedy = "start, unlock or reconnect more than half of the managers";
-        if (PreventsElection(silent, probes))
-        {
-            remedy += "; if they are lost for good, start swarmd with --force-new-cluster";
-        }
-
-        return new Symptom(ProblemKinds.QuorumLost, Severity.Critical, ProblemObjects.Cluster, cause, remedy)
+        var lost = Join(silent.Select(probe => view.NodeName(probe.ManagerId)));
+        var locked = Join(absent.Except(silent).Select(probe => view.NodeName(probe.ManagerId)));
+        Remedy[] remedies =
+        [
+            NodeRemedies.Unlock(locked).If(locked.Length > 0),
+            Remedy.Manual($"start or reconnect {lost}").If(silent.Count > 0),
+            Remedy.Manual("fix the disk or network error that the managers' swarmd logs name")
+                .If(!PreventsElection(absent, probes)),
+            Remedy.Manual($"only if {lost} will never run again, restart swarmd on {self} with --force-new-cluster")
+                .Losing($"the changes that have not reached {self}")
+                .If(PreventsElection(silent, probes)),
+        ];
+        return new Symptom(ProblemKinds.QuorumLost, Severity.Critical, ProblemObjects.Cluster, cause, remedies)
         {
             Delay = PreventsElection(absent, probes) ? TimeSpan.Zero : ElectionDelay,
         };

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -24,11 +25,16 @@ public static class ReleaseProblems
         var endedAt = release.EndedAt?.ToDateTimeOffset() ?? now;
         var severity = Severity.Warning;
         var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
-        var remedy = $"deploy a fix, or run \"swarmctl stack rollback {stack}\"";
+        var target = RollbackChoice.Default(view, stack)?.Number;
+        Remedy[] remedies =
+        [
+            Remedy.Run($"go back to release {target}", $"stack rollback {stack}")
+                .If(target is not null && release.Outcome != Outcome.RolledBack),
+            Remedy.Manual("deploy a fix"),
+        ];
         if (release.Outcome == Outcome.RolledBack)
         {
             cause = $"release {release.Number} has failed and was rolled back{ProblemTexts.TaskError}{release.Reason}";
-            remedy = "deploy a fix";
             if (now < endedAt + RolledBackWarning)
             {
                 assessment.Recheck(endedAt + RolledBackWarning);
@@ -46,7 +52,7 @@ public static class ReleaseProblems
             Name = stack,
             Stack = stack,
         };
-        assessment.Add(new Symptom(ProblemKinds.ReleaseFailed, severity, subject, cause, remedy) { Since = endedAt });
+        assessment.Add(new Symptom(ProblemKinds.ReleaseFailed, severity, subject, cause, remedies) { Since = endedAt });
         return assessment;
     }
 

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>The requests of a route in an interval that ends at that time.</summary>
 public readonly record struct RequestInterval(DateTimeOffset End, long Requests, long Errors);
 
-/// <summary>The problems of routes, their certificates and their proxies. Pure.</summary>
+/// <summary>The problems of routes and their certificates. Pure.</summary>
 public static class RouteProblems
 {
     private const int SampleSize = 5;
@@ -21,22 +21,23 @@ public static class RouteProblems
     private static readonly TimeSpan IssueDelay = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(20);
 
+    internal static Remedy CorrectPort { get; } =
+        Remedy.Manual("correct the route's port, or make the program listen on it at 0.0.0.0");
+
     /// <summary>The problems of the ingress settings and of all certificates.</summary>
     public static IEnumerable<Symptom> OfSettings(StoreView view, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(view);
         var services = view.Services.HoldingKey(StoreKeys.UseOfRoutes);
-        if (services.Count == 0)
+        if (ProxyProblems.OfAbsence(view, hasRoutes: services.Count > 0) is { } absence)
         {
+            yield return absence;
             yield break;
         }
 
-        if (UnservedCause(view) is { } cause)
+        foreach (var symptom in ProxyProblems.OfSettings(view, services, now))
         {
-            const string Remedy = "run \"swarmctl ingress enable\", and check its constraints";
-            var subject = ProblemObjects.Cluster;
-            yield return new Symptom(ProblemKinds.IngressDisabled, Severity.Critical, subject, cause, Remedy);
-            yield break;
+            yield return symptom;
         }
 
         foreach (var service in services)
@@ -49,17 +50,6 @@ public static class RouteProblems
                 }
             }
         }
-    }
-
-    /// <summary>The problem of a proxy that has reported an error.</summary>
-    public static Symptom OfProxy(Node node, string error)
-    {
-        var cause = $"its ingress proxy does not serve: {error}";
-        const string Remedy = "if a port is in use, stop the program that has it (ss -ltnp); else see the swarmd log";
-        return new Symptom(ProblemKinds.ProxyDown, Severity.Critical, ProblemObjects.Of(node), cause, Remedy)
-        {
-            Delay = StartDelay,
-        };
     }
 
     /// <summary>The problem of a route at least half of whose latest requests have failed; else null.</summary>
@@ -109,11 +99,12 @@ public static class RouteProblems
         }
 
         var cause = $"{errors} of its last {requests} requests have failed with a 5xx status";
-        var remedy = $"run \"swarmctl route logs {route.Host} --errors\"";
+        var remedy = Remedy.Manual($"fix the errors that \"swarmctl route logs {route.Host} --errors\" shows");
         var subject = ProblemObjects.Of(service, route);
         return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, subject, cause, remedy)
         {
             Id = $"{ProblemKinds.RouteFailing}/{route.Name}",
+            CausedBy = [ProblemIds.OfService(service.Id), $"{ProblemKinds.RoutePort}/{route.Name}"],
 
             // One burst of errors on a site without other visitors has not lasted a minute.
             IsQuiet = !recent.Exists(interval => interval.Errors > 0 && interval.End > now - QuietAfter),
@@ -141,9 +132,8 @@ public static class RouteProblems
 
             var severity = closed.Count == ready.Count ? Severity.Critical : Severity.Warning;
             var cause = closed[0].Status.ClosedPorts.Describe();
-            const string Remedy = "correct the route's port, or make the program listen on it at 0.0.0.0";
             var subject = ProblemObjects.Of(service, route);
-            assessment.Add(new Symptom(ProblemKinds.RoutePort, severity, subject, cause, Remedy)
+            assessment.Add(new Symptom(ProblemKinds.RoutePort, severity, subject, cause, CorrectPort)
             {
                 Id = $"{ProblemKinds.RoutePort}/{route.Name}",
             });
@@ -158,15 +148,22 @@ public static class RouteProblems
         return hasSuccess && recent[^1].End - recent[last].End >= RecoveredAfter;
     }
 
-    private static string? UnservedCause(StoreView view)
+    private static Remedy RemedyOf(RouteCertificate certificate, string host)
     {
-        if (view.IngressConfig is not { Spec.Enabled: true } config)
+        const string Own = "store a new certificate as a secret, and pass it to "
+            + "\"swarmctl ingress enable --certificate\"";
+        if (certificate.RetryAt is not null)
         {
-            return "services have routes, but the ingress proxy is disabled";
+            return Remedy.Run("fix that error, and order it again", $"route retry {CommandWords.Quote(host)}");
         }
 
-        var hasProxy = view.All<Node>().Any(node => !TaskFacts.IsDown(node) && ProxyItems.IsProxyNode(config, node));
-        return hasProxy ? null : "services have routes, but no node that is up runs the ingress proxy";
+        return Remedy.Manual(certificate.Source switch
+        {
+            RouteCertificate.Types.Source.None when !RouteSyntax.IsWildcard(host) =>
+                $"pass a contact address to \"swarmctl ingress enable --acme-email\", or {Own}",
+            RouteCertificate.Types.Source.None or RouteCertificate.Types.Source.Secret => Own,
+            _ => "wait for the order, which \"swarmctl route ls\" shows",
+        });
     }
 
     private static Symptom? OfCertificate(
@@ -194,13 +191,12 @@ public static class RouteProblems
             cause = $"its certificate expired at {end:u}";
         }
 
-        var remedy = isOwn
-            ? "run \"swarmctl ingress enable --certificate SECRET\" with a new one"
-            : $"fix the cause, and run \"swarmctl route retry {route.Host}\"";
+        var remedy = RemedyOf(certificate, route.Host);
         var text = hasError ? $"{cause}: {certificate.LastError}" : cause;
         return new Symptom(ProblemKinds.RouteCertificate, severity, ProblemObjects.Of(service, route), text, remedy)
         {
             Delay = end is null && !hasError ? IssueDelay : TimeSpan.Zero,
+            IsFinding = hasError,
         };
     }
 }

@@ -31,7 +31,7 @@ public static class ServiceProblems
         var slots = view.Assess(service, now).Slots.ToList();
         if (service.IsJob())
         {
-            JobProblems.Add(assessment, view, service, slots);
+            JobProblems.Add(assessment, view, service, slots, now);
             return assessment;
         }
 
@@ -41,24 +41,18 @@ public static class ServiceProblems
         assessment.Desired = Math.Max(0, replicas - unready.Count(slot => IsFinished(service, slot)));
         assessment.Ready = Math.Min(slots.Count - unready.Count, assessment.Desired);
         unready.RemoveAll(slot => IsFinished(service, slot));
-        var symptom = CrashLoop(assessment, service, slots, failures, now)
+        var symptom = CrashLoop(assessment, view, service, slots, failures, now)
             ?? BelowReplicas(assessment, view, service, unready, now);
         if (symptom is not null)
         {
             // One ID for both kinds: an outage that turns into a crash loop has not ended.
-            assessment.Add(symptom with { Id = $"service/{service.Id}" });
+            assessment.Add(symptom with { Id = ProblemIds.OfService(service.Id) });
         }
 
         AddNoEligibleNode(assessment, view, service, slots);
         AddPausedUpdate(assessment, view, service);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
-    }
-
-    internal static string Remedy(Service service)
-    {
-        var name = service.Spec.Annotations.Name;
-        return $"run \"swarmctl service explain {name}\" and \"swarmctl service logs {name}\"";
     }
 
     private static bool IsServer(Service service) =>
@@ -72,7 +66,12 @@ public static class ServiceProblems
     }
 
     private static Symptom? CrashLoop(
-        Assessment assessment, Service service, List<SlotAssessment> slots, FailureLog? failures, DateTimeOffset now)
+        Assessment assessment,
+        StoreView view,
+        Service service,
+        List<SlotAssessment> slots,
+        FailureLog? failures,
+        DateTimeOffset now)
     {
         var looping = new List<SlotAssessment>();
         var isQuiet = assessment.Ready >= assessment.Desired;
@@ -94,8 +93,11 @@ public static class ServiceProblems
         var isDown = assessment.Ready == 0 || looping.Count >= assessment.Desired;
         var cause = $"{looping.Count} of {assessment.Desired} replicas are in a crash loop{looping[0].LastCrash()}";
         var severity = isDown ? Severity.Critical : Severity.Warning;
-        return new Symptom(ProblemKinds.CrashLoop, severity, ProblemObjects.Of(service), cause, Remedy(service))
+        var help = new ServiceRemedies(view, service).OfFailure();
+        return new Symptom(ProblemKinds.CrashLoop, severity, ProblemObjects.Of(service), cause, help.Remedies)
         {
+            CausedBy = help.CausedBy,
+
             // A program that has failed until its database was up must not wake anybody a minute later.
             IsQuiet = isQuiet,
         };
@@ -135,8 +137,11 @@ public static class ServiceProblems
             ?? "it has too few tasks";
         var cause = $"{assessment.Ready} of {assessment.Desired} replicas are ready: {reason}";
         var severity = isDown ? Severity.Critical : Severity.Warning;
-        return new Symptom(ProblemKinds.BelowReplicas, severity, ProblemObjects.Of(service), cause, Remedy(service))
+        var blocked = oldestFirst.Find(slot => slot.Cause(view) is not null) ?? oldestFirst.FirstOrDefault();
+        var help = new ServiceRemedies(view, service).Of(blocked, assessment, now);
+        return new Symptom(ProblemKinds.BelowReplicas, severity, ProblemObjects.Of(service), cause, help.Remedies)
         {
+            CausedBy = help.CausedBy,
             Since = since,
             Delay = delay,
         };
@@ -174,11 +179,14 @@ public static class ServiceProblems
             var subject = ProblemObjects.Of(service);
 
             // An agent for a kind of node that the swarm does not have is no outage.
-            var hasLostTasks = view.Tasks.OfService(service.Id)
-                .Any(task => view.Find<Node>(task.NodeId) is { } node && TaskFacts.HasLostItsTasks(node));
-            var severity = hasLostTasks || IsServer(service) ? Severity.Critical : Severity.Warning;
-            assessment.Add(new Symptom(ProblemKinds.NoEligibleNode, severity, subject, cause, Remedy(service))
+            var lost = view.Tasks.OfService(service.Id)
+                .Select(task => view.Find<Node>(task.NodeId))
+                .FirstOrDefault(node => node is not null && TaskFacts.HasLostItsTasks(node));
+            var severity = lost is not null || IsServer(service) ? Severity.Critical : Severity.Warning;
+            var help = new ServiceRemedies(view, service).OfPlacement(lost);
+            assessment.Add(new Symptom(ProblemKinds.NoEligibleNode, severity, subject, cause, help.Remedies)
             {
+                CausedBy = help.CausedBy,
                 Delay = OutageDelay,
             });
         }
@@ -197,16 +205,15 @@ public static class ServiceProblems
             return;
         }
 
-        var name = service.Spec.Annotations.Name;
-        var remedy = $"run \"swarmctl service rollback {name}\" or \"swarmctl service resume {name}\"";
+        var remedies = new ServiceRemedies(view, service).OfPausedUpdate();
         var subject = ProblemObjects.Of(service);
         if (StatusCauses.IsPausedByOperator(service))
         {
-            assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Advice, subject, status.Message, remedy));
+            assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Advice, subject, status.Message, remedies));
             return;
         }
 
         var cause = $"its rollout has stopped{ProblemTexts.TaskError}{status.Message}";
-        assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Warning, subject, cause, remedy));
+        assessment.Add(new Symptom(ProblemKinds.UpdatePaused, Severity.Warning, subject, cause, remedies));
     }
 }

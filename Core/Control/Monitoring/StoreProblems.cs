@@ -16,6 +16,7 @@ public sealed class StoreProblems(ProblemList list)
     private readonly Dictionary<Subject, DateTimeOffset> _rechecks = [];
     private readonly Dictionary<string, FailureLog> _failures = [];
     private readonly Dictionary<string, (int Ready, int Desired)> _replicas = [];
+    private bool _hasNewNames;
 
     /// <summary>The ready replicas of all services.</summary>
     public long Ready { get; private set; }
@@ -59,6 +60,10 @@ public sealed class StoreProblems(ProblemList list)
                     break;
                 case ObjectKind.VolumeClaim:
                     _dirty.Add(new Subject(Type.Volume, ((VolumeClaim)(change.New ?? change.Old)!).Volume));
+                    _dirty.Add(new Subject(Type.Node, ((VolumeClaim)(change.Old ?? change.New)!).NodeId));
+                    break;
+                case ObjectKind.Manager:
+                    _dirty.Add(new Subject(Type.Node, change.Id));
                     break;
                 case ObjectKind.VolumeCopy:
                     _dirty.Add(new Subject(Type.Volume, ((VolumeCopy)(change.New ?? change.Old)!).Volume));
@@ -70,6 +75,12 @@ public sealed class StoreProblems(ProblemList list)
     /// <summary>Assesses what is marked or due, and returns how many objects that was.</summary>
     public int Step(StoreView view, DateTimeOffset now)
     {
+        if (_hasNewNames)
+        {
+            _hasNewNames = false;
+            _dirty.UnionWith(_troubled.Where(subject => subject.Type == Type.Node));
+        }
+
         foreach (var (subject, at) in _rechecks)
         {
             if (at <= now)
@@ -96,7 +107,7 @@ public sealed class StoreProblems(ProblemList list)
         Type.Service => ServiceProblems.Of(
             view, view.Find<Service>(subject.Id), _failures.GetValueOrDefault(subject.Id), now),
         Type.Stack => ReleaseProblems.Of(view, subject.Id, now),
-        _ => VolumeProblems.Of(view, subject.Id),
+        _ => VolumeProblems.Of(view, subject.Id, now),
     };
 
     private void Record(Subject subject, Assessment assessment)
@@ -154,6 +165,12 @@ public sealed class StoreProblems(ProblemList list)
 
     private void NoticeNode(StoreView view, string id, Node? before, Node? after)
     {
+        if (before?.DisplayName() != after?.DisplayName())
+        {
+            // A name in a remedy may have become ambiguous.
+            _hasNewNames = true;
+        }
+
         _dirty.Add(new Subject(Type.Node, id));
         var affectsTasks = TaskFacts.IsInvalid(before) != TaskFacts.IsInvalid(after)
             || TaskFacts.IsDown(before) != TaskFacts.IsDown(after)
@@ -175,6 +192,7 @@ public sealed class StoreProblems(ProblemList list)
             _failures.Remove(service.Id);
             var claims = view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name);
             _dirty.UnionWith(claims.Select(claim => new Subject(Type.Volume, claim.Volume)));
+            _dirty.UnionWith(claims.Select(claim => new Subject(Type.Node, claim.NodeId)));
         }
 
         if (after is null or { PendingDelete: true })

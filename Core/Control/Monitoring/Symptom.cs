@@ -4,13 +4,24 @@ using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 namespace SwarmOrleans.Control.Monitoring;
 
 /// <summary>Something that is wrong at one moment. It is a problem once it has lasted for its delay.</summary>
-public sealed record Symptom(string Kind, Severity Severity, ProblemObject Subject, string Cause, string Remedy)
+public sealed record Symptom(
+    string Kind, Severity Severity, ProblemObject Subject, string Cause, params Remedy[] Candidates)
 {
     /// <summary>The delay of a symptom that may last for any time, as a rolling update does.</summary>
     public static readonly TimeSpan Unlimited = TimeSpan.MaxValue;
 
     /// <summary>Stays the same while the problem lasts.</summary>
     public string Id { get; init; } = Subject.Id.Length > 0 ? $"{Kind}/{Subject.Id}" : Kind;
+
+    /// <summary>The candidates that are possible now, in their order, but those that lose data last.</summary>
+    public IEnumerable<Remedy> Remedies =>
+        Candidates.Where(remedy => remedy.IsPossible).OrderBy(remedy => remedy.DataLoss.Length > 0);
+
+    /// <summary>The IDs of the problems that would explain it. The first that is listed is its cause.</summary>
+    public IReadOnlyList<string> CausedBy { get; init; } = [];
+
+    /// <summary><c>doctor</c> reports it at once, and also if it is only advice.</summary>
+    public bool IsFinding { get; init; }
 
     /// <summary>When it started, if the store tells.</summary>
     public DateTimeOffset? Since { get; init; }

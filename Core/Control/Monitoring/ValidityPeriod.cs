@@ -7,6 +7,9 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>When a certificate is valid.</summary>
 internal sealed record ValidityPeriod(DateTimeOffset Begin, DateTimeOffset End)
 {
+    /// <summary>A node's certificate is renewed from half of its lifetime on.</summary>
+    public DateTimeOffset RenewalOverdueAt => Begin + ((End - Begin) * 0.9);
+
     /// <summary>Of the first certificate in a PEM text; null if there is none.</summary>
     public static ValidityPeriod? Of(ByteString? pem)
     {

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Control.Monitoring;
 public static class VolumeProblems
 {
     /// <summary>Assesses a volume on all nodes.</summary>
-    public static Assessment Of(StoreView view, string volume)
+    public static Assessment Of(StoreView view, string volume, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
@@ -18,7 +18,8 @@ public static class VolumeProblems
         {
             if (SymptomOf(view, judge, claim) is { } symptom)
             {
-                assessment.Add(symptom with { Id = $"volume/{volume}/{claim.NodeId}" });
+                assessment.Add(symptom with { Id = ProblemIds.OfVolume(volume, claim.NodeId) });
+                assessment.Recheck(now + VolumeRemedies.RecheckInterval);
             }
         }
 
@@ -36,20 +37,21 @@ public static class VolumeProblems
         };
         if (judge.FaultOf(claim) is { } fault)
         {
-            return new Symptom(ProblemKinds.VolumeFault, Severity.Critical, subject, fault.Problem, fault.Remedy);
+            var repairs = new VolumeRemedies(view, [claim]).OfFault(fault);
+            return new Symptom(ProblemKinds.VolumeFault, Severity.Critical, subject, fault.Problem, [.. repairs]);
         }
 
-        var choose = $"choose the copy to use with \"swarmctl volume claim {claim.Volume} --node NODE\"";
-        if (view.LocalVolumes.Copy(claim.NodeId, claim.Volume) is { Warning.Length: > 0 } copy)
+        var copy = view.LocalVolumes.Copy(claim.NodeId, claim.Volume);
+        var warning = copy is { Warning.Length: > 0 } ? copy.Warning : claim.Warning;
+        if (warning.Length == 0)
         {
-            return new Symptom(ProblemKinds.VolumeWarning, Severity.Warning, subject, copy.Warning, choose);
+            return null;
         }
 
-        if (claim.Warning.Length > 0)
+        var choices = new VolumeRemedies(view, [claim]).OfEmptyStart();
+        return new Symptom(ProblemKinds.VolumeWarning, Severity.Warning, subject, warning, [.. choices])
         {
-            return new Symptom(ProblemKinds.VolumeWarning, Severity.Warning, subject, claim.Warning, choose);
-        }
-
-        return null;
+            CausedBy = [ProblemIds.OfDownNode(claim.PreviousNodeId)],
+        };
     }
 }

@@ -71,6 +71,7 @@ public static class Announcements
             return null;
         }
 
+        due.AddRange(OfSameEvents(due, problems, announced));
         var ordered = ProblemList.InOrder(due).Take(MaxAnnounced - announced.Count).ToList();
         var keys = ordered.Select(KeyOf).ToHashSet();
         var next = Without(channel, keys);
@@ -143,6 +144,19 @@ public static class Announcements
         return next;
     }
 
+    // The problems of a dead machine are noticed one after another, but belong in one message.
+    private static List<Problem> OfSameEvents(
+        List<Problem> due, IReadOnlyDictionary<ulong, ObservedProblem> problems, Dictionary<ulong, Severity> announced)
+    {
+        var dueIds = due.Select(problem => problem.Id).ToHashSet();
+        var listed = problems.Values.Where(observed => observed.IsListed && observed.Age >= Gathering);
+        var related = ProblemGroup.Of([.. listed.Select(observed => observed.Problem)])
+            .Select(group => group.Effects.Append(group.Root).ToList())
+            .Where(members => members.Exists(problem => dueIds.Contains(problem.Id)))
+            .SelectMany(members => members);
+        return [.. related.Where(problem => !dueIds.Contains(problem.Id) && !announced.ContainsKey(KeyOf(problem)))];
+    }
+
     // For how long it has been worse than the channel was told.
     private static TimeSpan UnannouncedAge(ObservedProblem observed, Severity? announced)
     {
@@ -180,7 +194,7 @@ public static class Announcements
             EventId = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)).AsSpan(0, 8)),
             Event = kind,
             Time = now.ToTimestamp(),
-            Problems = { named.Take(MaxNamed) },
+            Problems = { ProblemList.First(MaxNamed, named) },
         };
         message.Omitted = (uint)(keys.Count - message.Problems.Count);
         next.Queue.Add(message);

@@ -52,6 +52,7 @@ public static class MessageFormats
         {
             problem.Cause = $"{problem.Kind} (the receiver has refused the details)";
             problem.Remedy = "see swarmctl status";
+            problem.Remedies.Clear();
         }
 
         return brief;
@@ -96,6 +97,7 @@ public static class MessageFormats
         ["since"] = Rfc3339(problem.Since),
         ["cause"] = problem.Cause,
         ["remedy"] = problem.Remedy,
+        ["caused_by"] = problem.CausedBy,
     };
 
     private static JsonObject Slack(string title, Notification message) => new()

@@ -13,11 +13,12 @@ internal static class MessageTexts
 
     public static string Title(NotificationChannel channel, Notification message)
     {
-        var count = message.Problems.Count + message.Omitted;
+        var groups = ProblemGroup.Of(message.Problems);
+        var count = groups.Count + message.Omitted;
         var what = $"{count} problems";
         if (count == 1)
         {
-            what = message.Problems.Count == 1 ? message.Problems[0].Object.Title() : "1 problem";
+            what = groups.Count == 1 ? groups[0].Root.Object.Title() : "1 problem";
         }
 
         var title = message.Event switch
@@ -40,10 +41,9 @@ internal static class MessageTexts
         }
 
         var shown = 0;
-        foreach (var problem in message.Problems)
+        foreach (var whole in ProblemGroup.Of(message.Problems).SelectMany(group => EntriesOf(message, group)))
         {
-            var entry = EntryOf(message, problem);
-            entry = Truncation.To(maxLength - Reserved - 1, escape?.Invoke(entry) ?? entry);
+            var entry = Truncation.To(maxLength - Reserved - 1, escape?.Invoke(whole) ?? whole);
             if (text.Length + entry.Length + 1 > maxLength - Reserved)
             {
                 break;
@@ -62,13 +62,22 @@ internal static class MessageTexts
         return text.Append("Event ").Append(message.EventId).ToString();
     }
 
-    private static string EntryOf(Notification message, Problem problem)
+    private static IEnumerable<string> EntriesOf(Notification message, ProblemGroup group)
     {
-        var title = OneLine(problem.Object.Title());
-        var since = $"{problem.Since.ToDateTimeOffset():u}";
-        return message.Event == Event.Resolved
-            ? $"{title}, which had this problem since {since}: {OneLine(problem.Cause)}"
-            : $"{title}: {OneLine(problem.Cause)}\n  Since: {since}\n  Remedy: {OneLine(problem.Remedy)}";
+        var title = OneLine(group.Root.Object.Title());
+        var since = $"{group.Root.Since.ToDateTimeOffset():u}";
+        var isResolved = message.Event == Event.Resolved;
+        yield return isResolved
+            ? $"{title}, which had this problem since {since}: {OneLine(group.Root.Cause)}"
+            : $"{title}: {OneLine(group.Cause)}\n  Since: {since}{Remedies(group.Root, "  ")}";
+        foreach (var effect in group.Effects)
+        {
+            var remedies = isResolved ? "" : Remedies(effect, "    ");
+            yield return $"  {OneLine(effect.Object.Title())}: {OneLine(effect.Cause)}{remedies}";
+        }
+
+        string Remedies(Problem problem, string indent) =>
+            string.Concat(group.RemedyLines(problem).Select(line => $"\n{indent}{OneLine(line)}"));
     }
 
     // A line break in an error could pose as another problem.

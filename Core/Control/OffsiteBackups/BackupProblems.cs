@@ -14,6 +14,9 @@ public static class BackupProblems
 
     private static readonly TimeSpan RecentTime = TimeSpan.FromDays(7);
 
+    internal static Remedy Enable { get; } =
+        Remedy.Manual("choose a target, and run \"swarmctl backup enable TARGET --password-file FILE\"");
+
     /// <summary>Assesses every unit and restore.</summary>
     public static List<Symptom> Of(StoreView view, DateTimeOffset now)
     {
@@ -40,7 +43,7 @@ public static class BackupProblems
                 Severity.Advice,
                 ProblemObjects.Cluster,
                 $"these volumes have no backup: {string.Join(", ", volumes.Take(MaxNamed))}{more}",
-                "run \"swarmctl backup enable TARGET --password-file FILE\""));
+                Enable));
         }
 
         return symptoms;
@@ -53,7 +56,8 @@ public static class BackupProblems
     {
         if (unit.Exclusion.Length > 0)
         {
-            var remedy = $"back it up yourself, use a named volume, or set the label {BackupNames.ModeLabel}=off";
+            var remedy = Remedy.Manual(
+                $"use a named volume, or back it up yourself and set the label {BackupNames.ModeLabel}=off");
             return unit.Service is null
                 ? null
                 : SymptomOf(
@@ -61,38 +65,44 @@ public static class BackupProblems
         }
 
         var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord();
-        var run = $"run \"swarmctl backup run {unit.Name}\"";
+        var command = $"backup run {unit.Name}";
+        var run = Remedy.Run("take one", command);
+        var retry = Remedy.Run("remove the cause, and take another", command);
+        if (view.Find<Node>(unit.NodeId) is { Status.State: NodeStatus.Types.State.Down } down)
+        {
+            run = NodeRemedies.Start(view, down);
+            retry = run;
+        }
+
         var last = status.LastGood is { } good
             ? $"the last good one is from {good.Snapshot.Time.ToDateTimeOffset():u}"
             : "there is no good one";
         if (status.Error.Length > 0)
         {
-            return Warning(
-                ProblemKinds.BackupFailed, $"failed, and {last}: {status.Error}", $"remove the cause, and {run}");
+            return Warning(ProblemKinds.BackupFailed, $"failed, and {last}: {status.Error}", retry);
         }
 
         if (status.VerifyError.Length > 0)
         {
-            var verify = $"{run}, then \"swarmctl backup verify {unit.Name}\"";
+            var verify = Remedy.Run("take and check another", command, $"backup verify {unit.Name}");
             return Warning(ProblemKinds.BackupFailed, $"cannot be restored: {status.VerifyError}", verify);
         }
 
         if (now > BackupTimes.OverdueAt(unit, status, settings, now))
         {
-            return Warning(
-                ProblemKinds.BackupOverdue, $"is overdue, and {last}", $"see \"swarmctl backup ls\", and {run}");
+            return Warning(ProblemKinds.BackupOverdue, $"is overdue, and {last}", run);
         }
 
         if (status.Warning.Length > 0)
         {
-            return Warning(ProblemKinds.BackupFailed, $"is good, but {status.Warning}", $"remove the cause, and {run}");
+            return Warning(ProblemKinds.BackupFailed, $"is good, but {status.Warning}", retry);
         }
 
         return unit.IsVolume && status.LastGood is null
             ? SymptomOf(unit, ProblemKinds.NoBackup, Severity.Advice, "it has no backup yet", run)
             : null;
 
-        Symptom Warning(string kind, string predicate, string remedy) =>
+        Symptom Warning(string kind, string predicate, Remedy remedy) =>
             SymptomOf(unit, kind, Severity.Warning, $"the backup of {unit.Title} {predicate}", remedy);
     }
 
@@ -103,10 +113,18 @@ public static class BackupProblems
         var id = $"{ProblemKinds.Restore}/{restore.Id}";
         if (restore.Stage != Stage.Done && restore.Error.Length > 0)
         {
-            var remedy = $"run \"swarmctl volume restore {volume} --from-backup ID --node NODE --force\", "
-                + $"or give up with \"swarmctl volume cancel {volume}\"";
+            var backup = restore.Snapshot is null ? "latest" : BackupNames.ShortId(restore.Snapshot);
+            var target = CommandWords.OfNode(view, restore.TargetNodeId);
+            var again = $"volume restore {volume} --from-backup {backup} --node {target} --force";
+            var isUp = view.IsConnected(restore.TargetNodeId);
+            Remedy[] remedies =
+            [
+                Remedy.Run("remove the cause, and restore it again", again).If(isUp),
+                Remedy.Manual("restore it on a node that is READY").If(!isUp),
+                Remedy.Run("give up", $"volume cancel {volume}").Losing("what has not been restored"),
+            ];
             var cause = $"its restore has failed: {restore.Error}";
-            return new Symptom(ProblemKinds.Restore, Severity.Critical, subject, cause, remedy) { Id = id };
+            return new Symptom(ProblemKinds.Restore, Severity.Critical, subject, cause, remedies) { Id = id };
         }
 
         if (SurvivingCopies.LateOne(view, restore) is not { } late)
@@ -114,21 +132,23 @@ public static class BackupProblems
             return null;
         }
 
-        var node = view.NodeName(late.NodeId);
+        var node = CommandWords.OfNode(view, late.NodeId);
         var time = restore.Snapshot.Time.ToDateTimeOffset();
         return new Symptom(
             ProblemKinds.Restore,
             Severity.Warning,
             subject,
             $"it was restored from the backup of {time:u}, and {node} has since returned with what was written later",
-            $"use that copy with \"swarmctl volume claim {volume} --node {node}\", "
-            + $"or delete it with \"swarmctl volume rm {volume} --node {node}\"")
+            Remedy.Run("use that copy", $"volume claim {volume} --node {node}")
+                .Losing("what was written since the restore"),
+            Remedy.Run("delete it", $"volume rm {volume} --node {node}")
+                .Losing($"what was written on {node} since {time:u}"))
         {
             Id = id,
         };
     }
 
-    private static Symptom SymptomOf(BackupUnit unit, string kind, Severity severity, string cause, string remedy)
+    private static Symptom SymptomOf(BackupUnit unit, string kind, Severity severity, string cause, Remedy remedy)
     {
         var volume = new ProblemObject
         {
@@ -138,6 +158,10 @@ public static class BackupProblems
             Stack = ProblemObjects.StackOf(unit.Service),
         };
         var subject = unit.IsVolume ? volume : ProblemObjects.Cluster;
-        return new Symptom(kind, severity, subject, cause, remedy) { Id = $"{kind}/{unit.Id}" };
+        return new Symptom(kind, severity, subject, cause, remedy)
+        {
+            Id = $"{kind}/{unit.Id}",
+            CausedBy = severity == Severity.Advice ? [] : [ProblemIds.OfDownNode(unit.NodeId)],
+        };
     }
 }

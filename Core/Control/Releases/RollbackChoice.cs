@@ -26,18 +26,21 @@ internal static class RollbackChoice
             return Named(history, number);
         }
 
+        return Default(view, stack)
+            ?? throw UseCaseException.Precondition($"stack {stack} has no earlier release that succeeded");
+    }
+
+    /// <summary>The last release that succeeded, other than the deployed one; null if there is none.</summary>
+    public static Release? Default(StoreView view, string stack)
+    {
+        var history = view.ReleasesOf(stack);
         var succeeded = history.Where(r => r.Outcome == Outcome.Succeeded && !HasRejectedCanary(view, r)).ToList();
         if (succeeded is [.., var last] && last.Id == history[^1].Id && IsDeployed(view, last))
         {
             succeeded.RemoveAt(succeeded.Count - 1);
         }
 
-        if (succeeded.Count == 0)
-        {
-            throw UseCaseException.Precondition($"stack {stack} has no earlier release that succeeded");
-        }
-
-        return succeeded[^1];
+        return succeeded.LastOrDefault();
     }
 
     // A user may know better than a missed deadline, so a release that has failed can be named.

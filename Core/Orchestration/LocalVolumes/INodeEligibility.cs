@@ -9,6 +9,9 @@ internal interface INodeEligibility
 
     string NameOf(string nodeId);
 
+    /// <summary>Null for a node that is not in the swarm.</summary>
+    Node? Find(string nodeId);
+
     /// <summary>Why the node cannot run the task now; null if it can.</summary>
     string? ProblemOf(string nodeId);
 

@@ -12,6 +12,8 @@ internal sealed class PredictedEligibility(Service service, ExplainInput input) 
 
     public SwarmTask Sample(SlotKey slot) => TaskFactory.Create(service, input.Cluster, slot, TaskState.Running, "", Timestamp.FromDateTimeOffset(input.Now));
 
+    public Node? Find(string nodeId) => input.FindNode(nodeId);
+
     public string NameOf(string nodeId) => input.FindNode(nodeId)?.DisplayName() ?? nodeId;
 
     public string? ProblemOf(string nodeId) => _problems.TryGetValue(nodeId, out var known) ? known

@@ -152,6 +152,8 @@ public sealed partial class Scheduler
     {
         public IEnumerable<Node> All => nodes.Values.Select(n => n.Node).OfType<Node>();
 
+        public Node? Find(string nodeId) => nodes.GetValueOrDefault(nodeId)?.Node;
+
         public string NameOf(string nodeId) => nodes.GetValueOrDefault(nodeId)?.Node?.DisplayName() ?? nodeId;
 
         public string? ProblemOf(string nodeId) => nodes.GetValueOrDefault(nodeId) is { Node: not null } node

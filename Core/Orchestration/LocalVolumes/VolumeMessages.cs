@@ -39,6 +39,13 @@ public static class VolumeMessages
                 + $"end the wait with \"swarmctl cluster update default --volume-wait 0s\", or {release}";
         }
 
+        // Nothing can be moved from it, and what else is possible depends on backups and other copies.
+        if (!nodes.IsTemporary(nodeId) && TaskFacts.IsDown(nodes.Find(nodeId)))
+        {
+            var start = nodes.Find(nodeId) is null ? "" : "start that node, or ";
+            return $"{cause} ({nodes.ProblemOf(nodeId)}); {start}see \"swarmctl status\" for ways to go on without it";
+        }
+
         return nodes.IsTemporary(nodeId) ? $"{cause} yet ({nodes.ProblemOf(nodeId)}); wait, or {release}"
             : LocalMounts.IsBind(volume) ? $"{cause} ({nodes.ProblemOf(nodeId)}); {release}"
             : $"{cause} ({nodes.ProblemOf(nodeId)}); move it with \"swarmctl volume move {volume} --to NODE\", "

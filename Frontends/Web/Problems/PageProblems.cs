@@ -22,6 +22,9 @@ public sealed class PageProblems
     /// <summary>The most severe first, then the oldest.</summary>
     public IReadOnlyList<Problem> Items { get; }
 
+    /// <summary>The same by event.</summary>
+    public IReadOnlyList<ProblemGroup> Groups => field ??= ProblemGroup.Of(Items);
+
     /// <summary>How many more the manager knows.</summary>
     public long Omitted { get; init; }
 

@@ -1,10 +1,12 @@
 using System.Diagnostics;
+using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Benchmarks.ClusterLoad.Processes;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
 using SwarmOrleans.Benchmarks.Micro.StoreFigures;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Silo.Diagnosing;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Monitoring;
 using SwarmOrleans.Silo.Streams;
@@ -14,7 +16,7 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 
 /// <summary>
 /// What the list of problems costs while nothing changes, in a process that has only it and a store: in a manager, the
-/// noise of the heartbeats is larger. Calls to agents and grains fail at once, so their transport is not measured.
+/// noise of the heartbeats is larger. Calls to agents and grains end at once, so their transport is not measured.
 /// </summary>
 internal static class ProblemsLoad
 {
@@ -35,7 +37,7 @@ internal static class ProblemsLoad
         var without = await MeasureAsync(list, seconds);
 
         using var stop = new CancellationTokenSource();
-        var monitor = MonitorOf(store, list);
+        var monitor = await MonitorOfAsync(store, list);
         var watch = Stopwatch.StartNew();
         var running = monitor.RunAsync(stop.Token);
         await monitor.Begun;
@@ -60,14 +62,24 @@ internal static class ProblemsLoad
         report.Set("coresWithProblems", ill);
     }
 
-    private static ProblemMonitor MonitorOf(SwarmStore store, ProblemList list)
+    private static NodeExamination Healthy(string id) =>
+        new() { NodeId = id, Version = "1", Mtu = 1500, Session = new Way(), CarriesNetworks = true };
+
+    private static async Task<ProblemMonitor> MonitorOfAsync(SwarmStore store, ProblemList list)
     {
         var time = TimeProvider.System;
+        var facts = new HealthFacts(store, () => null, time);
+        var silent = new NoAgents();
+        var checks = new ChecksProbe(store, silent, facts, RandomIdSource.Secure, time);
+        await checks.AcceptAsync(new Diagnosis { Nodes = { store.Current.All<Node>().Select(n => Healthy(n.Id)) } });
         IProblemProbe[] probes =
         [
             new SettingsProbe(store, time),
-            new ProxiesProbe(store, new ProxyStatuses(store, new NoAgents(), time)),
+            new ProxiesProbe(store, new ProxyStatuses(store, silent, time)),
             new RequestsProbe(store, () => null, time),
+            new HostsProbe(store, silent),
+            new OomProbe(store, facts, time),
+            checks,
         ];
         return new ProblemMonitor(store, list, probes, time, NullLogger<ProblemMonitor>.Instance);
     }
@@ -117,8 +129,18 @@ internal static class ProblemsLoad
         }
     }
 
-    private sealed class NoAgents : INodeStreams
+    private sealed class NoAgents : INodeStreams, IHostLookup, IExaminer
     {
+        public Task<IPAddress[]?> ResolveAsync(string host, CancellationToken cancellationToken) =>
+            Task.FromResult<IPAddress[]?>(null);
+
+        public Task<bool> IsProxyAsync(
+            string host, IPAddress address, IngressConfig config, CancellationToken cancellationToken) =>
+            Task.FromResult(false);
+
+        public Task<Examination> CheckAsync(IReadOnlyList<string> nodeIds, CancellationToken cancellationToken) =>
+            Task.FromResult(new Examination { Nodes = { nodeIds.Select(Healthy) } });
+
         public Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken) =>
             Task.FromCanceled<NodeStream>(new CancellationToken(canceled: true));
     }

@@ -163,10 +163,11 @@ public sealed partial class RunningOutTests : CommandLineTest, IAsyncLifetime
 
     private Task<string> FollowAsync(Symptom symptom, int command)
     {
-        var words = Commands().Matches(symptom.Remedy)[command].Groups[1].Value.Split(' ');
+        var text = string.Concat(symptom.Remedies.Select(remedy => remedy.Text));
+        var words = Commands().Matches(text)[command].Groups[1].Value.Split(' ');
         return DoAsync(Array.ConvertAll(words, word => word switch
         {
-            "DIR" => _directory.FullName,
+            _ when word.StartsWith("login-", StringComparison.Ordinal) => _directory.FullName,
             "CIDR" => "10.8.0.0/16",
             "SERVICE" => "web",
             _ => word,

@@ -76,7 +76,7 @@ public sealed class IngressCommandTests : CommandLineTest, IProxyStatuses
     public Task Reissue_NeedsADirectory() => FailsAsync("reissue: needs an ACME directory", [.. Enable, "--reissue"]);
 
     [Fact]
-    public async Task FromStagingToProduction_TheCommandsAndDoctorNameTheFlag()
+    public async Task FromStagingToProduction_TheCommandsNameTheFlag()
     {
         await IssueFromStagingAsync();
 
@@ -85,13 +85,11 @@ public sealed class IngressCommandTests : CommandLineTest, IProxyStatuses
             $"Warning: 1 host keeps its certificate from {Staging} until 2030-03-02T00:00:00Z; "
                 + "swarmctl ingress enable --reissue replaces it now\n",
             LastError);
-        Assert.Single(IngressDiagnostics.StagingProblems(World.Store.Current, Config, World.Time.GetUtcNow()));
         Proxies = this;
         Assert.Matches("Former CA +: 1 host keeps its certificate", await DoAsync("ingress", "inspect"));
 
         await DoAsync([.. Enable, "--reissue"]);
         Assert.Equal($"Replacing the certificate of 1 host from {Staging}\n", LastError);
-        Assert.Empty(IngressDiagnostics.StagingProblems(World.Store.Current, Config, World.Time.GetUtcNow()));
     }
 
     [Theory]
@@ -149,17 +147,6 @@ public sealed class IngressCommandTests : CommandLineTest, IProxyStatuses
         upgraded.Description.Capabilities.Add(NodeCapabilities.AccessLog.Name);
         await World.CommitAsync(new StoreTransaction().Update(upgraded));
         Assert.Matches("n: it has the previous settings", await DoAsync("ingress", "inspect"));
-    }
-
-    [Fact]
-    public async Task Doctor_DoesNotResolveAWildcard()
-    {
-        await DoAsync(Enable);
-        var spec = ControlWorld.Spec(change: s => s.Routes.Add(new ServiceRoute { Host = "*.shop.internal" }));
-        await World.CreateAsync(new Service { Id = "s", Spec = spec });
-
-        var diagnostics = new IngressDiagnostics(World.Store, this, World.Time);
-        Assert.Empty(await diagnostics.FindAsync(ControlWorld.Stop));
     }
 
     [Fact]

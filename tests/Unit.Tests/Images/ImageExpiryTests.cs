@@ -143,8 +143,8 @@ public sealed class ImageExpiryTests : IAsyncLifetime
 
         var symptom = Assert.Single(ImageProblems.OfQuota(View, _time.GetUtcNow()));
         var error = await Assert.ThrowsAsync<UseCaseException>(() => PushAsync("d"));
-        Assert.Contains("swarmctl image prune --all", symptom.Remedy, StringComparison.Ordinal);
-        Assert.EndsWith(symptom.Remedy, error.Message, StringComparison.Ordinal);
+        Assert.Equal(["swarmctl image prune --all"], symptom.Remedies.Last().Commands);
+        Assert.Contains("swarmctl image prune --all", error.Message, StringComparison.Ordinal);
 
         await new ImageCatalog(_test.Store, _time).PruneAsync(all: true, Stop);
         await PushAsync("d");

@@ -216,7 +216,7 @@ public sealed class ProbedProblemTests
         var list = new ProblemList(Swarm.Time);
         list.Set("test", symptoms);
         var diagnosis = new Diagnosis();
-        ProblemFindings.AddTo(diagnosis, list.List());
+        Findings.AddTo(diagnosis, list.Observe(), int.MaxValue);
         return [.. diagnosis.Findings];
     }
 

@@ -312,8 +312,21 @@ public sealed class NotifierTests
         Assert.Equal("opened", Events);
     }
 
+    [Fact]
+    public async Task Problems_OfOneEvent_ShareAMessage_AlthoughOneIsNoticedLater()
+    {
+        await StartAsync();
+        Set("node");
+        await PassAsync(40);
+        _list.Set("services", [SymptomOf("db") with { CausedBy = ["down/node"] }]);
+
+        await PassAsync(200);
+
+        Assert.Equal("opened", Events);
+    }
+
     private static Symptom SymptomOf(string name) =>
-        new("down", Severity.Critical, new ProblemObject { Id = name, Name = name }, "it is down", "start it");
+        new("down", Severity.Critical, new ProblemObject { Id = name, Name = name }, "it is down");
 
     private void Set(params string[] names) => _list.Set("test", names.Select(SymptomOf));
 

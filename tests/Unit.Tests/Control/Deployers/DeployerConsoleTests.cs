@@ -110,7 +110,7 @@ public sealed partial class DeployerConsoleTests : IAsyncLifetime
     private static Symptom SymptomOf(string stack)
     {
         var subject = new ProblemObject { Type = Kind.Stack, Id = stack, Name = stack, Stack = stack };
-        return new Symptom("test", Problem.Types.Severity.Critical, subject, $"{stack} is ill", "");
+        return new Symptom("test", Problem.Types.Severity.Critical, subject, $"{stack} is ill");
     }
 
     private static async Task DeployAsync(Grpc.Core.CallInvoker user, string stack, string image)

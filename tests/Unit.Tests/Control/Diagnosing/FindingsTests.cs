@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Tests.Unit.Control;
@@ -11,14 +10,14 @@ public sealed class FindingsTests
     private static readonly DateTimeOffset Now = new(2030, 6, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void HealthySwarm_HasNone() => Assert.Empty(Findings.Of([Manager("m1", "m2"), Manager("m2", "m1")], [], [Node("m1"), Node("m2"), Node("w1")], Now));
+    public void HealthySwarm_HasNone() => Assert.Empty(DoctorRun.Of([Manager("m1", "m2"), Manager("m2", "m1")], [], [Node("m1"), Node("m2"), Node("w1")], Now));
 
     [Fact]
     public void ClosedPort_IsFound()
     {
         var manager = Manager("m1", "m2");
         manager.Ways[0].Problem = "Connection refused";
-        var finding = Assert.Single(Findings.Of([manager], [], [], Now));
+        var finding = Assert.Single(DoctorRun.Of([manager], [], [], Now));
         Assert.Equal(("m2", "unreachable from m1 at 10.0.0.2:4242: Connection refused"), (finding.Hostname, finding.Text));
         Assert.Contains("TCP port 4242", finding.Remedy, StringComparison.Ordinal);
     }
@@ -31,7 +30,7 @@ public sealed class FindingsTests
         lossy.Ways[0].LosesLongRequests = true;
         Assert.Equal(
             ["m2: large requests from m1 are dropped, but small ones arrive", "m3: network interface has MTU 1400, but m1 has 1500"],
-            Findings.Of([lossy, Manager("m2", "m1"), odd], [], [], Now).Select(f => $"{f.Hostname}: {f.Text}"));
+            DoctorRun.Of([lossy, Manager("m2", "m1"), odd], [], [], Now).Select(f => $"{f.Hostname}: {f.Text}"));
     }
 
     [Theory]
@@ -41,7 +40,7 @@ public sealed class FindingsTests
     {
         var manager = Manager("m1", "m2");
         manager.Ways[0].ClockAhead = Duration.FromTimeSpan(TimeSpan.FromSeconds(seconds));
-        Assert.Equal(text, Assert.Single(Findings.Of([manager], [], [], Now)).Text);
+        Assert.Equal(text, Assert.Single(DoctorRun.Of([manager], [], [], Now)).Text);
     }
 
     [Fact]
@@ -51,16 +50,26 @@ public sealed class FindingsTests
         slow.DiskFlush = Duration.FromTimeSpan(TimeSpan.FromMilliseconds(250));
         full.DiskProblem = "No space left on device";
         Assert.Equal(
-            ["slow disk: fsync takes 0.25 s for 4 KiB, which delays Raft writes", "cannot write to the state directory: No space left on device"],
-            Findings.Of([slow, full], [], [], Now).Select(f => f.Text));
+            [
+                "cannot write to the state directory: No space left on device",
+                "slow disk: fsync takes 0.25 s for 4 KiB, which delays Raft writes",
+            ],
+            DoctorRun.Of([slow, full], [], [], Now).Select(f => f.Text));
     }
 
     [Fact]
     public void Certificate_ThatExpiresTomorrow_OrHasExpired_IsFound()
     {
-        var findings = Findings.Of([], [], [Node("w1", daysLeft: 1), Node("w2", daysLeft: -1), Node("w3", daysLeft: 40)], Now);
+        var expired = Node("w2", daysLeft: -1);
+        expired.Status.State = NodeStatus.Types.State.Down;
+
+        var findings = DoctorRun.Of([], [], [Node("w1", daysLeft: 1), expired, Node("w3", daysLeft: 40)], Now);
         Assert.Equal(
-            ["w1: certificate expires at 2030-06-02 00:00:00Z and has not been renewed", "w2: certificate expired at 2030-05-31 00:00:00Z"],
+            [
+                "w2: its certificate expired at 2030-05-31 00:00:00Z",
+                "w1: its certificate expires at 2030-06-02 00:00:00Z and has not been renewed",
+                "w2: it is down",
+            ],
             findings.Select(f => $"{f.Hostname}: {f.Text}"));
     }
 
@@ -71,8 +80,8 @@ public sealed class FindingsTests
         old.Version = "0.0.9";
         down.Status = new NodeStatus { State = NodeStatus.Types.State.Down, Message = "heartbeat failure" };
         Assert.Equal(
-            ["m2: swarmd has version 0.0.9, but m1 has 0.1.0", "w1: node is DOWN: heartbeat failure"],
-            Findings.Of([Manager("m1"), old, Manager("m3")], [], [down], Now).Select(f => $"{f.Hostname}: {f.Text}"));
+            ["w1: it is down: heartbeat failure", "m2: swarmd has version 0.0.9, but m1 has 0.1.0"],
+            DoctorRun.Of([Manager("m1"), old, Manager("m3")], [], [down], Now).Select(f => $"{f.Hostname}: {f.Text}"));
     }
 
     [Fact]
@@ -81,7 +90,7 @@ public sealed class FindingsTests
         var node = Node("w1");
         node.Status = new NodeStatus { State = NodeStatus.Types.State.Down };
         node.Spec = new NodeSpec { Availability = NodeSpec.Types.Availability.Drain };
-        Assert.Empty(Findings.Of([Manager("m1")], [], [node], Now));
+        Assert.Empty(DoctorRun.Of([Manager("m1")], [], [node], Now));
     }
 
     private static Examination Manager(string name, params string[] others) => new()
@@ -112,6 +121,7 @@ public sealed class FindingsTests
         return new Node
         {
             Id = name,
+            Meta = new Meta(),
             Description = new NodeDescription { Hostname = name },
             Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
             Certificate = new Certificate { Certificate_ = ByteString.CopyFrom(pem) },

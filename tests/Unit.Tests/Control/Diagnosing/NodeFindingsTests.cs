@@ -1,6 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control;
 using Outcome = SwarmOrleans.Contracts.NodeExamination.Types.Outcome;
 
 namespace SwarmOrleans.Tests.Unit.Control;
@@ -23,12 +22,12 @@ public sealed class NodeFindingsTests
         node.Mtu = 1400;
         Assert.Equal(
             [
-                "w1: slow disk: fsync takes 0.25 s for 4 KiB, which delays tasks",
                 "w1: container engine is not responding: connection refused",
                 "w1: large requests to m1 are dropped, but small ones arrive",
                 "w1: clock is 5.0 s ahead of m1",
                 "w1: cannot reach manager m2 at 10.0.0.2:4242: Connection refused",
                 "w1: network interface has MTU 1400, but w2 has 1500",
+                "w1: slow disk: fsync takes 0.25 s for 4 KiB, which delays tasks",
             ],
             Of(node, Node("w2"), Node("w3")));
     }
@@ -48,7 +47,7 @@ public sealed class NodeFindingsTests
         var (first, third) = (new Examination { NodeId = "m1", Hostname = "m1" }, new Examination { NodeId = "m3", Hostname = "m3" });
         first.Ways.Add(new Way { NodeId = "m2", Hostname = "m2", Addr = "10.0.0.2:4242", Problem = "Connection refused" });
         first.Ways.Add(new Way { NodeId = "m3", Hostname = "m3", Addr = "10.0.0.3:4242", ClockAhead = Duration.FromTimeSpan(TimeSpan.FromSeconds(-9)) });
-        Assert.DoesNotContain(Findings.Of([first, third], [node], [], DateTimeOffset.UnixEpoch), f => f.NodeId == "w1");
+        Assert.DoesNotContain(DoctorRun.Of([first, third], [node], [], DateTimeOffset.UnixEpoch), f => f.NodeId == "w1");
     }
 
     [Fact]
@@ -79,7 +78,7 @@ public sealed class NodeFindingsTests
         Of([.. Enumerable.Range(10, 10).Select(i => With($"w{i}", Outcome.OlderVersion))]));
 
     private static IEnumerable<string> Of(params NodeExamination[] nodes) =>
-        Findings.Of([], nodes, [], DateTimeOffset.UnixEpoch).Select(f => $"{f.Hostname}: {f.Text}");
+        DoctorRun.Of([], nodes, [], DateTimeOffset.UnixEpoch).Select(f => $"{f.Hostname}: {f.Text}");
 
     private static NodeExamination With(string name, Outcome outcome) => new() { NodeId = name, Hostname = name, Outcome = outcome };
 

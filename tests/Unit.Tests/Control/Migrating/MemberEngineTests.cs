@@ -21,7 +21,7 @@ public sealed class MemberEngineTests : CommandLineTest
     {
         await World.CreateAsync(Engine("a", "10.0.0.1"), Engine("b", "10.0.0.2"), Agent("m", localEngine, NodeRole.Manager), new Manager { Id = "m-agent", Addr = $"{managerAddress}:2377" });
 
-        Assert.Equal(findings, GossipFault.Findings(View).Count);
+        Assert.Equal(findings, GossipFault.Of(View).Count());
         Assert.Equal(findings > 0, (await DoAsync("node", "inspect", "b")).Contains("run docker swarm join", StringComparison.Ordinal));
         Assert.Equal(findings > 0, (await World.Nodes.GetAsync("b-engine", Stop)).Status.Message.Contains("7946", StringComparison.Ordinal));
     }
@@ -31,7 +31,7 @@ public sealed class MemberEngineTests : CommandLineTest
     {
         await World.CreateAsync(Engine("a", "10.0.0.1"), new Manager { Id = "m", Addr = "192.0.2.1:2377" });
 
-        Assert.Empty(GossipFault.Findings(View));
+        Assert.Empty(GossipFault.Of(View));
     }
 
     [Fact]

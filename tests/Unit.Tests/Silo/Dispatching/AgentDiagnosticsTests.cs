@@ -48,5 +48,25 @@ public sealed class AgentDiagnosticsTests : IDisposable
         Assert.Equal(Outcome.Silent, Assert.Single(await asked).Outcome);
     }
 
+    [Fact]
+    public async Task RoutineRound_AsksOnlyItsNodes_AndGivesWayToDoctor()
+    {
+        _world.Create(new Node { Id = "other", Spec = new NodeSpec() });
+        var session = _world.Register(takesExaminations: true);
+        var other = _world.Register(nodeId: "other", takesExaminations: true);
+
+        var routine = _world.Core.CheckNodesAsync([DispatcherWorld.NodeId], 7, CancellationToken.None);
+        _world.Change<Node>("other", node => node.Spec.Availability = NodeSpec.Types.Availability.Pause);
+        _world.Pass(1);
+        Assert.Contains(session.Take(), message => message.Examination is { IsRoutine: true });
+        Assert.All(other.Take(), message => Assert.Null(message.Examination));
+
+        var full = _world.Core.DiagnoseNodesAsync(8, CancellationToken.None);
+        _world.Pass(1);
+        Assert.False(Assert.Single(other.Take()).Examination.IsRoutine);
+        Assert.Empty(await routine);
+        Assert.False(full.IsCompleted);
+    }
+
     public void Dispose() => _world.Dispose();
 }

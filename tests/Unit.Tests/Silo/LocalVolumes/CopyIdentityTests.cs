@@ -28,11 +28,11 @@ public sealed class CopyIdentityTests
         Assert.StartsWith($"waiting for its data: {problem}", reason, StringComparison.Ordinal);
         Assert.Contains("swarmctl volume claim data --node", reason, StringComparison.Ordinal);
         Assert.StartsWith(problem, LocalVolumeQueries.List(world.View).Single().Problem, StringComparison.Ordinal);
-        Assert.StartsWith(problem, GuardFindings.Of(world.View, []).Single().Text, StringComparison.Ordinal);
+        Assert.StartsWith(problem, world.Symptoms.Single().Cause, StringComparison.Ordinal);
 
         world.Disks["a"] = data;
         Assert.Equal("a", await world.AdmitAsync());
-        Assert.Empty(GuardFindings.Of(world.View, []));
+        Assert.Empty(world.Symptoms);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Store;
 using OperationType = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 using Presence = SwarmOrleans.Contracts.ObservedCopy.Types.Presence;
@@ -17,6 +18,8 @@ internal sealed class GuardWorld
     public Dictionary<string, CopyIdentity?> Disks { get; } = [];
 
     public StoreView View => Swarm.View;
+
+    public IReadOnlyList<Symptom> Symptoms => VolumeProblems.Of(View, Data, default).Symptoms;
 
     public static async Task<GuardWorld> StartAsync(VolumeAffinity affinity)
     {

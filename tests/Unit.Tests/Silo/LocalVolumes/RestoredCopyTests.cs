@@ -113,7 +113,7 @@ public sealed class RestoredCopyTests
         await world.ReportAsync("b");
 
         Assert.Empty(world.Switches());
-        Assert.Contains("may be outdated", GuardFindings.Of(world.View, []).Single().Text, StringComparison.Ordinal);
+        Assert.Contains("may be outdated", world.Symptoms.Single().Cause, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class RecoveryTests
         await _world.SetNodeAsync("b", NodeStatus.Types.State.Ready);
 
         var problem = Assert.Single(BackupProblems.Of(_world.View, default), symptom => symptom.Kind == "restore");
-        Assert.Contains("volume claim data --node b", problem.Remedy);
+        Assert.Contains("volume claim data --node b", problem.Remedies.First().Text);
     }
 
     [Fact]

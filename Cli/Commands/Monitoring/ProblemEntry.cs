@@ -1,0 +1,18 @@
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Monitoring;
+
+/// <summary>Writes a problem with its remedies. A consequence is indented below its cause.</summary>
+internal static class ProblemEntry
+{
+    public static void Write(TextWriter output, ProblemGroup group, Problem problem, string heading)
+    {
+        var indent = ReferenceEquals(problem, group.Root) ? "" : "  ";
+        output.WriteLine(indent + ControlCharacters.EscapeCell(heading));
+        foreach (var line in group.RemedyLines(problem))
+        {
+            output.WriteLine($"{indent}  {ControlCharacters.EscapeCell(line)}");
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The remedies that the problems of a node and of its services share. Pure.</summary>
+internal static class NodeRemedies
+{
+    public static Remedy Start(StoreView view, Node node)
+    {
+        var start = $"start or reconnect {node.DisplayName()} and its {(node.IsEngine() ? "engine" : "swarmd")}";
+        var locks = node.Role == NodeRole.Manager && view.Cluster?.Spec?.EncryptionConfig?.AutoLockManagers == true;
+        return Remedy.Manual(locks ? $"{start}, and {Unlock("it").Text}" : start);
+    }
+
+    public static Remedy RestartEngine(string node) =>
+        Remedy.Manual($"check the engine's log on {node}, and restart the engine");
+
+    public static Remedy Renew(string node) => Remedy.Manual($"fix the renewal error in the swarmd log on {node}");
+
+    public static Remedy Unlock(string nodes) => Remedy.Manual($"run \"swarmctl cluster unlock\" on {nodes}");
+
+    /// <summary>Not while it has claimed data, which a removal would cut off from its services.</summary>
+    public static Remedy Remove(StoreView view, Node node)
+    {
+        var name = CommandWords.OfNode(view, node.Id);
+        if (view.Find<Manager>(node.Id) is null)
+        {
+            return Remedy.Run("if it is gone for good, remove it", $"node rm {name}").If(!HasData(view, node));
+        }
+
+        // It can be removed only once it has left the Raft group.
+        return Remedy.Run("if it is gone for good, prepare its removal", $"node demote {name}")
+            .If(node.Spec.DesiredRole == NodeRole.Manager && view.Count<Manager>() > 1);
+    }
+
+    /// <summary>Not while it has claimed data: its tasks would wait, or start without it.</summary>
+    public static Remedy Drain(StoreView view, Node node) =>
+        Remedy.Run("move its tasks away", $"node drain {CommandWords.OfNode(view, node.Id)}")
+            .If(!node.IsDrained() && !HasData(view, node))
+            .If(view.All<Node>().Any(other => other.Id != node.Id && TaskFacts.IsOpen(other)));
+
+    private static bool HasData(StoreView view, Node node) => view.LocalVolumes.ClaimsOn(node.Id).Any(view.IsLive);
+}

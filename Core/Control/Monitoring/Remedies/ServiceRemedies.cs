@@ -1,0 +1,126 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problems that may have caused that of a service, and its remedies.</summary>
+internal sealed record ServiceHelp(IReadOnlyList<string> CausedBy, params Remedy[] Remedies);
+
+/// <summary>Chooses them by a service's holds and the obstacle of a slot. Pure.</summary>
+internal sealed class ServiceRemedies(StoreView view, Service service)
+{
+    private readonly string _name = service.Spec.Annotations.Name;
+
+    private string Explain => $"\"swarmctl service explain {_name}\"";
+
+    private string Fix => $"fix the error that {Explain} and \"swarmctl service logs {_name}\" show";
+
+    /// <summary>For a slot that is not ready; null for one that has no task.</summary>
+    public ServiceHelp Of(SlotAssessment? slot, Assessment assessment, DateTimeOffset now)
+    {
+        if (OfHold() is { } held)
+        {
+            return held;
+        }
+
+        var needsData = slot?.Obstacle is SlotObstacle.NodeDown or SlotObstacle.VolumeData or SlotObstacle.VolumeGuard;
+        if (needsData && SlotData.Of(view, slot!) is { } data)
+        {
+            assessment.Recheck(now + VolumeRemedies.RecheckInterval);
+            return OfData(data);
+        }
+
+        var lost = view.Find<Node>(slot?.LostNodeId ?? "");
+        return slot?.Obstacle switch
+        {
+            SlotObstacle.NoSuitableNode => OfPlacement(lost),
+            SlotObstacle.Failed or SlotObstacle.Unhealthy or SlotObstacle.StartError => OfFailure(),
+            SlotObstacle.NotRestarted => OfFailure(hasEnded: true),
+            SlotObstacle.Stopped or SlotObstacle.Paused => new([], Remedy.Run("start it", $"service start {_name}")),
+            SlotObstacle.ClosedPorts => new([], RouteProblems.CorrectPort),
+            SlotObstacle.VolumeLock => new([], Remedy.Manual("wait until that operation has ended")),
+            _ when lost is not null => OfLostNode(lost),
+            _ => new([], Remedy.Manual($"remove the obstacle that {Explain} names")),
+        };
+    }
+
+    /// <summary>For a task that no node takes, perhaps since its own was lost.</summary>
+    public ServiceHelp OfPlacement(Node? lost)
+    {
+        var change = Remedy.Manual($"add a suitable node, or relax the requirement that {Explain} names");
+        return OfHold() ?? (lost is null ? new ServiceHelp([], change) : OfLostNode(lost, change));
+    }
+
+    /// <summary>For a program that fails.</summary>
+    public ServiceHelp OfFailure(bool hasEnded = false)
+    {
+        var causes = service.Spec.DependsOn.SelectMany(dependency => ProblemsOf(dependency.Service)).ToList();
+        causes.Insert(0, ProblemIds.OfOomKills(service.Id));
+        var release = ReleaseProblems.FailedRelease(view, ProblemObjects.StackOf(service));
+        var isDeployed = release is { Outcome: not Release.Types.Outcome.RolledBack };
+        if (isDeployed && release!.Services.Any(released => released.ServiceId == service.Id))
+        {
+            causes.Add(ProblemIds.OfRelease(release.Stack));
+        }
+
+        if (service.IsJob())
+        {
+            return new(causes, Remedy.Run($"{Fix}, and run it again", $"service update {_name} --force"));
+        }
+
+        var start = Remedy.Run($"{Fix}, and start it", $"service start {_name}");
+        return new(causes, hasEnded ? start : Remedy.Manual(Fix));
+    }
+
+    public Remedy[] OfPausedUpdate()
+    {
+        var revisions = view.Find<ServiceProgress>(service.Id)?.Revisions ?? [];
+        var hasTarget = RevisionChoice.IsPreviousUnfinished(service, revisions)
+            ? RevisionChoice.LastFinished(service, revisions) is not null
+            : service.PreviousSpec is not null;
+        var rollBack = Remedy.Run("go back", $"service rollback {_name}")
+            .If(hasTarget && service.UpdateStatus.State == UpdateStatus.Types.UpdateState.Paused);
+        return StatusCauses.IsPausedByOperator(service)
+            ? [Remedy.Run("continue", $"service resume {_name}"), rollBack]
+            : [rollBack, Remedy.Run($"{Fix}, and continue", $"service resume {_name}")];
+    }
+
+    private ServiceHelp? OfHold()
+    {
+        if (Holds.Of(service).AgainstCreation() is not { } hold)
+        {
+            return null;
+        }
+
+        if (hold.Kind != Hold.Types.Kind.Recovery && service.Wait() is { Service.Length: > 0 } wait)
+        {
+            return new(ProblemsOf(wait.Service), Remedy.Manual($"repair or start its dependency {wait.Service}"));
+        }
+
+        return new([], Remedy.Manual($"end the hold that {Explain} names"));
+    }
+
+    private ServiceHelp OfData(SlotData data)
+    {
+        var claim = data.Claims[0];
+        var volumes = new VolumeRemedies(view, data.Claims);
+        if (data.Fault is not null)
+        {
+            return new([ProblemIds.OfVolume(claim.Volume, claim.NodeId)], [.. volumes.OfFault(data.Fault)]);
+        }
+
+        var node = view.Find<Node>(claim.NodeId);
+        return node is not null && NodeConditions.OfEngine(node) is not null
+            ? OfLostNode(node)
+            : new([ProblemIds.OfDownNode(claim.NodeId)], [.. volumes.OfUnusableNode(node)]);
+    }
+
+    private ServiceHelp OfLostNode(Node node, params Remedy[] others) => NodeConditions.OfEngine(node) is null
+        ? new([ProblemIds.OfDownNode(node.Id)], [NodeRemedies.Start(view, node), .. others])
+        : new([ProblemIds.OfEngine(node.Id)], [NodeRemedies.RestartEngine(node.DisplayName()), .. others]);
+
+    private string[] ProblemsOf(string name) => view.FindByName<Service>(name) is { } other
+        ? [ProblemIds.OfService(other.Id), $"{ProblemKinds.JobFailed}/{other.Id}"]
+        : [];
+}

@@ -1,0 +1,198 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The ways to give a slot its data back. Pure.</summary>
+/// <param name="view">The state.</param>
+/// <param name="claims">Claims of one slot on one node, whose volumes stay together.</param>
+internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> claims)
+{
+    /// <summary>Backups and other nodes decide what is possible, and their changes mark no service or volume.</summary>
+    public static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(10);
+
+    private const int MaxCandidates = 20;
+    private const int MaxCopies = 2;
+
+    private readonly string _nodeId = claims[0].NodeId;
+    private readonly string _node = CommandWords.OfNode(view, claims[0].NodeId);
+    private readonly string _volumes = string.Join(", ", claims.Select(claim => claim.Volume));
+    private readonly bool _isMember = view.Find<Node>(claims[0].NodeId) is not null;
+    private readonly bool _hasBind = claims.Any(claim => LocalMounts.IsBind(claim.Volume));
+
+    /// <summary>For data on a node that cannot run the task.</summary>
+    public IEnumerable<Remedy> OfUnusableNode(Node? node)
+    {
+        var isUp = view.IsConnected(_nodeId);
+        var isActive = node?.Spec.Availability == NodeSpec.Types.Availability.Active;
+        if (isUp)
+        {
+            yield return isActive
+                ? Remedy.Manual($"make room on {_node}, or change the service so that it may run there")
+                : Remedy.Run($"let {_node} run tasks again", $"node activate {_node}");
+        }
+        else if (node is not null)
+        {
+            var start = NodeRemedies.Start(view, node);
+            yield return isActive ? start : Remedy.Run($"{start.Text}, and activate it", $"node activate {_node}");
+        }
+
+        var target = EmptyTarget();
+        if (isUp)
+        {
+            if (target is not null && HasAgent(node))
+            {
+                var move = $"volume move {claims[0].Volume} --from {_node} --to {CommandWords.OfNode(view, target)}";
+                yield return Remedy.Run("move the data", move).If(!_hasBind);
+            }
+
+            yield break;
+        }
+
+        foreach (var remedy in Restore(target).Concat(OtherCopies()))
+        {
+            yield return remedy;
+        }
+
+        yield return Release().If(view.All<Node>().Take(MaxCandidates).Any(other => CanRunOn(other.Id)));
+    }
+
+    /// <summary>For a copy that is missing, recreated, older or superseded.</summary>
+    public IEnumerable<Remedy> OfFault(CopyFault fault)
+    {
+        if (fault.WinnerNodeId is { } winner)
+        {
+            return [Claim(winner)];
+        }
+
+        var isMissing = view.LocalVolumes.Copy(_nodeId, claims[0].Volume) is { IsMissing: true };
+        if (fault.IsDisputed)
+        {
+            var start = Remedy.Manual($"start the node that has the newer copy of {_volumes}");
+            var keep = isMissing ? Release() : Claim(_nodeId).Losing("what was written to the newer copy");
+            return [.. OtherCopies().DefaultIfEmpty(start), keep];
+        }
+
+        return
+        [
+            Remedy.Manual($"if the data of {_volumes} still exists, mount its disk on {_node} and restart the engine"),
+            .. Restore(_nodeId),
+            .. OtherCopies(),
+            isMissing ? Release() : Claim(_nodeId).Losing("all that this copy lacks"),
+        ];
+    }
+
+    /// <summary>For a task that has started without its data. The latest backup may be one of the new copy.</summary>
+    public IEnumerable<Remedy> OfEmptyStart()
+    {
+        const string Newer = "what was written since the task started without its data";
+        const string Older = "the data from before that start";
+        if (_hasBind)
+        {
+            yield return Remedy.Run($"copy what is needed to {_node}, and dismiss this", ReleaseLines());
+            yield break;
+        }
+
+        var previous = view.Find<Node>(claims[0].PreviousNodeId);
+        if (previous is not null && HasCopies(previous.Id))
+        {
+            var lead = CanRunOn(previous.Id) ? "" : $"once {previous.DisplayName()} can run the task again, ";
+            yield return Claim(previous.Id, lead).Losing(Newer);
+        }
+
+        var restore = $"choose a backup from before that start in \"swarmctl backup ls {_volumes}\", and restore it";
+        yield return Remedy.Manual(restore).Losing(Newer).If(LastBackupOf(claims[0]) is not null);
+        yield return Claim(_nodeId).Losing(Older);
+    }
+
+    private static bool HasAgent(Node? node) =>
+        NodeCapabilities.LocalVolumes.IsSupportedBy(node) && !node!.Description.RunsProcesses();
+
+    private IEnumerable<Remedy> Restore(string? targetId)
+    {
+        var snapshots = claims.Select(LastBackupOf).OfType<BackupSnapshot>().ToList();
+        if (snapshots.Count == 0)
+        {
+            yield break;
+        }
+
+        var loss = $"what was written since {snapshots.Min(snapshot => snapshot.Time.ToDateTimeOffset()):u}";
+        var canRestore = NodeCapabilities.OffsiteBackups.IsSupportedBy(view.Find<Node>(targetId ?? ""));
+        if (targetId is null || !canRestore || !view.IsConnected(targetId))
+        {
+            yield return Remedy.Manual("let another node run the service, and restore the backup there").Losing(loss);
+            yield break;
+        }
+
+        var flags = FlagsFor(targetId) + (targetId == _nodeId ? " --force" : "");
+        var lines = new List<string>();
+        foreach (var claim in claims)
+        {
+            if (LastBackupOf(claim) is { } snapshot)
+            {
+                lines.Add($"volume restore {claim.Volume} --from-backup {BackupNames.ShortId(snapshot)} {flags}");
+            }
+            else
+            {
+                lines.Insert(0, ReleaseLine(claim));
+                loss += $", and all data in {claim.Volume}";
+            }
+        }
+
+        yield return Remedy.Run("restore the last backup", lines).Losing(loss);
+    }
+
+    // A claimed copy is the data of another replica.
+    private IEnumerable<Remedy> OtherCopies() => view.LocalVolumes.CopiesOf(claims[0].Volume)
+        .Select(copy => copy.NodeId)
+        .Except(view.LocalVolumes.ClaimsOf(claims[0].Volume).Select(claim => claim.NodeId))
+        .Order(StringComparer.Ordinal)
+        .Take(MaxCandidates)
+        .Where(id => HasCopies(id) && CanRunOn(id))
+        .Take(MaxCopies)
+        .Select(id => Claim(id).Losing($"all that was written only to the copy on {_node}"));
+
+    private Remedy Claim(string nodeId, string lead = "") => Remedy.Run(
+        $"{lead}use the copy on {view.NodeName(nodeId)}",
+        claims.Select(claim => $"volume claim {claim.Volume} {FlagsFor(nodeId)}"));
+
+    private Remedy Release() => Remedy.Run("start empty", ReleaseLines()).Losing($"all data in {_volumes}");
+
+    private IEnumerable<string> ReleaseLines() => claims.Select(ReleaseLine);
+
+    private string ReleaseLine(VolumeClaim claim) =>
+        $"volume release {CommandWords.Quote(claim.Volume)}{(_isMember ? $" --node {_node}" : "")}";
+
+    private string FlagsFor(string targetId)
+    {
+        var source = _isMember && targetId != _nodeId ? $" --from {_node}" : "";
+        return $"--node {CommandWords.OfNode(view, targetId)}{source}";
+    }
+
+    private BackupSnapshot? LastBackupOf(VolumeClaim claim)
+    {
+        var sharers = view.LocalVolumes.ClaimsOn(_nodeId).Where(other => other.Volume == claim.Volume);
+        var record = view.Find<BackupRecord>(BackupUnits.OfClaims(view, [.. sharers]).Id);
+        return view.Count<BackupTarget>() > 0 && record is { VerifyError: "" } ? record.LastGood?.Snapshot : null;
+    }
+
+    private string? EmptyTarget() => view.All<Node>()
+        .Where(node => node.Id != _nodeId && TaskFacts.IsOpen(node) && HasAgent(node))
+        .Where(node => claims.All(claim => view.LocalVolumes.Copy(node.Id, claim.Volume) is null))
+        .Select(node => node.Id)
+        .Order(StringComparer.Ordinal)
+        .Take(MaxCandidates)
+        .FirstOrDefault(CanRunOn);
+
+    private bool HasCopies(string nodeId) =>
+        claims.All(claim => view.LocalVolumes.Copy(nodeId, claim.Volume) is { IsMissing: false });
+
+    // All services that share one of the volumes have to follow.
+    private bool CanRunOn(string nodeId) => view.LocalVolumes.ClaimsOn(_nodeId)
+        .Where(other => claims.Any(claim => claim.Volume == other.Volume))
+        .Select(other => view.FindByName<Service>(other.Service))
+        .OfType<Service>()
+        .All(service => new PredictedEligibility(service, VolumeWarnings.InputOf(view)).ProblemOf(nodeId) is null);
+}

@@ -1,0 +1,126 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Tests.Unit.Remedies;
+
+/// <summary>What the continuous checks find on node b, without a run of <c>doctor</c>.</summary>
+public sealed class CheckRemedyTests : RemedyTest
+{
+    public CheckRemedyTests()
+    {
+        AddNode("b");
+        AddNode("c");
+    }
+
+    [Fact]
+    public Task OutboundNat_EndsWithARestartOfDocker() => RepairAsync(
+        Severity.Warning,
+        "restart Docker on b",
+        node => node.LacksOutboundNat = true);
+
+    [Fact]
+    public Task ClockSkew_OfSeconds_IsAdvice() => RepairAsync(
+        Severity.Advice,
+        "enable NTP on b and a",
+        node => node.Session.ClockAhead = new Duration { Seconds = 5 });
+
+    [Fact]
+    public Task ClockSkew_OfMinutes_IsAWarning() => RepairAsync(
+        Severity.Warning,
+        "enable NTP on b and a",
+        node => node.Session.ClockAhead = new Duration { Seconds = -600 });
+
+    [Fact]
+    public Task OverlayBlocked_EndsWithAnOpenPort() => RepairAsync(
+        Severity.Warning,
+        "allow UDP port 4789",
+        node => node.Links.Add(new Way { NodeId = "c", Addr = "10.0.0.3:4789", Problem = "no response" }));
+
+    [Fact]
+    public Task ManagerPort_EndsWithAnOpenPort() => RepairAsync(
+        Severity.Advice,
+        "allow TCP port 4242 from b to a",
+        node => node.Managers.Add(new Way { NodeId = "a", Addr = "10.0.0.1:4242", Problem = "refused" }));
+
+    [Fact]
+    public Task PathMtu_EndsWithTheRightMtu() => RepairAsync(
+        Severity.Warning,
+        "set both interfaces to the path MTU",
+        node => node.Session.LosesLongRequests = true);
+
+    [Fact]
+    public Task MtuMismatch_EndsWithOneMtu() => RepairAsync(
+        Severity.Advice,
+        "set the same MTU",
+        node => node.Mtu = 9000);
+
+    [Fact]
+    public Task VersionMismatch_EndsWithTheUpgrade() => RepairAsync(
+        Severity.Advice,
+        "finish the upgrade",
+        node => node.Version = "1");
+
+    [Fact]
+    public Task SlowDisk_EndsOnAnotherDisk() => RepairAsync(
+        Severity.Advice,
+        "move the state directory",
+        node => node.DiskFlush = new Duration { Seconds = 1 });
+
+    [Fact]
+    public Task DiskFailed_EndsWithFreeSpace() => RepairAsync(
+        Severity.Warning,
+        "free disk space",
+        node => node.DiskProblem = "No space left on device");
+
+    [Fact]
+    public Task ChecksTimeout_EndsWithLessLoad() => RepairAsync(
+        Severity.Advice,
+        "reduce the load on b",
+        node => node.Outcome = NodeExamination.Types.Outcome.Silent);
+
+    [Fact]
+    public Task NotConverted_EndsWithADrain() => RepairAsync(
+        Severity.Advice,
+        "drain b",
+        node => node.UsesMacvlan = true);
+
+    [Fact]
+    public Task LeftoverContainer_EndsWhenItIsStopped() => RepairAsync(
+        Severity.Advice,
+        "docker stop old",
+        node => node.ForeignContainers.Add(new ForeignContainer { Name = "old", Remedy = "docker stop old" }));
+
+    [Fact]
+    public async Task TaskDns_EndsWithANewTask()
+    {
+        var check = new TaskNetworkCheck { TaskId = await StartTaskAsync(), Network = "back", DnsProblem = "no name" };
+        Machines.Faults["b"] = node => node.TaskChecks.Add(check);
+
+        await RemedyAsync("replace the tasks of shop_web");
+    }
+
+    [Fact]
+    public async Task TaskPeers_EndsWithAnOpenPort()
+    {
+        var check = new TaskNetworkCheck { TaskId = await StartTaskAsync(), Network = "back", PeerProblem = "no ping" };
+
+        await RepairAsync(Severity.Advice, "allow the data path port", node => node.TaskChecks.Add(check));
+    }
+
+    private async Task<string> StartTaskAsync()
+    {
+        await CtlAsync("service create --name shop_web --image good --constraint node.hostname==b");
+        await PassAsync(10);
+        return Swarm.Serving("web")[0].Id;
+    }
+
+    private async Task RepairAsync(Severity severity, string remedy, Action<NodeExamination> fault)
+    {
+        Machines.Faults["b"] = fault;
+
+        var problem = await RemedyAsync(remedy, Machines.Faults.Clear);
+
+        Assert.Equal(severity, problem.Severity);
+    }
+}

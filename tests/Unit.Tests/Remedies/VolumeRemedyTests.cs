@@ -1,0 +1,108 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
+using State = SwarmOrleans.Contracts.NodeStatus.Types.State;
+
+namespace SwarmOrleans.Tests.Unit.Remedies;
+
+public sealed class VolumeRemedyTests : RemedyTest
+{
+    [Fact]
+    public async Task BelowReplicas_OnADeadMachine_OffersItsStart_ThenTheBackup_ThenNothing()
+    {
+        var world = await StartAsync(VolumeAffinity.Require);
+        var snapshot = new BackupSnapshot { Id = "0123456789", Time = new() { Seconds = 3600 } };
+        Create(new BackupTarget { Id = BackupTarget.RowId });
+        Create(new BackupRecord { Id = "volumes/data/db.1", LastGood = new() { Snapshot = snapshot } });
+        SetState("a", State.Down);
+        await PassAsync(5);
+        var request = new LocalVolumeRequest { Volume = "data", NodeId = "b", FromNodeId = "a" };
+        world.Swarm.Answers["b"] = new NodeVolumes { FreeBytes = 1 << 30 };
+        await world.Swarm.Operations.CheckAsync(VolumeOperation.Types.Type.Restore, request, Stop);
+        Assert.Matches("^CRITICAL node a, .*this affects service db\n  Remedy: .*\n  CRITICAL service db: ", Status());
+        Assert.DoesNotMatch("volume move|node rm|NODE", Status() + world.Swarm.Explain("db"));
+
+        var problem = await RemedyAsync("start or reconnect a", () => SetState("a", State.Ready));
+
+        Assert.Equal("node-down/a", problem.CausedBy);
+        Assert.Equal(
+            ["", "what was written since 1970-01-01 01:00:00Z", "all data in data"],
+            problem.Remedies.Select(remedy => remedy.DataLoss));
+        Assert.Equal(
+            ["swarmctl volume restore data --from-backup 01234567 --node b --from a"], problem.Remedies[1].Commands);
+    }
+
+    [Theory]
+    [InlineData(1, "use the copy on c")]
+    [InlineData(2, "start empty")]
+    public async Task BelowReplicas_OnADeadMachine_AlsoEndsWithoutIt(int choice, string text)
+    {
+        var world = await StartAsync(VolumeAffinity.Require);
+        await world.Swarm.ReportAsync("c", "data");
+        SetState("a", State.Down);
+
+        await RemedyAsync(text, choice: choice);
+    }
+
+    [Theory]
+    [InlineData(0, "let a run tasks again")]
+    [InlineData(1, "move the data")]
+    public async Task BelowReplicas_OnADrainedNode_LosesNothing(int choice, string text)
+    {
+        var world = await StartAsync(VolumeAffinity.Require);
+        world.Swarm.Answers["b"] = new NodeVolumes { FreeBytes = 1 << 30 };
+        await world.Swarm.DrainAsync("a");
+
+        var problem = await RemedyAsync(text, choice: choice);
+
+        Assert.All(problem.Remedies, remedy => Assert.Empty(remedy.DataLoss));
+    }
+
+    [Fact]
+    public async Task VolumeFault_EndsWhenItsDiskIsBack()
+    {
+        var world = await StartAsync(VolumeAffinity.Require);
+        world.Disks.Remove("a", out var data);
+        await world.ReportAsync("a");
+
+        await RemedyAsync("if the data of data still exists, mount its disk on a", () =>
+        {
+            world.Disks["a"] = data;
+            return world.ReportAsync("a");
+        });
+    }
+
+    [Theory]
+    [InlineData(0, "use the copy on a")]
+    [InlineData(1, "use the copy on ")]
+    public async Task VolumeWarning_AfterAStartElsewhere_EndsWithEitherCopy(int choice, string text)
+    {
+        var world = await StartAsync(VolumeAffinity.Prefer);
+        await world.Swarm.SetNodeAsync("a", State.Down);
+        await world.AdmitAsync();
+        await world.Swarm.SetNodeAsync("a", State.Ready);
+
+        await RemedyAsync(text, choice: choice);
+
+        Assert.Equal(choice == 0, world.Swarm.NodesOf("db") == "a");
+    }
+
+    private async Task<GuardWorld> StartAsync(VolumeAffinity affinity)
+    {
+        var world = await GuardWorld.StartAsync(affinity);
+        WithVolumes = world.Swarm;
+        EachSecond = CompleteOperationsAsync;
+        return world;
+    }
+
+    private Task CompleteOperationsAsync()
+    {
+        foreach (var operation in View.LocalVolumes.ActiveOperations)
+        {
+            Commit(OperationWrites.Complete(View, operation));
+            Change<VolumeOperation>(operation.Id, row => row.Phase = VolumeOperation.Types.Phase.Done);
+        }
+
+        return Task.CompletedTask;
+    }
+}
