@@ -102,7 +102,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     // With an empty request, which names none of the deployer's stacks, volumes or logs.
     private static bool IsForDeployers(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
-        ("ServiceLifecycle" or "Problems", _) or ("ReleaseControl", "GetRelease") => true,
+        ("ServiceLifecycle" or "Problems" or "Assessments", _) or ("ReleaseControl", "GetRelease") => true,
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
         ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec" or "AccessLogs", _) => true,
@@ -114,6 +114,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     {
         ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
         ("ReleaseControl" or "Problems", _) or ("Notifications", "ListChannels") => CallerRole.ReadOnly,
+        ("Assessments", _) => CallerRole.ReadOnly,
         ("TaskExec", _) => CallerRole.Operator,
         ("BackupControl", "ListBackups" or "GetVolumeRestore") => CallerRole.ReadOnly,
         ("BackupControl", "EnableBackups" or "DisableBackups") => CallerRole.Administrator,
