@@ -16,10 +16,13 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
     /// <summary>A start waits for it, not a rollout.</summary>
     public bool IsStart { get; init; }
 
-    /// <summary>The dependency to wait for, a failed one first; null if all are met.</summary>
-    public static DependencyWait? FirstUnmet(IEnumerable<DependencyCheck> checks, Func<string, ServiceInput?> find)
+    // A service that is down must not stay so for one that it can do without.
+    private bool IsDispensable => IsStart && dependency.Optional;
+
+    /// <summary>The wait to show, a failed one first; null if all dependencies are met.</summary>
+    public static DependencyWait? First(IEnumerable<DependencyWait?> waits)
     {
-        var unmet = checks.Select(check => check.Unmet(find)).OfType<DependencyWait>().ToList();
+        var unmet = waits.OfType<DependencyWait>().ToList();
         return unmet.Find(wait => wait.Failed) ?? unmet.FirstOrDefault();
     }
 
@@ -58,10 +61,38 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
         return work.SpecVersion < requested ? Failed("was rolled back", LastFailure(work)) : OfSlots(work);
     }
 
-    private DependencyWait? Unmet(Func<string, ServiceInput?> find)
+    /// <summary>Null if the condition is met, or the dependency is optional and has failed.</summary>
+    public DependencyWait? Unmet(Func<string, ServiceInput?> find)
     {
         var wait = Of(find(dependency.Service));
-        return dependency.Optional && wait is { Failed: true } ? null : wait;
+        if (wait is null || (dependency.Optional && wait.Failed) || (IsDispensable && IsBehindFailure(find)))
+        {
+            return null;
+        }
+
+        if (IsDispensable)
+        {
+            dependant.Wake(dependant.Now + OptionalRecheck);
+        }
+
+        return wait;
+    }
+
+    // The dependency itself waits, directly or not, for a service that does not come up.
+    private bool IsBehindFailure(Func<string, ServiceInput?> find)
+    {
+        var last = dependency;
+        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        while (seen.Add(last.Service) && find(last.Service)?.Service is { } service && service.Wait() is { } wait)
+        {
+            var awaited = service.DependencyWait is null
+                ? service.PendingStart.Dependencies.Where(other => !other.Optional)
+                : service.Spec.DependsOn;
+            last = awaited.FirstOrDefault(other => other.Service == wait.Service) ?? last;
+        }
+
+        var check = new DependencyCheck(new ServiceDependency(last) { Optional = true }, dependant) { IsStart = true };
+        return check.Of(find(last.Service)) is { Failed: true };
     }
 
     private DependencyWait? OfSlots(Workspace work)
@@ -82,6 +113,7 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
         {
             var wait = Waiting(dependency);
             wait.Message += $"; it is stopped until \"swarmctl service start {dependency.Service}\"";
+            wait.Failed = IsDispensable;
             return wait;
         }
 
@@ -109,14 +141,7 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
             return Failed(ended.Phase == SlotPhase.Completed ? "has exited" : "has failed", ended.Task);
         }
 
-        if (!IsStart || !dependency.Optional)
-        {
-            return null;
-        }
-
-        // A service that is down must not stay so for one that it can do without.
-        dependant.Wake(dependant.Now + OptionalRecheck);
-        return unmet.Find(IsStuck) is { } stuck ? Failed("does not come up", stuck.Task) : null;
+        return IsDispensable && unmet.Find(IsStuck) is { } stuck ? Failed("does not come up", stuck.Task) : null;
 
         static bool IsStuck(SlotAssessment slot) =>
             slot.IsBlocked()

@@ -12,8 +12,8 @@ internal static class DependencyStep
             return;
         }
 
-        var checks = work.Service.Spec.DependsOn.Select(dependency => new DependencyCheck(dependency, work));
-        if ((DependencyCheck.FirstUnmet(checks, findService) ?? Release(work)) is not { } wait)
+        var waits = work.Service.Spec.DependsOn.Select(other => new DependencyCheck(other, work).Unmet(findService));
+        if ((DependencyCheck.First(waits) ?? Release(work)) is not { } wait)
         {
             return;
         }

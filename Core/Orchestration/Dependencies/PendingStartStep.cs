@@ -18,21 +18,27 @@ internal static class PendingStartStep
             return;
         }
 
-        // A start during a held rollout would start the previous spec.
-        if (work.Service.DependencyWait is not null)
+        // As in Compose, a dependency has to meet its condition only once.
+        var next = new PendingStart { Sequence = start.Sequence };
+        var waits = new List<DependencyWait>();
+        foreach (var dependency in start.Dependencies)
         {
-            return;
+            if (new DependencyCheck(dependency, work) { IsStart = true }.Unmet(findService) is { } wait)
+            {
+                next.Dependencies.Add(dependency);
+                waits.Add(wait);
+            }
         }
 
-        var checks = start.Dependencies.Select(dependency => new DependencyCheck(dependency, work) { IsStart = true });
-        var wait = DependencyCheck.FirstUnmet(checks, findService);
-        if (wait is null)
+        // A start during a held rollout would start the previous spec.
+        next.Wait = DependencyCheck.First(waits) ?? work.Service.DependencyWait;
+        if (next.Wait is null)
         {
             StartOrder.StartNow(work.EditService());
         }
-        else if (!wait.Equals(start.Wait))
+        else if (!next.Equals(start))
         {
-            work.EditService().PendingStart.Wait = wait;
+            work.EditService().PendingStart = next;
         }
     }
 

@@ -60,6 +60,35 @@ public sealed class OrderedStartTests
     }
 
     [Fact]
+    public async Task OptionalDependencyThatWaitsForAFailingOne_DoesNotKeepAServiceDown()
+    {
+        var specs = Chain("good");
+        specs[2].DependsOn[0].Optional = true;
+        await _world.DeployAsync(specs);
+        await StopAsync("db", "app", "web");
+
+        await UpAsync([Spec("db", "missing"), specs[1], specs[2]]);
+        await _world.PassAsync(60);
+
+        Assert.Equal(("", "good"), (_world.Images("app"), _world.Images("web")));
+    }
+
+    [Fact]
+    public async Task DependencyThatWasMet_IsNotAwaitedAgain()
+    {
+        await _world.DeployAsync(Chain("good"));
+        await StopAsync("app", "web");
+        await UpAsync(Chain("good"));
+        await _world.PassAsync(1);
+        Assert.NotNull(_world.Service("web").PendingStart);
+
+        await StopAsync("db");
+        await _world.PassAsync(10);
+
+        Assert.Equal("good", _world.Images("web"));
+    }
+
+    [Fact]
     public async Task MigrationThatIsStartedAgain_CompletesAgainBeforeItsDependantStarts()
     {
         await _world.DeployAsync(Migrated("done", "good"));
