@@ -163,7 +163,8 @@ internal static class OperationPlans
         var claimed = LocalVolumeQueries.List(view, request.Volume).FindAll(v => v.State == LocalVolume.Types.State.Claimed);
         var takesOver = claimed.Exists(v => v.NodeId != target.Id) && !(type == Type.Claim && HasUnclaimedWaiter(view, request.Volume));
         var isClaimed = claimed.Exists(v => v.NodeId == target.Id);
-        if (type == Type.Claim && takesOver && isClaimed && request.FromNodeId.Length == 0)
+        var lacksSource = type == Type.Claim && takesOver && isClaimed && request.FromNodeId.Length == 0;
+        if (lacksSource && !AwaitsAcceptance(view, target.Id, request.Volume))
         {
             throw UseCaseException.Precondition(
                 $"volume {request.Volume} is claimed on {string.Join(", ", claimed.Select(v => v.NodeName))}; name the node that gives up its claims with --from");
@@ -174,6 +175,15 @@ internal static class OperationPlans
         return source != target.Id ? (source, target.Id) : throw UseCaseException.Precondition($"volume {request.Volume} is already on {target.DisplayName()}");
 
         string Find(string nodeId, string flag) => LocalVolumeQueries.Resolve(view, request.Volume, nodeId, flag).NodeId;
+    }
+
+    // A claim of such a copy accepts it as it is, and the other replicas keep theirs.
+    private static bool AwaitsAcceptance(StoreView view, string nodeId, string volume)
+    {
+        var judge = new CopyJudge(view);
+        var claims = view.LocalVolumes.ClaimsOn(nodeId).Where(claim => claim.Volume == volume);
+        return view.LocalVolumes.Copy(nodeId, volume) is { Warning.Length: > 0 }
+            || claims.Any(claim => claim.Warning.Length > 0 || judge.FaultOf(claim) is not null);
     }
 
     // The operator then chooses that slot's copy, and the other replicas keep theirs.

@@ -87,6 +87,42 @@ public sealed class VolumeRemedyTests : RemedyTest
         Assert.Equal(choice == 0, world.Swarm.NodesOf("db") == "a");
     }
 
+    [Fact]
+    public async Task VolumeWarning_OfOneReplica_NeverTakesTheCopyOfAnother()
+    {
+        var swarm = await LeaveDataBehindAsync("data");
+        var moved = swarm.NodesOf("db");
+        var id = VolumeClaim.IdOf("db", 2, "data");
+        Create(new VolumeClaim { Id = id, Service = "db", Slot = 2, Volume = "data", NodeId = "a" });
+
+        await RemedyAsync($"use the copy on {moved}");
+
+        Assert.Equal("a", View.Find<VolumeClaim>(id)!.NodeId);
+    }
+
+    [Fact]
+    public async Task VolumeWarning_OfTwoVolumes_TakesBothBack()
+    {
+        var swarm = await LeaveDataBehindAsync("data", "logs");
+
+        await RemedyAsync("use the copy on a");
+
+        Assert.Equal("a", swarm.NodesOf("db"));
+    }
+
+    private async Task<ClaimWorld> LeaveDataBehindAsync(params string[] volumes)
+    {
+        var swarm = new ClaimWorld();
+        WithVolumes = swarm;
+        EachSecond = CompleteOperationsAsync;
+        await swarm.ReportAsync("a", volumes);
+        await swarm.DeployAsync(ClaimWorld.Spec("db", string.Join(' ', volumes)));
+        await swarm.SetNodeAsync("a", State.Down);
+        await swarm.ReportAsync(swarm.NodesOf("db"), volumes);
+        await swarm.SetNodeAsync("a", State.Ready);
+        return swarm;
+    }
+
     private async Task<GuardWorld> StartAsync(VolumeAffinity affinity)
     {
         var world = await GuardWorld.StartAsync(affinity);

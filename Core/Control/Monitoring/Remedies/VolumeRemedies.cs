@@ -7,7 +7,7 @@ namespace SwarmOrleans.Control.Monitoring;
 
 /// <summary>The ways to give a slot its data back. Pure.</summary>
 /// <param name="view">The state.</param>
-/// <param name="claims">Claims of one slot on one node, whose volumes stay together.</param>
+/// <param name="claims">Claims of one slot on one node.</param>
 internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> claims)
 {
     /// <summary>Backups and other nodes decide what is possible, and their changes mark no service or volume.</summary>
@@ -19,8 +19,15 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
     private readonly string _nodeId = claims[0].NodeId;
     private readonly string _node = CommandWords.OfNode(view, claims[0].NodeId);
     private readonly string _volumes = string.Join(", ", claims.Select(claim => claim.Volume));
-    private readonly bool _isMember = view.Find<Node>(claims[0].NodeId) is not null;
     private readonly bool _hasBind = claims.Any(claim => LocalMounts.IsBind(claim.Volume));
+
+    // A task runs only where all its volumes are, so they change their node together.
+    private List<VolumeClaim> SlotClaims => field ??=
+    [
+        .. view.LocalVolumes.ClaimsOn(_nodeId)
+            .Where(other => other.Service == claims[0].Service && other.Slot == claims[0].Slot && view.IsLive(other))
+            .OrderBy(other => other.Volume, StringComparer.Ordinal),
+    ];
 
     /// <summary>For data on a node that cannot run the task.</summary>
     public IEnumerable<Remedy> OfUnusableNode(Node? node)
@@ -64,7 +71,7 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
     {
         if (fault.WinnerNodeId is { } winner)
         {
-            return [Claim(winner)];
+            return [Claim(winner).Losing($"anything written on {_node} since that copy was superseded")];
         }
 
         var isMissing = view.LocalVolumes.Copy(_nodeId, claims[0].Volume) is { IsMissing: true };
@@ -96,7 +103,7 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
         }
 
         var previous = view.Find<Node>(claims[0].PreviousNodeId);
-        if (previous is not null && HasCopies(previous.Id))
+        if (previous is not null && HasFreeCopies(previous.Id))
         {
             var lead = CanRunOn(previous.Id) ? "" : $"once {previous.DisplayName()} can run the task again, ";
             yield return Claim(previous.Id, lead).Losing(Newer);
@@ -144,30 +151,33 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
         yield return Remedy.Run("restore the last backup", lines).Losing(loss);
     }
 
-    // A claimed copy is the data of another replica.
     private IEnumerable<Remedy> OtherCopies() => view.LocalVolumes.CopiesOf(claims[0].Volume)
         .Select(copy => copy.NodeId)
         .Except(view.LocalVolumes.ClaimsOf(claims[0].Volume).Select(claim => claim.NodeId))
         .Order(StringComparer.Ordinal)
         .Take(MaxCandidates)
-        .Where(id => HasCopies(id) && CanRunOn(id))
+        .Where(id => HasFreeCopies(id) && CanRunOn(id))
         .Take(MaxCopies)
         .Select(id => Claim(id).Losing($"all that was written only to the copy on {_node}"));
 
-    private Remedy Claim(string nodeId, string lead = "") => Remedy.Run(
-        $"{lead}use the copy on {view.NodeName(nodeId)}",
-        claims.Select(claim => $"volume claim {claim.Volume} {FlagsFor(nodeId)}"));
+    private Remedy Claim(string nodeId, string lead = "")
+    {
+        var switched = HasFreeCopies(nodeId) ? SlotClaims : claims;
+        return Remedy.Run(
+            $"{lead}use the copy on {view.NodeName(nodeId)}",
+            switched.Select(claim => $"volume claim {claim.Volume} {FlagsFor(nodeId)}"));
+    }
 
     private Remedy Release() => Remedy.Run("start empty", ReleaseLines()).Losing($"all data in {_volumes}");
 
     private IEnumerable<string> ReleaseLines() => claims.Select(ReleaseLine);
 
     private string ReleaseLine(VolumeClaim claim) =>
-        $"volume release {CommandWords.Quote(claim.Volume)}{(_isMember ? $" --node {_node}" : "")}";
+        $"volume release {CommandWords.Quote(claim.Volume)} --node {_node}";
 
     private string FlagsFor(string targetId)
     {
-        var source = _isMember && targetId != _nodeId ? $" --from {_node}" : "";
+        var source = targetId != _nodeId ? $" --from {_node}" : "";
         return $"--node {CommandWords.OfNode(view, targetId)}{source}";
     }
 
@@ -186,12 +196,14 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
         .Take(MaxCandidates)
         .FirstOrDefault(CanRunOn);
 
-    private bool HasCopies(string nodeId) =>
-        claims.All(claim => view.LocalVolumes.Copy(nodeId, claim.Volume) is { IsMissing: false });
+    // A claimed copy is the data of another replica.
+    private bool HasFreeCopies(string nodeId) => SlotClaims.TrueForAll(claim =>
+        view.LocalVolumes.Copy(nodeId, claim.Volume) is { IsMissing: false }
+        && view.LocalVolumes.ClaimsOn(nodeId).All(other => other.Volume != claim.Volume));
 
     // All services that share one of the volumes have to follow.
     private bool CanRunOn(string nodeId) => view.LocalVolumes.ClaimsOn(_nodeId)
-        .Where(other => claims.Any(claim => claim.Volume == other.Volume))
+        .Where(other => SlotClaims.Exists(claim => claim.Volume == other.Volume))
         .Select(other => view.FindByName<Service>(other.Service))
         .OfType<Service>()
         .All(service => new PredictedEligibility(service, VolumeWarnings.InputOf(view)).ProblemOf(nodeId) is null);
