@@ -49,11 +49,22 @@ internal static class ClusterStatusCommand
             if (!status.Managers.Any(m => m.IsLeader))
             {
                 globals.Output.WriteLine();
-                globals.Output.WriteLine(
-                    $"No leader: {status.Managers.Count(m => m.IsReachable)} of {status.Managers.Count} managers are reachable, and quorum needs {(status.Managers.Count / 2) + 1}. Tasks keep running, but nothing can be changed.");
+                globals.Output.WriteLine(WithoutLeader(status));
             }
         });
         return command;
+    }
+
+    private static string WithoutLeader(GetClusterStatusResponse status)
+    {
+        if (status.Managers.FirstOrDefault(m => m.KnowsLeader && m.NodeId != status.AnsweredBy) is { } witness)
+        {
+            return $"This manager does not reach the leader, but {witness.Hostname} has one: ask that manager.";
+        }
+
+        var count = status.Managers.Count;
+        return $"No leader: {status.Managers.Count(m => m.IsReachable)} of {count} managers are reachable, "
+            + $"and quorum needs {(count / 2) + 1}. Nothing can be changed here; see \"swarmctl status\".";
     }
 
     private static string StatusOf(ManagerReport manager) => manager switch
