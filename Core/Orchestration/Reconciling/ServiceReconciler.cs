@@ -32,6 +32,7 @@ public static class ServiceReconciler
         if (Holds.Of(work.Service).Find(hold => hold.ForbidsCreate || hold.ForbidsStart) is { } held)
         {
             EvictionStep.Run(work, input.UsesLockedVolume, held);
+            UpdateWatch.SuspendDeadlines(work);
             HistoryStep.RemoveRetired(work);
             return work.Finish();
         }

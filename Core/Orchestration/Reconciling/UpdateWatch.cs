@@ -27,6 +27,7 @@ internal static class UpdateWatch
             var task = work.Find(slot.TaskId);
             if (slot.SettledAt is null)
             {
+                slot.StartedAt ??= work.Timestamp;
                 Settle(work, slot, task, isPaused ? TimeSpan.Zero : config.ProgressDeadline.Or(TimeSpan.Zero));
             }
             else if (slot.Created && !slot.Failed && task is not null && task.FailsRollout()
@@ -34,6 +35,15 @@ internal static class UpdateWatch
             {
                 slot.Failed = true;
             }
+        }
+    }
+
+    /// <summary>While a hold keeps tasks from starting, their progress deadline waits, and then starts anew.</summary>
+    public static void SuspendDeadlines(Workspace work)
+    {
+        foreach (var slot in work.Progress.Update?.Slots.Where(slot => slot.SettledAt is null) ?? [])
+        {
+            slot.StartedAt = null;
         }
     }
 
@@ -72,7 +82,7 @@ internal static class UpdateWatch
             slot.SettledAt = work.Timestamp;
             slot.Failed = slot.Created && hasFailed;
         }
-        else if (deadline > TimeSpan.Zero && slot.StartedAt is not null)
+        else if (deadline > TimeSpan.Zero)
         {
             var due = slot.StartedAt.ToDateTimeOffset() + deadline;
             if (due > work.Now)

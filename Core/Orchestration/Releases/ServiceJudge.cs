@@ -34,8 +34,14 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return isOverdue ? ServiceVerdict.Failed($"it is {recovery.Text}") : ServiceVerdict.Pending;
         }
 
-        return verdict;
+        var isInterrupted = verdict is { Outcome: Outcome.Running, Reason: "" } && WasStoppedMeanwhile(service);
+        return isInterrupted ? new ServiceVerdict(Outcome.Superseded, "another command has stopped it") : verdict;
     }
+
+    // A stopped service gets no tasks, so one that is newer than the release shows that the stop came later.
+    private bool WasStoppedMeanwhile(Service service) => service.IsStopped()
+        && service.PendingStart is null
+        && input.Tasks.Any(task => task.Meta?.CreatedAt is { } created && created >= release.StartedAt);
 
     private ServiceVerdict Decide(Service service, bool isHeld)
     {

@@ -48,6 +48,35 @@ public sealed class OrderedStartTests
     }
 
     [Fact]
+    public async Task StopDuringARelease_SupersedesIt()
+    {
+        await _world.DeployAsync(Routed("good:1"));
+        var deployed = await _world.StartAsync(Routed("deaf:2"));
+        await _world.PassAsync(5);
+
+        await StopAsync("web");
+
+        Assert.Equal(Outcome.Superseded, (await _world.EndAsync(deployed)).Outcome);
+    }
+
+    [Fact]
+    public async Task UpdateThatWasStopped_GetsANewProgressDeadline()
+    {
+        await _world.DeployAsync(Routed("good:1"));
+        await _world.StartAsync(Routed("deaf:2"));
+        await _world.PassAsync(5);
+        await StopAsync("web");
+        await _world.PassAsync(400);
+
+        await StartAsync(_world.Service("web").Id);
+        await _world.PassAsync(250);
+        Assert.Equal("deaf:2", _world.Service("web").Spec.Task.Container.Image);
+
+        await _world.PassAsync(100);
+        Assert.Equal("good:1", _world.Service("web").Spec.Task.Container.Image);
+    }
+
+    [Fact]
     public async Task OptionalDependencyThatKeepsFailing_DoesNotKeepAServiceDown()
     {
         await _world.DeployAsync(Chain("good", isOptional: true));
