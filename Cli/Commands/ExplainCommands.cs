@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Grpc.Core;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -52,6 +53,7 @@ internal static class ExplainCommands
             else
             {
                 Write(globals.Output, explanation);
+                await WriteProblemsAsync(globals, result, service.Id, cancellationToken);
             }
         });
         return command;
@@ -147,6 +149,25 @@ internal static class ExplainCommands
     private static string Holders(NodeRefusal refusal) => refusal.Ports.Count == 0
         ? ""
         : $" ({string.Join(", ", refusal.Ports.Select(p => $"{Number(p.Port)}: {(p.ServiceName.Length > 0 ? $"{p.ServiceName} " : "")}{p.TaskId}"))})";
+
+    // A service that has converged can still have some, such as OOM kills.
+    private static async Task WriteProblemsAsync(
+        GlobalOptions globals, ParseResult result, string serviceId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var response = await new Problems.ProblemsClient(globals.Connect(result))
+                .ListProblemsAsync(new() { ObjectId = serviceId }, cancellationToken: cancellationToken);
+            foreach (var problem in response.Problems.Where(problem => problem.Object.Id == serviceId))
+            {
+                await globals.Output.WriteLineAsync($"{Text.Upper(problem.Severity)} in status: {problem.Cause}");
+            }
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            // An older manager keeps no list.
+        }
+    }
 
     private static void Write(TextWriter output, ServiceExplanation explanation)
     {

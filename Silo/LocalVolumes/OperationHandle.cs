@@ -101,5 +101,5 @@ internal sealed class OperationHandle(ISwarmStore store, TimeProvider time, stri
 
     private NodeStreamException Ended() => Current is { IsLocking: false } operation
         ? new($"the operation was rolled back: {operation.Error}")
-        : new("the operation's state cannot be stored: the swarm has no leader", isTransient: true);
+        : new("the operation's state cannot be stored: this manager has no leader", isTransient: true);
 }

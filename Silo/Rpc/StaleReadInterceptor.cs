@@ -21,7 +21,9 @@ public sealed class StaleReadInterceptor : Interceptor
         var response = await continuation(request, context);
         if (read.Happened)
         {
-            context.ResponseTrailers.Add(StaleRead.Header, "the managers have no leader: this may be out of date");
+            var age = (long)read.MinimumAge.TotalSeconds;
+            context.ResponseTrailers.Add(
+                StaleRead.Header, $"this manager has no leader: this is at least {age} s old, and may be out of date");
         }
 
         return response;

@@ -14,6 +14,7 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     private static readonly TimeSpan AttachPoll = TimeSpan.FromMilliseconds(20);
 
     private CancellationTokenSource _lost = new();
+    private long _ledAt = time.GetTimestamp();
 
     /// <summary>Reads and writes wait for this, so that no client sees a new cluster that could still be rolled back.</summary>
     public Task Bootstrapped { get; init; } = Task.CompletedTask;
@@ -52,7 +53,12 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
                 Volatile.Write(ref _lost, new CancellationTokenSource());
             }
 
+            var wasLed = IsLed(seen);
             seen = await changed;
+            if (wasLed)
+            {
+                Volatile.Write(ref _ledAt, time.GetTimestamp());
+            }
         }
     }
 
@@ -109,10 +115,11 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
             cancellationToken.ThrowIfCancellationRequested();
             if (StaleRead.Current is not { } stale)
             {
-                throw new NotLeaderException("the managers have no leader", e);
+                throw new NotLeaderException("this manager has no leader", e);
             }
 
             stale.Happened = true;
+            stale.MinimumAge = IsLed(store.Leadership) ? default : time.GetElapsedTime(Volatile.Read(ref _ledAt));
             return store.Current;
         }
     }

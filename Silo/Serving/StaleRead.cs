@@ -14,6 +14,9 @@ public sealed class StaleRead
     /// <summary>The answer is made of what this manager knew when it lost its leader.</summary>
     public bool Happened { get; set; }
 
+    /// <summary>The time since this manager lost its leader, or since it started without one.</summary>
+    public TimeSpan MinimumAge { get; set; }
+
     /// <summary>From here on, for the calling method and what it calls.</summary>
     public static StaleRead Begin() => Calling.Value = new StaleRead();
 }

@@ -104,7 +104,9 @@ internal static class Commits
         CommitOutcome.Committed => null,
         CommitOutcome.Conflict => result.Conflict,
         CommitOutcome.Unavailable => throw new UseCaseException(
-            UseCaseError.Unavailable, "the swarm has no leader: nothing was changed; quorum requires that more than half of the managers are online").Because(ErrorReason.NoLeader),
+            UseCaseError.Unavailable,
+            "this manager has no leader: nothing was changed; it is cut off, or there is no quorum, which requires that "
+            + "more than half of the managers are online").Because(ErrorReason.NoLeader),
         _ => throw new UseCaseException(
             UseCaseError.Unavailable, "the outcome is unknown: the change may or may not have been committed; check before retrying"),
     };

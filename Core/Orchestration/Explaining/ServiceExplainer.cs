@@ -48,6 +48,12 @@ public static class ServiceExplainer
             UpdateStatus = service.UpdateStatus,
             Holds = { ServiceHolds.Of(work, assessment) },
         };
+        if (explanation.Running > 0 && assessment.FindHold(Hold.Types.Kind.Stopped) is { } stop)
+        {
+            stop.Text = "the service was told to stop, but its containers are still stopping or were started by hand; "
+                + $"run \"swarmctl service stop {explanation.Name}\" or \"swarmctl service start {explanation.Name}\"";
+        }
+
         explanation.Holds.AddRange(CapacityHold.Of(work, input));
         AddPending(explanation, pending, input);
         explanation.Summary = Summarize(explanation, service.IsPerNode(), NoEligibleNodeReason(service, explanation, input));

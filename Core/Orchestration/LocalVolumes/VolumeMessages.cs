@@ -43,7 +43,7 @@ public static class VolumeMessages
         if (!nodes.IsTemporary(nodeId) && TaskFacts.IsDown(nodes.Find(nodeId)))
         {
             var start = nodes.Find(nodeId) is null ? "" : "start that node, or ";
-            return $"{cause} ({nodes.ProblemOf(nodeId)}); {start}see \"swarmctl status\" for ways to go on without it";
+            return $"{cause} ({nodes.ProblemOf(nodeId)}); {start}see \"swarmctl status\" for its remedies";
         }
 
         return nodes.IsTemporary(nodeId) ? $"{cause} yet ({nodes.ProblemOf(nodeId)}); wait, or {release}"

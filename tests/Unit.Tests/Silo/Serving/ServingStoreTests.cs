@@ -63,6 +63,7 @@ public sealed class ServingStoreTests : IDisposable
         var stale = _store.ReadAsync(CancellationToken.None).AsTask();
         Assert.NotNull(Result(stale).Find<Node>(GroupWorld.Leader));
         Assert.True(asked.Happened);
+        Assert.InRange(asked.MinimumAge.TotalSeconds, 4, 5);
     }
 
     private Task<CommitResult> WriteAsync(string id) =>
