@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
@@ -14,6 +15,10 @@ public static class ImageQuota
     /// <summary>The quota of a cluster.</summary>
     public static long Of(Cluster? cluster) =>
         cluster?.Spec is { ImageQuotaBytes: > 0 } spec ? spec.ImageQuotaBytes : DefaultBytes;
+
+    /// <summary>The bytes of all stored images. A shared layer counts once.</summary>
+    public static long UsedIn(StoreView view) =>
+        view.All<StoredImage>().SelectMany(image => image.Blobs).DistinctBy(blob => blob.Digest).Sum(blob => blob.Size);
 
     /// <summary>Why a push is refused.</summary>
     public static string Refusal(Cluster? cluster, ImageRetention retention, long kept, long added) =>

@@ -23,9 +23,13 @@ public sealed class ImageRetention(StoreView view, DateTimeOffset now)
     /// <summary>The rows of the images whose use has begun or ended.</summary>
     public IEnumerable<StoredImage> Updates() => view.All<StoredImage>().Select(UpdateOf).OfType<StoredImage>();
 
-    /// <summary>The images whose time is up.</summary>
-    public IEnumerable<StoredImage> Expired() => Expendable().Where(
-        image => image.Expiry is null || now - image.Expiry.UnusedSince?.ToDateTimeOffset() >= Period);
+    /// <summary>
+    /// The images whose time is up, and those beyond the quota. Concurrent pushes through different managers can exceed
+    /// it together.
+    /// </summary>
+    public IEnumerable<StoredImage> Expired() => Expendable()
+        .Where(image => image.Expiry is null || now - image.Expiry.UnusedSince?.ToDateTimeOffset() >= Period)
+        .Union(ToFree(ImageQuota.UsedIn(view) - ImageQuota.Of(view.Cluster), isLeased: _ => false).Images);
 
     /// <summary>The images that may go if their room is needed, the longest unused first.</summary>
     public IEnumerable<StoredImage> Expendable() => view.All<StoredImage>()

@@ -34,7 +34,7 @@ public static class ImageProblems
     public static IEnumerable<Symptom> OfQuota(StoreView view, DateTimeOffset now)
     {
         var quota = ImageQuota.Of(view.Cluster);
-        var used = view.All<StoredImage>().SelectMany(i => i.Blobs).DistinctBy(b => b.Digest).Sum(b => b.Size);
+        var used = ImageQuota.UsedIn(view);
         if (used < quota * NearlyFull)
         {
             yield break;

@@ -119,6 +119,18 @@ public sealed class ImageExpiryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task QuotaThatAConcurrentPushHasExceeded_IsRestored()
+    {
+        await DeployAsync("a", "b", "c");
+        await RemoveAsync("b", "c");
+
+        await new ImageCatalog(_test.Store, _time).RecordAsync(RequestFor("d", Archives.Layer(1, Size)), Stop);
+        await PassAsync(TimeSpan.Zero);
+
+        Assert.Equal("acd", Names);
+    }
+
+    [Fact]
     public async Task ImageThatIsPushedAgain_KeepsAnHourForItsDeployment()
     {
         await DeployAsync("a", "b", "c");
