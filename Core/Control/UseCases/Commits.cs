@@ -105,8 +105,8 @@ internal static class Commits
         CommitOutcome.Conflict => result.Conflict,
         CommitOutcome.Unavailable => throw new UseCaseException(
             UseCaseError.Unavailable,
-            "this manager has no leader: nothing was changed; it is cut off, or there is no quorum, which requires that "
-            + "more than half of the managers are online").Because(ErrorReason.NoLeader),
+            "this manager has no leader: nothing was changed; \"swarmctl status\" shows whether it is cut off, or "
+            + "too few managers are online for a quorum").Because(ErrorReason.NoLeader),
         _ => throw new UseCaseException(
             UseCaseError.Unavailable, "the outcome is unknown: the change may or may not have been committed; check before retrying"),
     };
