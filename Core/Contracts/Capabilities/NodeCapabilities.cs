@@ -129,6 +129,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Annotations?.Labels.Keys.Any(BackupNames.Labels.Contains) == true,
     };
 
+    /// <summary>Managers and the agent back up and restore the sources of bind mounts.</summary>
+    public static NodeCapability BindBackups { get; } = new("bind-backups", "backups of bind mounts");
+
     /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
     public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
 
@@ -154,6 +157,7 @@ public static class NodeCapabilities
         OrderedStarts,
         Notifications,
         OffsiteBackups,
+        BindBackups,
         RouteOptions,
         AccessLog,
         Conditions,

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace SwarmOrleans.Contracts;
 
 /// <summary>The names of repositories, of what their snapshots hold, and of the labels that choose a mode.</summary>
@@ -36,12 +39,26 @@ public static class BackupNames
     /// <summary>The label with the command that reads one.</summary>
     public const string RestoreCommandLabel = ModeLabel + "-restore-command";
 
+    private const int MaxStemLength = 60;
+
     /// <summary>All labels.</summary>
     public static IReadOnlyList<string> Labels { get; } =
         [ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel];
 
-    /// <summary>A volume's repository.</summary>
-    public static string RepositoryOf(string volume) => VolumePrefix + volume;
+    /// <summary>The repository of a volume, or of the path of a bind mount.</summary>
+    public static string RepositoryOf(string volume)
+    {
+        if (!LocalMounts.IsBind(volume))
+        {
+            return VolumePrefix + volume;
+        }
+
+        // Backups are found by this name, so it must never change.
+        var path = LocalMounts.Normalize(volume);
+        var stem = string.Concat(path.TakeLast(MaxStemLength).Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-'));
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)), 0, 8);
+        return $"binds/{stem.Trim('-')}-{hash}";
+    }
 
     /// <summary>A mode as labels spell it; empty for none.</summary>
     public static string WordOf(BackupMode mode) =>
