@@ -64,6 +64,12 @@ public static class NodeCapabilities
         IsUsedByTask = task => task.Container?.Secrets.Any(s => ShippedArchive.Of(s) is not null) == true,
     };
 
+    /// <summary>The agent lists and replaces the files of a volume that stands for a project's directory.</summary>
+    public static NodeCapability Reseeding { get; } = new("reseeding", "reseeding");
+
+    /// <summary>Managers store with a release the commits that its images were built from.</summary>
+    public static NodeCapability ImageCommits { get; } = new("image-commits", "the commits of images");
+
     /// <summary>The manager writes backups as the cluster's backup policy says.</summary>
     public static NodeCapability AutomaticBackups { get; } = new("automatic-backups", "automatic backups");
 
@@ -147,6 +153,8 @@ public static class NodeCapabilities
         Exec,
         ExecEnabled,
         Projects,
+        Reseeding,
+        ImageCommits,
         AutomaticBackups,
         ImageStore,
         ImagePrefetch,

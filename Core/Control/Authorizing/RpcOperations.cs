@@ -46,6 +46,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
         (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService StartServices RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
+        (Operation.Write, Ours + "SeededVolumes", "ListSeededFiles ReseedVolume"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),
         (Operation.Exec, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
