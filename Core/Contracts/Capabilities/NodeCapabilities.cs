@@ -138,6 +138,16 @@ public static class NodeCapabilities
     /// <summary>Managers and the agent back up and restore the sources of bind mounts.</summary>
     public static NodeCapability BindBackups { get; } = new("bind-backups", "backups of bind mounts");
 
+    /// <summary>
+    /// Managers check repositories and limit stops. The agent stages stopped volumes, limits a silent backup command,
+    /// and loads dumps into scratch tasks.
+    /// </summary>
+    public static NodeCapability BackupChecks { get; } = new("backup-checks", "backup checks and time limits")
+    {
+        IsUsedByService = spec => spec.Annotations?.Labels.Keys
+            .Any(key => key is BackupNames.StopLimitLabel or BackupNames.CommandTimeoutLabel) == true,
+    };
+
     /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
     public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
 
@@ -165,6 +175,7 @@ public static class NodeCapabilities
         OrderedStarts,
         Notifications,
         OffsiteBackups,
+        BackupChecks,
         BindBackups,
         RouteOptions,
         AccessLog,

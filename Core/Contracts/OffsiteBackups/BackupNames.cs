@@ -41,9 +41,18 @@ public static class BackupNames
 
     private const int MaxStemLength = 60;
 
+    /// <summary>The label with the time for which a backup may keep a service's tasks stopped.</summary>
+    public const string StopLimitLabel = ModeLabel + "-stop-limit";
+
+    /// <summary>The label with the time for which the backup command may print nothing.</summary>
+    public const string CommandTimeoutLabel = CommandLabel + "-timeout";
+
     /// <summary>All labels.</summary>
     public static IReadOnlyList<string> Labels { get; } =
-        [ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel];
+    [
+        ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel,
+        StopLimitLabel, CommandTimeoutLabel,
+    ];
 
     /// <summary>The repository of a volume, or of the path of a bind mount.</summary>
     public static string RepositoryOf(string volume)
