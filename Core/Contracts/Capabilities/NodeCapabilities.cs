@@ -102,6 +102,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Update?.Defaults is not null,
     };
 
+    /// <summary>Managers let a starting task work on its data, and restore a migration without running it.</summary>
+    public static NodeCapability SafeRollbacks { get; } = new("safe-rollbacks", "rollbacks that protect data");
+
     /// <summary>Managers start stopped services in dependency order. Until all of them do, the client does.</summary>
     public static NodeCapability OrderedStarts { get; } = new("ordered-starts", "starts in dependency order");
 
@@ -172,6 +175,7 @@ public static class NodeCapabilities
         VolumeGuard,
         Lifecycle,
         Releases,
+        SafeRollbacks,
         OrderedStarts,
         Notifications,
         OffsiteBackups,
