@@ -151,6 +151,9 @@ public static class NodeCapabilities
             .Any(key => key is BackupNames.StopLimitLabel or BackupNames.CommandTimeoutLabel) == true,
     };
 
+    /// <summary>Managers restore volumes in groups, and the agent sets aside what a restore replaces.</summary>
+    public static NodeCapability Restores { get; } = new("reversible-restores", "restores that can be undone");
+
     /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
     public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
 
@@ -179,6 +182,7 @@ public static class NodeCapabilities
         OrderedStarts,
         Notifications,
         OffsiteBackups,
+        Restores,
         BackupChecks,
         BindBackups,
         RouteOptions,

@@ -9,6 +9,9 @@ public static class BackupNames
     /// <summary>The stream protocol that agents serve backups with.</summary>
     public const string Protocol = "backups";
 
+    /// <summary>The stream protocol that agents serve restores with.</summary>
+    public const string RestoreProtocol = "restores";
+
     /// <summary>The repository of the cluster state.</summary>
     public const string State = "state";
 
