@@ -20,5 +20,5 @@ internal sealed class BackupException(string message, bool isTransient = false) 
         is BackupException { IsTransient: true }
         or NodeStreamException { IsTransient: true }
         or TaskException { IsTemporary: true }
-        or ResticException { Error: ResticError.Other or ResticError.Locked };
+        or ResticException { Error: ResticError.Other or ResticError.Locked or ResticError.Unreachable };
 }

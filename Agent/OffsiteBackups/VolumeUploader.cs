@@ -37,7 +37,7 @@ internal sealed class VolumeUploader(
             case BackupMode.Live:
             case BackupMode.Stop when command.IsProvisional:
                 await UploadEachAsync(
-                    job => job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: true, cancellationToken));
+                    job => job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: true, [], cancellationToken));
                 break;
             case BackupMode.Stop:
                 await UploadEachAsync(job => UploadUnusedAsync(job, cancellationToken));
@@ -108,7 +108,7 @@ internal sealed class VolumeUploader(
     private static async Task<Upload> UploadCopyAsync(
         Job job, StagedVolume staged, CancellationToken cancellationToken)
     {
-        var upload = await job.Repository.UploadAsync(staged.Copy, job.Snapshot, isLive: false, cancellationToken);
+        var upload = await job.Repository.UploadAsync(staged.Copy, job.Snapshot, isLive: false, [], cancellationToken);
         if (upload.Files != staged.Files)
         {
             throw new BackupException($"restic has read {upload.Files} of {staged.Files} files", isTransient: true);
@@ -121,7 +121,7 @@ internal sealed class VolumeUploader(
     {
         var begin = time.GetUtcNow();
         await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
-        var upload = await job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: false, cancellationToken);
+        var upload = await job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: false, [], cancellationToken);
         await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
         if (await volumes.Engine.WasMountedSinceAsync(job.Volume, begin, cancellationToken))
         {

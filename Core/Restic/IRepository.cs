@@ -7,6 +7,9 @@ public interface IRepositories
 {
     /// <summary>The repository with a name from <see cref="BackupNames"/>.</summary>
     IRepository Open(TargetAccess access, string name, string password);
+
+    /// <summary>Derives from the operator's password the one that opens one repository, and no other (BAK-4).</summary>
+    Task<string> DerivePasswordAsync(string password, string name, CancellationToken cancellationToken);
 }
 
 /// <summary>
@@ -31,9 +34,14 @@ public interface IRepository
     /// <param name="directory">An absolute path without symbolic links.</param>
     /// <param name="snapshot">Its time, owner, lineage and mode.</param>
     /// <param name="isLive">Files may vanish meanwhile.</param>
+    /// <param name="excluded">Absolute paths to leave out.</param>
     /// <param name="cancellationToken">Ends restic.</param>
     Task<Upload> UploadAsync(
-        string directory, BackupSnapshot snapshot, bool isLive, CancellationToken cancellationToken);
+        string directory,
+        BackupSnapshot snapshot,
+        bool isLive,
+        IReadOnlyList<string> excluded,
+        CancellationToken cancellationToken);
 
     /// <summary>Uploads one file. If <paramref name="write"/> fails, there is no snapshot.</summary>
     Task<Upload> UploadAsync(
@@ -56,11 +64,30 @@ public interface IRepository
         Func<Stream, CancellationToken, Task> read,
         CancellationToken cancellationToken);
 
-    /// <summary>Removes snapshots, and the data that only they use.</summary>
+    /// <summary>Removes snapshots. Their data stays until it is pruned.</summary>
     Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken);
 
-    /// <summary>Applies the retention to the complete snapshots with the owner and lineage of this one.</summary>
+    /// <summary>Applies the retention to the complete snapshots with this one's owner, lineage and series.</summary>
     Task ApplyRetentionAsync(BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken);
+
+    /// <summary>Removes the data that no snapshot uses. Fails while a snapshot is damaged or unreadable.</summary>
+    Task PruneAsync(CancellationToken cancellationToken);
+
+    /// <summary>Adds a series to <see cref="SnapshotList.Series"/>, with a snapshot that never expires.</summary>
+    Task MarkSeriesAsync(long series, CancellationToken cancellationToken);
+
+    /// <summary>Checks its structure, and reads a part of its data.</summary>
+    Task<CheckResult> CheckAsync(DataSubset data, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Reads all data, and makes the index list only what is intact, so that the next backup uploads the rest again.
+    /// It removes no snapshot.
+    /// </summary>
+    Task RepairAsync(CancellationToken cancellationToken);
+
+    /// <summary>Those of the snapshots that use data which the index lacks.</summary>
+    Task<IReadOnlyList<string>> FindDamagedAsync(
+        IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken);
 }
 
 /// <summary>A snapshot that is not complete yet.</summary>
@@ -73,4 +100,36 @@ public sealed record Upload(string SnapshotId, long Files, long SizeBytes, long 
 /// <summary>The snapshots that swarmd has made. Those that users have made themselves are in neither list.</summary>
 /// <param name="Complete">Oldest first.</param>
 /// <param name="IncompleteIds">Left by attempts that failed, or were provisional.</param>
-public sealed record SnapshotList(IReadOnlyList<BackupSnapshot> Complete, IReadOnlyList<string> IncompleteIds);
+public sealed record SnapshotList(IReadOnlyList<BackupSnapshot> Complete, IReadOnlyList<string> IncompleteIds)
+{
+    /// <summary>The marks of series, and the snapshots of users.</summary>
+    public IReadOnlyList<string> OtherIds { get; init; } = [];
+
+    /// <summary>The snapshots whose own file cannot be read, so nothing else is known of them.</summary>
+    public IReadOnlyList<string> UnreadableIds { get; init; } = [];
+
+    /// <summary>The series of recovered swarms that have written to the repository, oldest first.</summary>
+    public IReadOnlyList<long> Series { get; init; } = [];
+
+    /// <summary>All but the unreadable ones.</summary>
+    public IEnumerable<string> Ids => Complete.Select(snapshot => snapshot.Id).Concat(IncompleteIds).Concat(OtherIds);
+}
+
+/// <summary>One of so many parts of a repository's data, counted from 1.</summary>
+public readonly record struct DataSubset(int Part, int Parts)
+{
+    /// <summary>No data.</summary>
+    public static DataSubset None => default;
+
+    /// <summary>All data.</summary>
+    public static DataSubset All => new(1, 1);
+}
+
+/// <summary>What a check has found.</summary>
+/// <param name="Damage">The first error; empty if there is none.</param>
+/// <param name="FaultyPacks">The data files that the index lists, and that are missing or corrupt.</param>
+public sealed record CheckResult(string Damage, IReadOnlyList<string> FaultyPacks)
+{
+    /// <summary>No damage.</summary>
+    public static CheckResult Clean { get; } = new("", []);
+}

@@ -7,13 +7,14 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Restic;
 
 /// <summary>Keeps the few lines of restic's standard error that say why it has failed.</summary>
-internal sealed partial class ResticErrors(TargetAccess access, string workingDirectory)
+internal sealed partial class ResticErrors(TargetAccess access, ResticCommand command)
 {
     /// <summary>The exit status of a backup that could not read every file.</summary>
     public const int IncompleteStatus = 3;
 
     private const int NoRepositoryStatus = 10;
     private const int MaxPartLength = 500;
+    private const int MaxFaultyPacks = 10_000;
     private const int MaxRetryDelaySeconds = 15;
     private const string NoSuchFile = "no such file or directory";
     private const string NoSuchBucket = "specified bucket does not exist";
@@ -21,6 +22,16 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
     private static readonly string[] MissingAnswers =
         [NoSuchFile, "file does not exist", "specified key does not exist"];
 
+    // restic also repeats a request whose answer is a truncated or corrupt file.
+    private static readonly string[] DamageAnswers =
+        [.. MissingAnswers, "invalid data", "verification failed", "EOF", "too short", "range", "does not match"];
+
+    private static readonly string[] NetworkFailures =
+        ["dial ", "connection reset", "connection lost", "sftp session", "ssh command exited", "i/o timeout"];
+
+    private readonly HashSet<string> _faultyPacks = [];
+    private bool _hasTargetFailed;
+    private string? _first;
     private string? _reason;
     private string? _ssh;
     private string? _file;
@@ -39,6 +50,14 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
     /// <summary>It has left out a snapshot that it could not read, which does not change its exit status.</summary>
     public bool HasSkippedSnapshots { get; private set; }
 
+    /// <summary>It has met missing or corrupt data, and was not merely killed or refused.</summary>
+    public bool IsAboutData { get; private set; }
+
+    /// <summary>The errors of a check that has run to its end; null for any other failure.</summary>
+    public CheckResult? Findings => _fatal is "repository contains errors" or "LoadIndex returned errors"
+        ? new CheckResult(Clean(_first ?? _fatal), [.. _faultyPacks])
+        : null;
+
     /// <summary>Ignores all further lines, which only say that restic was interrupted.</summary>
     public void Close(string? reason)
     {
@@ -54,13 +73,17 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
             return;
         }
 
+        IsAboutData |= Has(line, "not found") || HasAny(line, DamageAnswers);
         if (Retry().Match(line) is { Success: true } retry)
         {
             _retry = retry.Groups["cause"].Value;
             var seconds = retry.Groups["seconds"];
             var isLong = seconds.Success &&
                 double.Parse(seconds.Value, CultureInfo.InvariantCulture) >= MaxRetryDelaySeconds;
-            _isRetryingInVain |= isLong || retry.Groups["minutes"].Success || Has(_retry, NoSuchBucket);
+            var hasNothingToLose = !command.IsTransfer || Has(line, "(<config/");
+            _isRetryingInVain |= hasNothingToLose && (isLong || retry.Groups["minutes"].Success);
+            _isRetryingInVain |= Has(_retry, NoSuchBucket);
+            _hasTargetFailed |= Has(_retry, "://") || !HasAny(_retry, DamageAnswers);
         }
         else if (line.StartsWith("subprocess ssh: ", StringComparison.Ordinal))
         {
@@ -76,17 +99,18 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
         }
         else
         {
+            AddFinding(line);
             HasSkippedSnapshots |= Has(line, "could not load snapshot") || Has(line, "failed to load snapshot");
             HasSkippedSnapshots |= line.StartsWith("Ignoring ", StringComparison.Ordinal);
             _last = line.StartsWith("Warning: ", StringComparison.Ordinal) ? line["Warning: ".Length..] : line;
         }
     }
 
-    public ResticException ToException(int status, string? summary = null)
+    public ResticException ToException(int status)
     {
         var cause = _fatal ?? (_isClosed ? _retry ?? _last : _last ?? _retry);
         var file = status == IncompleteStatus ? _file ?? _vanished : _file;
-        string?[] parts = [summary, _reason, cause, file, _ssh];
+        string?[] parts = [_reason, cause, file, _ssh];
         var message = string.Join("; ", parts.OfType<string>().Select(Clean));
         if (message.Length == 0)
         {
@@ -96,7 +120,7 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
         return new ResticException(ErrorOf(status, cause ?? ""), $"restic: {message}");
     }
 
-    private static ResticError ErrorOf(int status, string cause)
+    private ResticError ErrorOf(int status, string cause)
     {
         if (Has(cause, "wrong password or no key found"))
         {
@@ -110,9 +134,17 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
 
         // restic asks "Is there a repository at the following location?" whatever has kept it from the config file.
         var isAboutConfig = Has(cause, "unable to open config file") && !Has(cause, "dial ");
-        var isMissing = Has(cause, NoSuchBucket) || (isAboutConfig && MissingAnswers.Any(part => Has(cause, part)));
-        return isMissing || status == NoRepositoryStatus ? ResticError.NoRepository : ResticError.Other;
+        var isMissing = Has(cause, NoSuchBucket) || (isAboutConfig && HasAny(cause, MissingAnswers));
+        if (isMissing || status == NoRepositoryStatus)
+        {
+            return ResticError.NoRepository;
+        }
+
+        var isUnreachable = _hasTargetFailed || _reason is not null || HasAny($"{cause} {_file}", NetworkFailures);
+        return isUnreachable ? ResticError.Unreachable : ResticError.Other;
     }
+
+    private static bool HasAny(string text, string[] parts) => parts.Any(part => Has(text, part));
 
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
 
@@ -127,6 +159,22 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
 
     [GeneratedRegex(@"(?<=://)[^/@\s]+:[^/@\s]+(?=@)")]
     private static partial Regex UserAndPassword();
+
+    [GeneratedRegex("(^pack|Pack ID does not match, want) (?<id>[0-9a-f]{64})(?!: not referenced| contained in)")]
+    private static partial Regex FaultyPack();
+
+    private void AddFinding(string line)
+    {
+        if (FaultyPack().Match(line) is { Success: true } pack && _faultyPacks.Count < MaxFaultyPacks)
+        {
+            _faultyPacks.Add(pack.Groups["id"].Value);
+        }
+
+        if (!line.EndsWith(':'))
+        {
+            _first ??= line;
+        }
+    }
 
     private bool TryAddJson(string line)
     {
@@ -162,7 +210,7 @@ internal sealed partial class ResticErrors(TargetAccess access, string workingDi
         }
 
         var hasVanished = message?.EndsWith(NoSuchFile, StringComparison.OrdinalIgnoreCase)
-            ?? !Path.Exists(Path.Combine(workingDirectory, item));
+            ?? !Path.Exists(Path.Combine(command.WorkingDirectory, item));
         if (hasVanished)
         {
             _vanished ??= $"{item} has vanished";

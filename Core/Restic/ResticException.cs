@@ -3,10 +3,10 @@ namespace SwarmOrleans.Restic;
 /// <summary>Why restic has failed.</summary>
 public enum ResticError
 {
-    /// <summary>Any other cause, such as a target that does not answer or refuses the credentials.</summary>
+    /// <summary>Any other cause, such as damaged data, or a target that refuses the credentials.</summary>
     Other,
 
-    /// <summary>There is no restic on this machine.</summary>
+    /// <summary>There is no restic on this machine, or it is too old.</summary>
     NotInstalled,
 
     /// <summary>The target answers, and has no such repository.</summary>
@@ -17,6 +17,9 @@ public enum ResticError
 
     /// <summary>Another process has locked it.</summary>
     Locked,
+
+    /// <summary>The target does not answer, or keeps failing. That says nothing about its data.</summary>
+    Unreachable,
 }
 
 /// <summary>restic has failed. The message is one line, without credentials.</summary>

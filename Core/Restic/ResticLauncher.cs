@@ -4,19 +4,42 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Restic;
 
-/// <summary>One run of restic.</summary>
-/// <param name="Arguments">The command, its flags and its arguments.</param>
-/// <param name="StallLimit">For how long it may read next to nothing.</param>
-internal sealed record ResticCommand(IReadOnlyList<string> Arguments, TimeSpan StallLimit)
-{
-    public string WorkingDirectory { get; init; } = "/";
-
-    public string? NewPassword { get; init; }
-}
-
 /// <summary>Starts restic for one repository. No secret is on its command line, which every user can read.</summary>
 internal sealed class ResticLauncher(TargetAccess access, string name, string password, TimeProvider time)
 {
+    private const int MaxLockDelaySeconds = 10;
+
+    public string Name => name;
+
+    /// <summary>Another repository with the same target and password.</summary>
+    public ResticLauncher For(string other) => new(access, other, password, time);
+
+    /// <summary>Runs a command without input, and returns its output.</summary>
+    public Task<string> RunAsync(ResticCommand command, CancellationToken cancellationToken) =>
+        RunAsync(command, process => process.FinishAsync(command.MayFilesVanish), cancellationToken);
+
+    /// <summary>Runs a command, and repeats it while the repository is locked.</summary>
+    public async Task<T> RunAsync<T>(
+        ResticCommand command, Func<ResticProcess, Task<T>> finish, CancellationToken cancellationToken)
+    {
+        var waited = TimeSpan.Zero;
+        for (var attempt = 0; ; attempt++)
+        {
+            try
+            {
+                await using var process = await StartAsync(command, cancellationToken);
+                return await finish(process);
+            }
+            catch (ResticException e) when (e.Error == ResticError.Locked && waited < command.LockWait)
+            {
+                var delay = TimeSpan.FromSeconds(Math.Min(2 * attempt, MaxLockDelaySeconds));
+                waited += delay;
+                await Task.Delay(delay, time, cancellationToken);
+                await RunAsync(ResticCommand.Quick("unlock"), cancellationToken);
+            }
+        }
+    }
+
     public async Task<ResticProcess> StartAsync(ResticCommand command, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -25,22 +48,29 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
             throw new ResticException(ResticError.Other, error);
         }
 
-        if (FindProgram("restic") is not { } restic)
-        {
-            throw new ResticException(
-                ResticError.NotInstalled, "restic is not installed on this machine; install restic 0.14 or later");
-        }
-
+        var restic = await ResticProgram.FindAsync(cancellationToken);
+        var prefix = command.IsTransfer ? await ResticPriority.PrefixAsync(cancellationToken) : [];
         var files = new SecretFiles();
+        CacheDirectory? cache = null;
         try
         {
-            var process = await StartOnOwnThreadAsync(StartInfoOf(restic, command, files));
-            var errors = new ResticErrors(access, command.WorkingDirectory);
-            return new ResticProcess(process, files, errors, command.StallLimit, time, cancellationToken);
+            List<string> words = [.. prefix, restic.Path, command.Arguments[0]];
+            if (command.IsTransfer)
+            {
+                cache = CacheDirectory.Create(time);
+                command.FillCache?.Invoke(cache.FullName);
+            }
+
+            words.Add(cache is null ? "--no-cache" : $"--cache-dir={cache.FullName}");
+            var process = await StartOnOwnThreadAsync(StartInfoOf(words, command, files));
+            ResticPriority.RaiseOomScore(process.Id);
+            var errors = new ResticErrors(access, command);
+            return new ResticProcess(process, files, cache, errors, command.StallLimit, time, cancellationToken);
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
             files.Dispose();
+            cache?.Dispose();
             throw new ResticException(ResticError.Other, $"cannot start restic: {e.Message}");
         }
     }
@@ -68,16 +98,9 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
         }
     }
 
-    private static string? FindProgram(string program)
+    private ProcessStartInfo StartInfoOf(List<string> words, ResticCommand command, SecretFiles files)
     {
-        var path = Environment.GetEnvironmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin";
-        return path.Split(':').Where(Path.IsPathRooted).Select(d => Path.Join(d, program)).FirstOrDefault(File.Exists);
-    }
-
-    private ProcessStartInfo StartInfoOf(string restic, ResticCommand command, SecretFiles files)
-    {
-        List<string> words = [restic, command.Arguments[0], "--no-cache"];
-        if (FindProgram("setpriv") is { } setpriv)
+        if (Programs.Find("setpriv") is { } setpriv)
         {
             words.InsertRange(0, [setpriv, "--pdeathsig", "INT"]);
         }
@@ -106,6 +129,12 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
             RedirectStandardError = true,
         };
         SetEnvironment(info.Environment);
+        if (command.Source is not null)
+        {
+            info.Environment["RESTIC_FROM_REPOSITORY"] = $"{access.Url}/{command.Source}";
+            info.Environment["RESTIC_FROM_PASSWORD"] = password;
+        }
+
         return info;
     }
 

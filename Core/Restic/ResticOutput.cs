@@ -26,16 +26,17 @@ internal static partial class ResticOutput
     /// <summary>Whether <c>tag</c> has changed a snapshot. It succeeds even if it has not.</summary>
     public static bool HasTagged(string output) => Tagged().IsMatch(output);
 
-    /// <summary>Whether the restic that has printed this version has <c>restore --sparse</c>.</summary>
-    public static bool CanRestoreSparse(string version)
-    {
-        return Version.TryParse(VersionNumber().Match(version).Value, out var number) && number >= new Version(0, 15);
-    }
+    /// <summary>The repository's ID, from <c>cat config</c>.</summary>
+    public static string RepositoryIdOf(string output) =>
+        Parse(output, "a configuration", root =>
+            Convert.ToHexStringLower(Convert.FromHexString(root.GetProperty("id").ToString())));
 
     private static SnapshotList ListOf(JsonElement root)
     {
         List<BackupSnapshot> complete = [];
         List<string> incomplete = [];
+        List<string> others = [];
+        SortedSet<long> series = [];
         if (root.ValueKind == JsonValueKind.Null)
         {
             return new SnapshotList(complete, incomplete);
@@ -49,8 +50,14 @@ internal static partial class ResticOutput
                 tags.AddRange(array.EnumerateArray().Select(tag => tag.ToString()));
             }
 
+            if (tags.Contains(SnapshotTags.Ours) || tags.Contains(SnapshotTags.SeriesMark))
+            {
+                series.Add(HostOf(element).Series);
+            }
+
             if (!tags.Contains(SnapshotTags.Ours))
             {
+                others.Add(element.GetProperty("id").ToString());
                 continue;
             }
 
@@ -64,18 +71,28 @@ internal static partial class ResticOutput
             }
         }
 
-        return new SnapshotList([.. complete.OrderBy(snapshot => snapshot.Time)], incomplete);
+        return new SnapshotList([.. complete.OrderBy(snapshot => snapshot.Time)], incomplete)
+        {
+            OtherIds = others,
+            Series = [.. series.Where(start => start > 0)],
+        };
     }
+
+    private static (string Owner, long Series) HostOf(JsonElement element) =>
+        BackupSeries.ParseHost(element.TryGetProperty("hostname", out var host) ? host.ToString() : "");
 
     private static BackupSnapshot SnapshotOf(JsonElement element, List<string> tags)
     {
         var mode = ValueOf(SnapshotTags.Mode);
         var size = ValueOf(SnapshotTags.Size);
+        var host = HostOf(element);
         return new BackupSnapshot
         {
             Id = element.GetProperty("id").ToString(),
             Time = Timestamp.FromDateTimeOffset(element.GetProperty("time").GetDateTimeOffset()),
-            Owner = element.TryGetProperty("hostname", out var host) ? host.ToString() : "",
+            Owner = host.Owner,
+            Series = host.Series,
+            Run = ValueOf(SnapshotTags.Run),
             Lineage = ValueOf(SnapshotTags.Lineage),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,
@@ -101,7 +118,4 @@ internal static partial class ResticOutput
 
     [GeneratedRegex("modified (tags on )?1 snapshot")]
     private static partial Regex Tagged();
-
-    [GeneratedRegex(@"[0-9]+\.[0-9]+")]
-    private static partial Regex VersionNumber();
 }

@@ -16,6 +16,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
 
     private readonly Process _process;
     private readonly SecretFiles _files;
+    private readonly CacheDirectory? _cache;
     private readonly TimeProvider _time;
     private readonly CancellationToken _cancellationToken;
     private readonly CancellationTokenSource _stop;
@@ -26,6 +27,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
     public ResticProcess(
         Process process,
         SecretFiles files,
+        CacheDirectory? cache,
         ResticErrors errors,
         TimeSpan stallLimit,
         TimeProvider time,
@@ -33,6 +35,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
     {
         _process = process;
         _files = files;
+        _cache = cache;
         _time = time;
         _cancellationToken = cancellationToken;
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -52,7 +55,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
     /// <summary>Completes when it has exited and all its errors are read.</summary>
     public Task Ended { get; }
 
-    /// <summary>Its output is not being read, so it is not to blame for a stall.</summary>
+    /// <summary>It waits for input, or its output is not being read, so it is not to blame for a stall.</summary>
     public bool IsWaitingForCaller
     {
         get => _isWaitingForCaller;
@@ -61,6 +64,15 @@ internal sealed partial class ResticProcess : IAsyncDisposable
 
     /// <summary>Reads its output to the end, which comes when it exits.</summary>
     public Task<string> ReadOutputAsync() => _process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+
+    /// <summary>Gives it no input, and returns its output once it has succeeded.</summary>
+    public async Task<string> FinishAsync(bool mayFilesVanish = false)
+    {
+        await Input.DisposeAsync();
+        var output = await ReadOutputAsync();
+        await EnsureSuccessAsync(mayFilesVanish);
+        return output;
+    }
 
     /// <summary>Waits for its exit, and throws unless it has succeeded.</summary>
     public async Task EnsureSuccessAsync(bool mayFilesVanish = false)
@@ -85,6 +97,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
         _process.StandardError.Dispose();
         _process.Dispose();
         _files.Dispose();
+        _cache?.Dispose();
         _stop.Dispose();
     }
 

@@ -1,53 +1,66 @@
 using System.Globalization;
 using SwarmOrleans.Contracts;
+using static SwarmOrleans.Restic.ResticCommand;
 
 namespace SwarmOrleans.Restic;
 
 /// <summary>Does each operation with restic's commands.</summary>
 internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider time) : IRepository
 {
-    private const int MaxAttempts = 5;
     private const int MaxListAttempts = 3;
-    private static readonly TimeSpan Quick = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan Slow = TimeSpan.FromMinutes(10);
 
-    public Task CreateAsync(CancellationToken cancellationToken) => RunAsync(new(["init"], Quick), cancellationToken);
+    // Somebody may be reading the repository with a lock. Giving up would pause or stop the tasks once more.
+    private static readonly TimeSpan CompletionLockWait = TimeSpan.FromMinutes(10);
+
+    public Task CreateAsync(CancellationToken cancellationToken) => launcher.RunAsync(Quick("init"), cancellationToken);
 
     public Task AddKeyAsync(string password, CancellationToken cancellationToken) =>
-        RunLockingAsync(new(["key", "add"], Quick) { NewPassword = password }, cancellationToken);
+        launcher.RunAsync(Quick("key", "add") with { NewPassword = password }, cancellationToken);
 
     public Task UnlockAsync(CancellationToken cancellationToken) =>
-        RunAsync(new(["unlock"], Quick), cancellationToken);
+        launcher.RunAsync(Quick("unlock"), cancellationToken);
 
     public async Task<SnapshotList> ListAsync(CancellationToken cancellationToken)
     {
-        // Without a lock, a snapshot can be replaced between being listed and being read.
-        var command = new ResticCommand(["snapshots", "--no-lock", "--json"], Quick);
+        // Without a lock, a snapshot can be replaced between being listed and being read. So one is unreadable only
+        // if its file is there before and after an attempt to read it.
+        string[] before = [];
         for (var attempt = 1; ; attempt++)
         {
+            var command = Quick("snapshots", "--no-lock", "--json");
             await using var process = await launcher.StartAsync(command, cancellationToken);
-            var output = await FinishAsync(process);
+            var list = ResticOutput.SnapshotsOf(await process.FinishAsync());
             if (!process.Errors.HasSkippedSnapshots)
             {
-                return ResticOutput.SnapshotsOf(output);
+                return list;
             }
 
-            if (attempt == MaxListAttempts)
+            var files = await launcher.RunAsync(Quick("list", "snapshots", "--no-lock", "--quiet"), cancellationToken);
+            var skipped = files.Split('\n', StringSplitOptions.RemoveEmptyEntries).Except(list.Ids).ToArray();
+            if (attempt == MaxListAttempts || !skipped.Except(before).Any())
             {
-                throw process.Errors.ToException(0, "cannot read every snapshot");
+                return list with { UnreadableIds = [.. skipped.Intersect(before).Order(StringComparer.Ordinal)] };
             }
+
+            before = skipped;
         }
     }
 
     public async Task<Upload> UploadAsync(
-        string directory, BackupSnapshot snapshot, bool isLive, CancellationToken cancellationToken)
+        string directory,
+        BackupSnapshot snapshot,
+        bool isLive,
+        IReadOnlyList<string> excluded,
+        CancellationToken cancellationToken)
     {
         directory = Path.TrimEndingDirectorySeparator(directory);
-        var command = new ResticCommand([.. BackupArguments(snapshot), "--", Path.GetFileName(directory)], Slow)
+        var excludes = excluded.Select(path => $"--exclude={PatternOf(path)}");
+        var command = Transfer([.. BackupArguments(snapshot), .. excludes, "--", Path.GetFileName(directory)]) with
         {
             WorkingDirectory = Path.GetDirectoryName(directory) ?? "/",
+            MayFilesVanish = isLive,
         };
-        return ResticOutput.UploadOf(await RunLockingAsync(command, cancellationToken, isLive));
+        return ResticOutput.UploadOf(await launcher.RunAsync(command, cancellationToken));
     }
 
     public async Task<Upload> UploadAsync(
@@ -57,12 +70,14 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         CancellationToken cancellationToken)
     {
         // The writer runs only once, so a command that can be repeated waits for the lock.
-        await RunLockingAsync(new(["cat", "config"], Quick), cancellationToken);
+        await launcher.RunAsync(Quick("cat", "config"), cancellationToken);
 
-        var command = new ResticCommand([.. BackupArguments(snapshot), "--stdin", $"--stdin-filename={file}"], Slow);
+        var command = Transfer([.. BackupArguments(snapshot), "--stdin", $"--stdin-filename={file}"]);
         await using var process = await launcher.StartAsync(command, cancellationToken);
         var output = process.ReadOutputAsync();
+        process.IsWaitingForCaller = true;
         await WriteInputAsync(process, write, cancellationToken);
+        process.IsWaitingForCaller = false;
         await process.Input.DisposeAsync();
         await process.EnsureSuccessAsync();
         return ResticOutput.UploadOf(await output);
@@ -70,8 +85,9 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
 
     public async Task CompleteAsync(Upload upload, CancellationToken cancellationToken)
     {
-        string[] arguments = ["tag", "--add", SnapshotTags.OfCompletion(upload), "--", upload.SnapshotId];
-        if (!ResticOutput.HasTagged(await RunLockingAsync(new(arguments, Quick), cancellationToken)))
+        var tag = Quick("tag", "--add", SnapshotTags.OfCompletion(upload), "--", upload.SnapshotId);
+        var output = await launcher.RunAsync(tag with { LockWait = CompletionLockWait }, cancellationToken);
+        if (!ResticOutput.HasTagged(output))
         {
             throw new ResticException(
                 ResticError.Other, $"restic: snapshot {upload.SnapshotId} is gone, or cannot be marked as complete");
@@ -82,12 +98,12 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     {
         var target = Path.GetFullPath(directory);
         List<string> arguments = ["restore", "--no-lock", "--quiet", "--verify", "--target", target];
-        if (ResticOutput.CanRestoreSparse(await RunAsync(new(["version"], Quick), cancellationToken)))
+        if ((await ResticProgram.FindAsync(cancellationToken)).CanRestoreSparse)
         {
             arguments.Add("--sparse");
         }
 
-        await RunAsync(new([.. arguments, "--", snapshotId], Slow), cancellationToken);
+        await launcher.RunAsync(Transfer([.. arguments, "--", snapshotId]), cancellationToken);
         var entries = Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory) : [];
         if (entries.Length != 1)
         {
@@ -104,7 +120,7 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         Func<Stream, CancellationToken, Task> read,
         CancellationToken cancellationToken)
     {
-        var command = new ResticCommand(["dump", "--no-lock", "--quiet", "--", snapshotId, $"/{file}"], Slow);
+        var command = Transfer("dump", "--no-lock", "--quiet", "--", snapshotId, $"/{file}");
         await using var process = await launcher.StartAsync(command, cancellationToken);
         await process.Input.DisposeAsync();
         await using var stream = new ResticStream(process, isInput: false);
@@ -118,8 +134,7 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     {
         if (snapshotIds.Count > 0)
         {
-            string[] arguments = ["forget", "--quiet", "--prune", "--", .. snapshotIds];
-            await RunLockingAsync(new(arguments, Slow), cancellationToken);
+            await launcher.RunAsync(Transfer(["forget", "--quiet", "--", .. snapshotIds]), cancellationToken);
         }
     }
 
@@ -134,13 +149,36 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
 
         string[] arguments =
         [
-            "forget", "--quiet", "--prune", "--group-by=host",
-            $"--host={newest.Owner}", $"--tag={SnapshotTags.OfRetention(newest)}",
+            "forget", "--quiet", "--group-by=host",
+            $"--host={BackupSeries.HostOf(newest)}", $"--tag={SnapshotTags.OfRetention(newest)}",
             $"--keep-last={settings.KeepLast}", $"--keep-daily={settings.KeepDaily}",
             $"--keep-weekly={settings.KeepWeekly}", $"--keep-monthly={settings.KeepMonthly}",
         ];
-        await RunLockingAsync(new(arguments, Slow), cancellationToken);
+        await launcher.RunAsync(Transfer(arguments), cancellationToken);
     }
+
+    public Task PruneAsync(CancellationToken cancellationToken) =>
+        launcher.RunAsync(Transfer("prune", "--quiet"), cancellationToken);
+
+    public async Task MarkSeriesAsync(long series, CancellationToken cancellationToken)
+    {
+        const string Name = "recovery";
+        using var directory = CacheDirectory.Create(time);
+        await File.WriteAllTextAsync(Path.Combine(directory.FullName, Name), "", cancellationToken);
+        var host = BackupSeries.HostOf(new BackupSnapshot { Owner = Name, Series = series });
+        var command = Quick("backup", "--force", "--quiet", $"--host={host}", "--tag", SnapshotTags.SeriesMark, Name);
+        await launcher.RunAsync(command with { WorkingDirectory = directory.FullName }, cancellationToken);
+    }
+
+    public Task<CheckResult> CheckAsync(DataSubset data, CancellationToken cancellationToken) =>
+        new ResticRepair(launcher, time).CheckAsync(data, cancellationToken);
+
+    public Task RepairAsync(CancellationToken cancellationToken) =>
+        new ResticRepair(launcher, time).RunAsync(cancellationToken);
+
+    public Task<IReadOnlyList<string>> FindDamagedAsync(
+        IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken) =>
+        new ResticRepair(launcher, time).FindDamagedAsync(snapshotIds, cancellationToken);
 
     private static async Task WriteInputAsync(
         ResticProcess process, Func<Stream, CancellationToken, Task> write, CancellationToken cancellationToken)
@@ -159,46 +197,17 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         await writing;
     }
 
-    private static async Task<string> FinishAsync(ResticProcess process, bool mayFilesVanish = false)
-    {
-        await process.Input.DisposeAsync();
-        var output = await process.ReadOutputAsync();
-        await process.EnsureSuccessAsync(mayFilesVanish);
-        return output;
-    }
+    private static string PatternOf(string path) =>
+        string.Concat(path.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"));
 
     private string[] BackupArguments(BackupSnapshot snapshot)
     {
         var at = snapshot.Time?.ToDateTimeOffset() ?? time.GetUtcNow();
         return
         [
-            "backup", "--force", "--json", "--quiet", $"--host={snapshot.Owner}",
+            "backup", "--force", "--json", "--quiet", $"--host={BackupSeries.HostOf(snapshot)}",
             "--tag", SnapshotTags.OfUpload(snapshot),
             "--time", at.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
         ];
-    }
-
-    private async Task<string> RunAsync(
-        ResticCommand command, CancellationToken cancellationToken, bool mayFilesVanish = false)
-    {
-        await using var process = await launcher.StartAsync(command, cancellationToken);
-        return await FinishAsync(process, mayFilesVanish);
-    }
-
-    private async Task<string> RunLockingAsync(
-        ResticCommand command, CancellationToken cancellationToken, bool mayFilesVanish = false)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await RunAsync(command, cancellationToken, mayFilesVanish);
-            }
-            catch (ResticException e) when (e.Error == ResticError.Locked && attempt < MaxAttempts)
-            {
-                await Task.Delay(TimeSpan.FromSeconds(2 * (attempt - 1)), time, cancellationToken);
-                await UnlockAsync(cancellationToken);
-            }
-        }
     }
 }

@@ -38,7 +38,9 @@ internal sealed class ResticStream(ResticProcess process, bool isInput) : Stream
     {
         try
         {
+            process.IsWaitingForCaller = false;
             await process.Input.WriteAsync(buffer, cancellationToken);
+            process.IsWaitingForCaller = true;
         }
         catch (IOException)
         {

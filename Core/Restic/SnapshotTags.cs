@@ -10,11 +10,14 @@ internal static class SnapshotTags
     public const string Mode = "mode=";
     public const string Lineage = "lineage=";
     public const string Size = "size=";
+    public const string Run = "run=";
+    public const string SeriesMark = "swarmorleans-series";
 
     public static string OfUpload(BackupSnapshot snapshot)
     {
         var mode = snapshot.Mode == BackupMode.Unspecified ? "" : $",{Mode}{BackupNames.WordOf(snapshot.Mode)}";
-        return Ours + mode + LineageOf(snapshot);
+        var run = snapshot.Run.Length == 0 ? "" : $",{Run}{snapshot.Run}";
+        return Ours + mode + LineageOf(snapshot) + run;
     }
 
     public static string OfCompletion(Upload upload) => $"{Complete},{Size}{upload.SizeBytes}";

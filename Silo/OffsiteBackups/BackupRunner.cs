@@ -101,7 +101,7 @@ internal sealed class BackupRunner(
 
         var directory = new DirectoryInfo(blobs.Directory.BlobPath);
         var path = (directory.ResolveLinkTarget(returnFinalTarget: true) ?? directory).FullName;
-        return await repository.UploadAsync(path, snapshot, isLive: true, cancellationToken);
+        return await repository.UploadAsync(path, snapshot, isLive: true, [], cancellationToken);
     }
 
     private async Task<IReadOnlyList<BackupOutcome>> RunVolumesAsync(

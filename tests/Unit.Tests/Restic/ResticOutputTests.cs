@@ -35,7 +35,45 @@ public sealed class ResticOutputTests
     [InlineData("restic 0.14.0 compiled with go1.19.8 on linux/amd64", false)]
     [InlineData("restic 0.18.1 compiled with go1.25.1 on linux/amd64", true)]
     public void Version_DecidesOnSparseFiles(string version, bool expected) =>
-        Assert.Equal(expected, ResticOutput.CanRestoreSparse(version));
+        Assert.Equal(expected, ResticProgram.Of("restic", default, version).CanRestoreSparse);
+
+    [Theory]
+    [InlineData("restic 0.12.1 compiled with go1.18.1 on linux/amd64", "0.12.1 on this machine is too old")]
+    [InlineData("", "does not print its version")]
+    public void UnsupportedVersion_IsRefused(string version, string error) =>
+        Assert.Contains(error, Assert.Throws<ResticException>(() => ResticProgram.Of("r", default, version)).Message);
+
+    [Theory]
+    [InlineData("503 Service Unavailable", ResticError.Unreachable)]
+    [InlineData("Get \"http://storage/data/1a\": EOF", ResticError.Unreachable)]
+    [InlineData("The specified key does not exist.", ResticError.Other)]
+    public void Transfer_WaitsOutAFailingTarget_WhichIsNotDamage(string cause, ResticError expected)
+    {
+        var errors = new ResticErrors(new TargetAccess(), ResticCommand.Transfer("restore"));
+
+        errors.Add($"Load(<data/1a>, 10, 0) returned error, retrying after 1m2.5s: {cause}");
+
+        Assert.False(errors.IsRetryingInVain);
+        Assert.Equal(expected, errors.ToException(1).Error);
+    }
+
+    [Theory]
+    [InlineData("pack ID: does not exist", 1)]
+    [InlineData("Pack ID does not match, want ID, got 1a", 1)]
+    [InlineData("pack ID contains 2 errors: [blob 1a: ciphertext verification failed]", 1)]
+    [InlineData("pack ID: not referenced in any index", 0)]
+    [InlineData("  id ID not found in repository", 0)]
+    public void Check_NamesTheFaultyPacks(string line, int count)
+    {
+        var id = new string('a', 64);
+        var at = line.LastIndexOf("ID", StringComparison.Ordinal);
+        var errors = ErrorsOf(line.Remove(at, 2).Insert(at, id));
+        Assert.Null(errors.Findings);
+
+        errors.Add("Fatal: repository contains errors");
+
+        Assert.Equal(Enumerable.Repeat(id, count), errors.Findings!.FaultyPacks);
+    }
 
     [Theory]
     [InlineData("Fatal: unable to open config file: Lstat: file does not exist", ResticError.NoRepository)]
@@ -77,7 +115,7 @@ public sealed class ResticOutputTests
     private static ResticErrors ErrorsOf(params string[] lines)
     {
         var access = new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } };
-        var errors = new ResticErrors(access, "/");
+        var errors = new ResticErrors(access, ResticCommand.Quick("snapshots"));
         Array.ForEach(lines, errors.Add);
         return errors;
     }
