@@ -9,7 +9,7 @@ if [ -z "${IMAGE_WORK:-}" ]; then
   export IMAGE_WORK
   if [ -z "${BASE:-}" ]; then
     export BASE=$IMAGE_WORK/base
-    debootstrap --variant=minbase --include=ca-certificates,iproute2,iptables,libssl3,libstdc++6,nftables bookworm "$BASE" > "$IMAGE_WORK/debootstrap"
+    debootstrap --variant=minbase --include=ca-certificates,iproute2,iptables,libssl3,libstdc++6,nftables,openssh-client,restic bookworm "$BASE" > "$IMAGE_WORK/debootstrap"
   fi
   if [ -z "${PROGRAMS:-}" ]; then ./package linux-x64 > /dev/null; export PROGRAMS=$PWD/artifacts/packages/linux-x64; fi
   status=0
