@@ -3,6 +3,7 @@ using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
+using SwarmOrleans.Agent.OffsiteBackups.Scratch;
 using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Agent.Docker;
@@ -25,6 +26,8 @@ public sealed partial class DockerExecutor
         var journal = Path.Combine(workerDirectory, "paused-containers");
         var pauser = new ContainerPauser(containers, watchdogs, _engine.BackupPauses, journal, time, logger);
         pauser.Recover();
-        return new BackupAgent(volumes.CreateAccess(), containers, pauser, repositories, time);
+        var scratch = new ScratchContainers(_engine.Client, workerDirectory, disablesExec, time);
+        _ = scratch.CleanUpAsync();
+        return new BackupAgent(volumes.CreateAccess(), containers, pauser, scratch, repositories, time);
     }
 }

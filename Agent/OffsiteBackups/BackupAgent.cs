@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
+using SwarmOrleans.Agent.OffsiteBackups.Scratch;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Restic;
 using Verb = SwarmOrleans.Contracts.BackupCommand.Types.Verb;
@@ -16,11 +17,13 @@ public sealed class BackupAgent : IAsyncDisposable
     private readonly TaskCommands _commands;
     private readonly VolumeUploader _uploader;
     private readonly VolumeDownloader _downloader;
+    private readonly ScratchLoader _scratch;
 
     internal BackupAgent(
         VolumeAccess volumes,
         IBackupContainers containers,
         ContainerPauser pauser,
+        ScratchContainers scratch,
         IRepositories repositories,
         TimeProvider time)
     {
@@ -31,6 +34,7 @@ public sealed class BackupAgent : IAsyncDisposable
         var pausedCopy = new PausedCopy(volumes.Engine, volumes.Disks, containers, pauser, time);
         _uploader = new VolumeUploader(volumes, repositories, pausedCopy, _commands, time);
         _downloader = new VolumeDownloader(volumes);
+        _scratch = new ScratchLoader(volumes, scratch, _commands);
     }
 
     /// <summary>The handler of <see cref="BackupNames.Protocol"/>.</summary>
@@ -43,9 +47,16 @@ public sealed class BackupAgent : IAsyncDisposable
         {
             await RestoreAsync(command, reply, stream, cancellationToken);
         }
+        else if (command.Stages)
+        {
+            var exchange = new StagedExchange(stream);
+            await exchange.RunAsync(
+                stop => WorkAndReplyAsync(stream, reply, inner => RunAsync(command, reply, exchange, inner), stop),
+                cancellationToken);
+        }
         else
         {
-            await AnswerAsync(stream, reply, stop => RunAsync(command, reply, stop), cancellationToken);
+            await AnswerAsync(stream, reply, stop => RunAsync(command, reply, null, stop), cancellationToken);
         }
     }
 
@@ -62,31 +73,34 @@ public sealed class BackupAgent : IAsyncDisposable
 
     // The manager's answer is awaited from the start, so a stream that closes cancels the work.
     private static Task<CopyIdentity> AnswerAsync(
+        NodeStream stream,
+        BackupReply reply,
+        Func<CancellationToken, Task> work,
+        CancellationToken cancellationToken) =>
+        stream.RequestAsync<CopyIdentity>(stop => WorkAndReplyAsync(stream, reply, work, stop), cancellationToken);
+
+    private static async Task WorkAndReplyAsync(
         NodeStream stream, BackupReply reply, Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        return stream.RequestAsync<CopyIdentity>(WorkAndReplyAsync, cancellationToken);
-
-        async Task WorkAndReplyAsync(CancellationToken stop)
+        try
         {
-            try
-            {
-                await work(stop);
-            }
-            catch (Exception e) when (BackupException.IsExpected(e) && !stop.IsCancellationRequested)
-            {
-                reply.Error = e.Message;
-                reply.IsTransient = BackupException.MayPass(e);
-                foreach (var item in reply.Items.Where(item => item.Error.Length == 0))
-                {
-                    item.Error = e.Message;
-                }
-            }
-
-            await stream.SendAsync(reply, stop);
+            await work(cancellationToken);
         }
+        catch (Exception e) when (BackupException.IsExpected(e) && !cancellationToken.IsCancellationRequested)
+        {
+            reply.Error = e.Message;
+            reply.IsTransient = BackupException.MayPass(e);
+            foreach (var item in reply.Items.Where(item => item.Error.Length == 0))
+            {
+                item.Error = e.Message;
+            }
+        }
+
+        await stream.SendAsync(reply, cancellationToken);
     }
 
-    private Task RunAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
+    private Task RunAsync(
+        BackupCommand command, BackupReply reply, StagedExchange? exchange, CancellationToken cancellationToken)
     {
         if (!IsValid(command))
         {
@@ -97,9 +111,14 @@ public sealed class BackupAgent : IAsyncDisposable
         return command.Verb switch
         {
             Verb.Backup => _backups.RunAsync(
-                "", () => _uploader.RunAsync(command, reply, cancellationToken), cancellationToken),
+                "", () => _uploader.RunAsync(command, reply, exchange, cancellationToken), cancellationToken),
+            Verb.Verify when command.Command.Length > 0 =>
+                _scratch.RunAsync(command, RepositoryOf(command), cancellationToken),
             Verb.Verify => _downloader.VerifyAsync(item, RepositoryOf(command), cancellationToken),
-            Verb.Load => _commands.LoadAsync(command, RepositoryOf(command), item.Snapshot.Id, cancellationToken),
+            Verb.Load => _commands.LoadAsync(
+                command,
+                (read, stop) => RepositoryOf(command).DumpAsync(item.Snapshot.Id, BackupNames.DumpFile, read, stop),
+                cancellationToken),
             _ => throw new BackupException($"invalid backup command {command.Verb}"),
         };
     }

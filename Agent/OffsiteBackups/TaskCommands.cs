@@ -1,7 +1,6 @@
 using System.Text;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
@@ -12,6 +11,7 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
     private const string Preamble = "if (set -o pipefail) 2>/dev/null; then set -o pipefail; fi\n";
 
     private static readonly TimeSpan ExitWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromHours(1);
 
     /// <summary>Copies the command's output. Fails if the command does, or prints nothing.</summary>
     public async Task DumpAsync(BackupCommand command, Stream output, CancellationToken cancellationToken)
@@ -19,7 +19,21 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         var errors = new OutputTail();
         var isEmpty = true;
         await using var process = await StartAsync(command, hasInput: false, cancellationToken);
-        var status = await process.RunAsync(WriteAsync, errors.WriteAsync, cancellationToken);
+        var timeout = command.CommandTimeout?.ToTimeSpan() ?? DefaultTimeout;
+        using var silence = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(silence.Token, cancellationToken);
+        int status;
+        try
+        {
+            status = await process.RunAsync(WriteAsync, errors.WriteAsync, either.Token);
+        }
+        catch (Exception) when (silence.IsCancellationRequested)
+        {
+            throw new BackupException(
+                $"the backup command printed nothing for {(long)timeout.TotalSeconds}s{errors}; "
+                + $"if it needs longer, raise the label {BackupNames.CommandTimeoutLabel}");
+        }
+
         if (status != 0)
         {
             // The database may not be ready yet.
@@ -31,25 +45,39 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
             throw new BackupException($"the backup command exited with status 0, but printed nothing{errors}");
         }
 
-        ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken stop)
+        async ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken stop)
         {
             isEmpty &= data.IsEmpty;
-            return output.WriteAsync(data, stop);
+            silence.CancelAfter(Timeout.InfiniteTimeSpan);
+            await output.WriteAsync(data, stop);
+            silence.CancelAfter(timeout);
         }
     }
 
     /// <summary>Passes a dump to the command. Its input ends only after the whole dump.</summary>
     public async Task LoadAsync(
-        BackupCommand command, IRepository repository, string snapshotId, CancellationToken cancellationToken)
+        BackupCommand command,
+        Func<Func<Stream, CancellationToken, Task>, CancellationToken, Task> readDump,
+        CancellationToken cancellationToken) =>
+        await LoadAsync(await StartAsync(command, hasInput: true, cancellationToken), readDump, cancellationToken);
+
+    /// <summary>The process that runs a backup or restore command.</summary>
+    public static ExecSpec SpecOf(BackupCommand command, bool hasInput) =>
+        new() { Command = { "/bin/sh", "-ec", Preamble + command.Command }, Stdin = hasInput };
+
+    /// <summary>Passes a dump to a restore command that has been started, and disposes of it.</summary>
+    public async Task LoadAsync(
+        IExecChannel process,
+        Func<Func<Stream, CancellationToken, Task>, CancellationToken, Task> readDump,
+        CancellationToken cancellationToken)
     {
         var errors = new OutputTail();
         var hasInput = false;
         var isRefused = false;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var process = await StartAsync(command, hasInput: true, cancellationToken);
         var running = process.RunAsync((_, _) => default, errors.WriteAsync, cancellationToken);
         var exited = Task.WhenAny(running);
-        var feeding = repository.DumpAsync(snapshotId, BackupNames.DumpFile, FeedAsync, ending.Token);
+        var feeding = readDump(FeedAsync, ending.Token);
         try
         {
             if (await Task.WhenAny(feeding, running) == running)
@@ -131,8 +159,7 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
             throw new BackupException("the request has no command, or no task to run it");
         }
 
-        var spec = new ExecSpec { Command = { "/bin/sh", "-ec", Preamble + command.Command }, Stdin = hasInput };
-        return containers.ExecAsync(command.TaskId, spec, cancellationToken);
+        return containers.ExecAsync(command.TaskId, SpecOf(command, hasInput), cancellationToken);
     }
 
     private sealed class OutputTail

@@ -26,7 +26,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
             catch (ResticException e)
             {
                 // The manager records only a failure that is not transient against the backup.
-                throw new BackupException(e.Message);
+                throw new BackupException(e.Message, isTransient: !e.IsAboutRepository);
             }
         }
     }
@@ -59,7 +59,8 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         return staged;
     }
 
-    private async Task<string> WriteAsync(
+    /// <summary>Restores a snapshot within the disk budget, and returns the path of its only entry.</summary>
+    public async Task<string> WriteAsync(
         BackupItem item, IRepository repository, string directory, DiskUse use, CancellationToken cancellationToken)
     {
         var restored = "";

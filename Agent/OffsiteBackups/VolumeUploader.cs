@@ -1,4 +1,3 @@
-using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Contracts;
@@ -16,7 +15,8 @@ internal sealed class VolumeUploader(
     private static readonly TimeSpan DefaultPauseLimit = TimeSpan.FromSeconds(10);
 
     /// <summary>Fills in the reply's items. A volume that fails by itself does not keep the others back.</summary>
-    public async Task RunAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        BackupCommand command, BackupReply reply, StagedExchange? exchange, CancellationToken cancellationToken)
     {
         var jobs = new List<Job>();
         foreach (var item in command.Items)
@@ -39,11 +39,11 @@ internal sealed class VolumeUploader(
                 await UploadEachAsync(
                     job => job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: true, [], cancellationToken));
                 break;
-            case BackupMode.Stop:
+            case BackupMode.Stop when exchange is null:
                 await UploadEachAsync(job => UploadUnusedAsync(job, cancellationToken));
                 break;
-            case BackupMode.Pause:
-                await UploadPausedAsync(jobs.FindAll(job => !job.HasFailed));
+            case BackupMode.Pause or BackupMode.Stop:
+                await UploadStagedAsync(jobs.FindAll(job => !job.HasFailed));
                 break;
             case BackupMode.Command when jobs.Count == 1:
                 await UploadEachAsync(job => job.Repository.UploadAsync(
@@ -56,24 +56,37 @@ internal sealed class VolumeUploader(
                 throw new BackupException($"invalid backup mode {command.Mode} for {jobs.Count} volumes");
         }
 
-        async Task UploadPausedAsync(List<Job> found)
+        async Task UploadStagedAsync(List<Job> found)
         {
             if (found.Count == 0)
             {
                 return;
             }
 
-            // Nothing is paused for a target that this node cannot reach.
+            // Nothing is paused or stopped for a target that this node cannot reach.
             await found[0].Repository.ListAsync(cancellationToken);
             var limit = command.PauseLimit?.ToTimeSpan() is { Ticks: > 0 } given ? given : DefaultPauseLimit;
             await volumes.StageAsync(StagingKey, CopyAndUploadAsync, cancellationToken);
 
             async Task CopyAndUploadAsync(string directory, CancellationToken stop)
             {
-                var staged = found.ConvertAll(
-                    job => new StagedVolume(job.Volume, job.Source, Path.Combine(directory, job.Volume, "_data")));
-                reply.Pause = (await pausedCopy.RunAsync(staged, directory, limit, stop)).ToDuration();
-                await UploadEachAsync(job => UploadCopyAsync(job, staged[found.IndexOf(job)], stop));
+                var staged = found
+                    .Select((job, i) => new StagedVolume(job.Volume, job.Source, $"{directory}/{i}/_data"))
+                    .ToList();
+                if (exchange is null)
+                {
+                    await pausedCopy.RunAsync(staged, directory, limit, reply, stop);
+                }
+                else
+                {
+                    await pausedCopy.RunStoppedAsync(
+                        staged, directory, copy => WhileStoppedAsync(found, exchange, copy, stop), reply, stop);
+                }
+
+                if (!reply.LacksRoom)
+                {
+                    await UploadEachAsync(job => UploadCopyAsync(job, staged[found.IndexOf(job)], stop));
+                }
             }
         }
 
@@ -122,13 +135,28 @@ internal sealed class VolumeUploader(
         var begin = time.GetUtcNow();
         await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
         var upload = await job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: false, [], cancellationToken);
+        await RequireUnusedSinceAsync(job, begin, cancellationToken);
+        return upload;
+    }
+
+    private async Task WhileStoppedAsync(
+        List<Job> jobs, StagedExchange exchange, Func<Task> copy, CancellationToken cancellationToken)
+    {
+        await exchange.ReportAsync(cancellationToken);
+        var begin = time.GetUtcNow();
+        await Task.WhenAll(jobs.Select(job => volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken)));
+        await copy();
+        await Task.WhenAll(jobs.Select(job => RequireUnusedSinceAsync(job, begin, cancellationToken)));
+        await exchange.ReportAsync(cancellationToken);
+    }
+
+    private async Task RequireUnusedSinceAsync(Job job, DateTimeOffset begin, CancellationToken cancellationToken)
+    {
         await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
         if (await volumes.Engine.WasMountedSinceAsync(job.Volume, begin, cancellationToken))
         {
             throw new BackupException($"a container mounted volume {job.Volume} during the backup", isTransient: true);
         }
-
-        return upload;
     }
 
     private async Task<string> FindAsync(string name, CancellationToken cancellationToken)

@@ -1,5 +1,7 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.OffsiteBackups.Pausing;
@@ -11,37 +13,82 @@ internal sealed record StagedVolume(string Name, string Source, string Copy)
     public long Files { get; set; }
 }
 
-/// <summary>Copies volumes as they are at one instant. Only the last of three passes needs a pause.</summary>
+/// <summary>Copies volumes as they are at one instant. Only the last pass needs a pause or a stop.</summary>
 internal sealed class PausedCopy(
     IEngineVolumes engine, DiskBudget disks, IBackupContainers containers, ContainerPauser pauser, TimeProvider time)
 {
     // A pass that competes with the writers is slower than one during the pause, but not by more than this.
     private const int HopelessFactor = 3;
 
-    /// <summary>Returns for how long containers were paused.</summary>
-    public async Task<TimeSpan> RunAsync(
-        IReadOnlyList<StagedVolume> volumes, string directory, TimeSpan limit, CancellationToken cancellationToken)
+    /// <summary>Pauses the writers for the last pass, and reports the pause and the space that it took.</summary>
+    public async Task RunAsync(
+        IReadOnlyList<StagedVolume> volumes,
+        string directory,
+        TimeSpan limit,
+        BackupReply reply,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            var pause = TimeSpan.Zero;
+            using var claim = await ClaimAsync(volumes, directory, reply, cancellationToken);
+            await claim.RetryIfFullAsync(
+                async () => pause = await CopyAsync(volumes, directory, claim, limit, cancellationToken),
+                cancellationToken);
+            reply.Pause = pause.ToDuration();
+        }
+        catch (DiskFullException e)
+        {
+            throw new BackupException($"{e.Message}; free some, or {BackupException.OtherModes}", e.IsContended);
+        }
+    }
+
+    /// <summary>Leaves the last pass to <paramref name="whileStopped"/>, or reports that there is no room.</summary>
+    public async Task RunStoppedAsync(
+        IReadOnlyList<StagedVolume> volumes,
+        string directory,
+        Func<Func<Task>, Task> whileStopped,
+        BackupReply reply,
+        CancellationToken cancellationToken)
+    {
+        var isStaged = false;
+        try
+        {
+            using var claim = await ClaimAsync(volumes, directory, reply, cancellationToken);
+            await PassAsync(volumes, isFinal: false, claim, cancellationToken);
+            isStaged = true;
+            await whileStopped(() => PassAsync(volumes, isFinal: true, claim, cancellationToken));
+        }
+        catch (Exception e) when (!isStaged && e is DiskFullException or BackupException)
+        {
+            reply.LacksRoom = true;
+        }
+        catch (DiskFullException e)
+        {
+            throw new BackupException(e.Message, isTransient: true);
+        }
+    }
+
+    private async Task<DiskClaim> ClaimAsync(
+        IReadOnlyList<StagedVolume> volumes, string directory, BackupReply reply, CancellationToken cancellationToken)
     {
         long size = 0;
         if (!ContentCopier.CanClone(directory))
         {
             var sizes = await Task.WhenAll(volumes.Select(v => VolumeFiles.MeasureAsync(v.Source, cancellationToken)));
             size = sizes.Sum() ?? 0;
+
+            // Unused images must not be the reason for a warning that the space is running out.
+            await disks.MakeRoomAsync(directory, DiskUse.Staging, size * 3 / 2, cancellationToken);
         }
 
-        try
+        if (disks.Measure(directory) is { } usage)
         {
-            var pause = TimeSpan.Zero;
-            using var claim = await disks.ClaimAsync(directory, DiskUse.Staging, size, cancellationToken);
-            await claim.RetryIfFullAsync(
-                async () => pause = await CopyAsync(volumes, directory, claim, limit, cancellationToken),
-                cancellationToken);
-            return pause;
+            var available = DiskLimits.AvailableFor(DiskUse.Staging, usage);
+            reply.Staging = new StagingUsage { Bytes = size, AvailableBytes = available };
         }
-        catch (DiskFullException e)
-        {
-            throw new BackupException($"{e.Message}; free some, or {BackupException.OtherModes}", e.IsContended);
-        }
+
+        return await disks.ClaimAsync(directory, DiskUse.Staging, size, cancellationToken);
     }
 
     private async Task<TimeSpan> CopyAsync(
