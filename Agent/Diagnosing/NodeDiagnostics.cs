@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Agent.Diagnosing;
@@ -74,6 +75,7 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
             Version = BuildVersion.WithCommit,
             CertificateExpiry = Timestamp.FromDateTime(security.Current.Certificate.NotAfter.ToUniversalTime()),
             Session = new Way(),
+            ResticProblem = await ResticRepositories.FindProblemAsync(cancellationToken),
         };
 
         // A manager's own report already covers its disk and its connectivity to other managers.

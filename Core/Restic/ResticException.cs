@@ -27,4 +27,7 @@ public sealed class ResticException(ResticError error, string message) : IOExcep
 {
     /// <summary>The cause.</summary>
     public ResticError Error { get; } = error;
+
+    /// <summary>Whether restic has got as far as the repository, so that the failure counts against it.</summary>
+    public bool IsAboutRepository => Error is not (ResticError.NotInstalled or ResticError.Unreachable);
 }

@@ -1,15 +1,24 @@
+using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Streams;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Stops the tasks of a backup's volumes, runs <paramref name="copy"/>, and starts them again.</summary>
+internal delegate Task WhileStopped(Func<CancellationToken, Task> copy, CancellationToken cancellationToken);
 
 /// <summary>The agents' part of backups. Failures are <see cref="NodeStreamException"/>s.</summary>
 internal interface IBackupAgents
 {
     /// <summary>Runs a command other than RESTORE. The errors of single volumes are in the reply.</summary>
     Task<BackupReply> RunAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken);
+
+    /// <summary>Runs a BACKUP in the mode STOP from a staged copy, unless the node lacks the room.</summary>
+    Task<BackupReply> RunStagedAsync(
+        string nodeId, BackupCommand command, WhileStopped whileStopped, CancellationToken cancellationToken);
 
     /// <summary>Runs a RESTORE up to its installation.</summary>
     Task<IStagedVolume> StageAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken);
@@ -22,15 +31,22 @@ internal sealed class BackupAgents(INodeStreams streams) : IBackupAgents
     {
         using var stream = await streams.OpenAsync(nodeId, BackupNames.Protocol, cancellationToken);
         var reply = await AskAsync(stream, command, cancellationToken);
-        try
+        await EndAsync(stream, cancellationToken);
+        return reply;
+    }
+
+    public async Task<BackupReply> RunStagedAsync(
+        string nodeId, BackupCommand command, WhileStopped whileStopped, CancellationToken cancellationToken)
+    {
+        using var stream = await streams.OpenAsync(nodeId, BackupNames.Protocol, cancellationToken);
+        var reply = await AskAsync(stream, command, cancellationToken);
+        if (reply.IsStaged)
         {
-            await stream.SendAsync(new CopyIdentity(), cancellationToken);
-        }
-        catch (NodeStreamException)
-        {
-            // The work is done.
+            await whileStopped(stop => ExchangeAsync(stream, new Empty(), stop), cancellationToken);
+            reply = await ExchangeAsync(stream, new Empty(), cancellationToken);
         }
 
+        await EndAsync(stream, cancellationToken);
         return reply;
     }
 
@@ -50,10 +66,36 @@ internal sealed class BackupAgents(INodeStreams streams) : IBackupAgents
         }
     }
 
-    private static async Task<BackupReply> AskAsync(
+    private static async Task EndAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await stream.SendAsync(new CopyIdentity(), cancellationToken);
+        }
+        catch (NodeStreamException)
+        {
+            // The work is done.
+        }
+    }
+
+    // An agent of an earlier release knows no series, and takes the owner as restic's host.
+    private static Task<BackupReply> AskAsync(
         NodeStream stream, BackupCommand command, CancellationToken cancellationToken)
     {
-        await stream.SendAsync(command, cancellationToken);
+        var sent = command.Clone();
+        foreach (var snapshot in sent.Items.Select(item => item.Snapshot))
+        {
+            snapshot.Owner = BackupSeries.HostOf(snapshot);
+            snapshot.Series = 0;
+        }
+
+        return ExchangeAsync(stream, sent, cancellationToken);
+    }
+
+    private static async Task<BackupReply> ExchangeAsync(
+        NodeStream stream, IMessage message, CancellationToken cancellationToken)
+    {
+        await stream.SendAsync(message, cancellationToken);
         var reply = await stream.ReceiveAsync<BackupReply>(cancellationToken);
         if (reply.Error.Length > 0)
         {

@@ -37,6 +37,12 @@ internal sealed class BackupControlService(
     public override Task<RunBackupsResponse> RunBackups(RunBackupsRequest request, ServerCallContext context) =>
         AnswerAsync(() => RequestAsync(request.Names, context.CancellationToken));
 
+    public override Task<RunBackupsResponse> CheckBackups(CheckBackupsRequest request, ServerCallContext context) =>
+        AnswerAsync(async () => new RunBackupsResponse
+        {
+            Ids = { await writes.RequestChecksAsync(request, context.CancellationToken) },
+        });
+
     public override Task<BackupSnapshot> VerifyBackup(VerifyBackupRequest request, ServerCallContext context) =>
         AnswerAsync(() => verifier.VerifyAsync(request, context.CancellationToken));
 
@@ -91,8 +97,8 @@ internal sealed class BackupControlService(
     {
         var repository = BackupUnits.RepositoryOf(name);
         var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
-        var snapshots = await repositories.ListAsync(target, repository, cancellationToken);
-        return new ListSnapshotsResponse { Snapshots = { snapshots } };
+        var list = await repositories.ReadAsync(target, repository, cancellationToken);
+        return new ListSnapshotsResponse { Snapshots = { list.Complete }, UnreadableIds = { list.UnreadableIds } };
     }
 
     private async Task<VolumeRestore> RestoreAsync(

@@ -28,6 +28,11 @@ internal sealed record BackupOutcome(BackupResult? Result, string Message = "", 
             record.Warning = Message;
             record.Error = "";
             record.Failures = 0;
+
+            // Any other failed verification may have a cause that the new backup shares.
+            var wasDamage = record.VerifiedAt is null || record.Health?.DamagedAt?.Seconds >= record.VerifiedAt.Seconds;
+            record.VerifyError = wasDamage ? "" : record.VerifyError;
+            record.LoadError = Result.Snapshot.Mode == BackupMode.Command ? record.LoadError : "";
             return record;
         }
 

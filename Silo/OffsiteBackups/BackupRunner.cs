@@ -1,12 +1,8 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Restic;
-using SwarmOrleans.Silo.Images;
-using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Store;
-using SwarmOrleans.Store.Backups;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
@@ -23,8 +19,10 @@ internal sealed class BackupRunner(
     ISwarmStore store,
     TargetRepositories repositories,
     IBackupAgents agents,
-    VolumeArchives archives,
-    BlobReplica blobs,
+    IClusterUploads uploads,
+    StoppedBackups stopped,
+    RepositoryChecker checker,
+    SeriesGuard guard,
     TimeProvider time) : IBackupRunner
 {
     public async Task<IReadOnlyList<BackupOutcome>> RunAsync(
@@ -32,9 +30,10 @@ internal sealed class BackupRunner(
     {
         try
         {
+            var run = store.Current.Find<BackupRecord>(job[0].Id)?.Run ?? "";
             return job[0].IsVolume
-                ? await RunVolumesAsync(target, job, start, cancellationToken)
-                : await RunClusterAsync(target, job, start, cancellationToken);
+                ? await RunVolumesAsync(target, job, start, run, cancellationToken)
+                : await RunClusterAsync(target, job, start, run, cancellationToken);
         }
         catch (Exception e) when (BackupOutcome.IsExpected(e))
         {
@@ -44,21 +43,30 @@ internal sealed class BackupRunner(
 
     // The images come first, so that no state names an image that the target has not been given.
     private async Task<IReadOnlyList<BackupOutcome>> RunClusterAsync(
-        BackupTarget target, IReadOnlyList<BackupUnit> job, DateTimeOffset start, CancellationToken cancellationToken)
+        BackupTarget target,
+        IReadOnlyList<BackupUnit> job,
+        DateTimeOffset start,
+        string run,
+        CancellationToken cancellationToken)
     {
         var view = await store.ReadAsync(cancellationToken);
+        await guard.RequireOwnershipAsync(target, cancellationToken);
         var outcomes = new Dictionary<string, BackupOutcome>();
         foreach (var unit in job.OrderBy(unit => unit.Id == BackupNames.State))
         {
             try
             {
                 var began = time.GetUtcNow();
-                var snapshot = new BackupSnapshot { Time = start.ToTimestamp(), Owner = unit.Owner };
-                await repositories.PrepareAsync(target, unit.Repository, target.Password, cancellationToken);
+                var snapshot = new BackupSnapshot
+                {
+                    Time = start.ToTimestamp(),
+                    Owner = unit.Owner,
+                    Series = BackupHealth.OwnSeries(view),
+                    Run = run,
+                };
+                await PrepareAsync(target, unit, target.Password, cancellationToken);
                 var repository = repositories.Open(target, unit.Repository);
-                var upload = unit.Id == BackupNames.State
-                    ? await repository.UploadAsync(BackupNames.StateFile, WriteStateAsync, snapshot, cancellationToken)
-                    : await UploadImagesAsync(repository, view, snapshot, cancellationToken);
+                var upload = await uploads.UploadAsync(repository, unit, view, target, snapshot, cancellationToken);
                 await repository.CompleteAsync(upload, cancellationToken);
                 var result = new BackupResult
                 {
@@ -75,49 +83,42 @@ internal sealed class BackupRunner(
         }
 
         return [.. job.Select(unit => outcomes[unit.Id])];
-
-        Task WriteStateAsync(Stream file, CancellationToken stop) =>
-            Task.Run(() => ClusterBackup.WriteAsync(view, target.Password, false, start, file, stop), stop);
-    }
-
-    private async Task<Upload> UploadImagesAsync(
-        IRepository repository, StoreView view, BackupSnapshot snapshot, CancellationToken cancellationToken)
-    {
-        foreach (var image in view.All<StoredImage>())
-        {
-            try
-            {
-                await blobs.FetchAsync(image.Blobs, cancellationToken);
-            }
-            catch (UseCaseException e)
-            {
-                // An unused image can be removed at any time.
-                if ((await store.ReadAsync(cancellationToken)).Find<StoredImage>(image.Id) is not null)
-                {
-                    throw UseCaseException.Precondition($"image {image.Name} is incomplete: {e.Message}");
-                }
-            }
-        }
-
-        var directory = new DirectoryInfo(blobs.Directory.BlobPath);
-        var path = (directory.ResolveLinkTarget(returnFinalTarget: true) ?? directory).FullName;
-        return await repository.UploadAsync(path, snapshot, isLive: true, [], cancellationToken);
     }
 
     private async Task<IReadOnlyList<BackupOutcome>> RunVolumesAsync(
-        BackupTarget target, IReadOnlyList<BackupUnit> job, DateTimeOffset start, CancellationToken cancellationToken)
+        BackupTarget target,
+        IReadOnlyList<BackupUnit> job,
+        DateTimeOffset start,
+        string run,
+        CancellationToken cancellationToken)
     {
-        var command = BackupCommands.For(store.Current, job, target.Settings, start);
-        command.Access = target.Access;
-        foreach (var (unit, item) in job.Zip(command.Items))
+        // A job that cannot run fails before it touches the target.
+        BackupCommands.For(store.Current, job, target.Settings, start);
+        await guard.RequireOwnershipAsync(target, cancellationToken);
+        var passwords = new List<string>();
+        foreach (var unit in job)
         {
-            item.Password = await Task.Run(() => TargetRepositories.PasswordOf(target, item.Volume), cancellationToken);
-            await repositories.PrepareAsync(target, unit.Repository, item.Password, cancellationToken);
+            passwords.Add(await repositories.PasswordAsync(target, unit.Repository, cancellationToken));
+            await PrepareAsync(target, unit, passwords[^1], cancellationToken);
         }
 
-        var reply = command.Mode == BackupMode.Stop
-            ? await RunStoppedAsync(job[0].NodeId, command, cancellationToken)
+        // A repair may have taken long.
+        var view = store.Current;
+        var command = BackupCommands.For(view, job, target.Settings, time.GetUtcNow());
+        command.Access = target.Access;
+        command.CommandTimeout = BackupLimits.CommandTimeoutOf(job[0], view.Find<Node>(job[0].NodeId))?.ToDuration();
+        foreach (var (item, password) in command.Items.Zip(passwords))
+        {
+            item.Password = password;
+            item.Snapshot.Series = BackupHealth.OwnSeries(view);
+            item.Snapshot.Run = run;
+        }
+
+        var isStop = command.Mode == BackupMode.Stop;
+        var reply = isStop
+            ? await stopped.RunAsync(job, command, cancellationToken)
             : await agents.RunAsync(job[0].NodeId, command, cancellationToken);
+        var limit = isStop ? BackupLimits.StopLimitOf(job).ToDuration() : command.PauseLimit;
         var duration = (time.GetUtcNow() - start).ToDuration();
         var outcomes = new List<BackupOutcome>();
         foreach (var (unit, item) in job.Zip(command.Items))
@@ -136,6 +137,8 @@ internal sealed class BackupRunner(
                 AddedBytes = answer.AddedBytes,
                 Duration = duration,
                 Pause = reply.Pause,
+                PauseLimit = reply.Pause is null ? null : limit,
+                Staging = reply.Staging,
             };
             outcomes.Add(await ConfirmAsync(target, unit, result, cancellationToken));
         }
@@ -143,39 +146,13 @@ internal sealed class BackupRunner(
         return outcomes;
     }
 
-    // Most of the data is uploaded before the tasks stop, and they do not stop if that fails.
-    private async Task<BackupReply> RunStoppedAsync(
-        string nodeId, BackupCommand command, CancellationToken cancellationToken)
+    private async Task PrepareAsync(
+        BackupTarget target, BackupUnit unit, string password, CancellationToken cancellationToken)
     {
-        var provisional = new BackupCommand(command) { Mode = BackupMode.Live, IsProvisional = true };
-        var first = await agents.RunAsync(nodeId, provisional, cancellationToken);
-        if (first.Items.FirstOrDefault(item => item.Error.Length > 0) is { } failed)
+        var wasReady = await repositories.PrepareAsync(target, unit.Repository, password, cancellationToken);
+        if (wasReady || store.Current.Find<BackupRecord>(unit.Id)?.LastGood is not null)
         {
-            throw new NodeStreamException(failed.Error, first.IsTransient);
-        }
-
-        var reply = new BackupReply();
-        var began = time.GetTimestamp();
-        await WhileStoppedAsync(0, cancellationToken);
-        reply.Pause = time.GetElapsedTime(began).ToDuration();
-        foreach (var (item, earlier) in reply.Items.Zip(first.Items))
-        {
-            item.AddedBytes += earlier.AddedBytes;
-        }
-
-        return reply;
-
-        async Task WhileStoppedAsync(int stopped, CancellationToken stop)
-        {
-            if (stopped == command.Items.Count)
-            {
-                reply = await agents.RunAsync(nodeId, command, stop);
-                return;
-            }
-
-            var request = new LocalVolumeRequest { Volume = command.Items[stopped].Volume, NodeId = nodeId };
-            await archives.RunStoppedAsync(
-                VolumeOperation.Types.Type.Backup, request, (_, inner) => WhileStoppedAsync(stopped + 1, inner), stop);
+            await checker.BeforeBackupAsync(target, unit.Repository, cancellationToken);
         }
     }
 
@@ -183,9 +160,11 @@ internal sealed class BackupRunner(
         BackupTarget target, BackupUnit unit, BackupResult result, CancellationToken cancellationToken)
     {
         var repository = repositories.Open(target, unit.Repository);
-        var snapshots = await repository.ListAsync(cancellationToken);
+        var snapshots = await repositories.ReadAsync(target, unit.Repository, cancellationToken);
         var asked = result.Snapshot;
-        var series = snapshots.Complete.Where(s => s.Owner == asked.Owner && s.Lineage == asked.Lineage).ToList();
+        var series = snapshots.Complete
+            .Where(s => s.Owner == asked.Owner && s.Lineage == asked.Lineage && s.Series == asked.Series)
+            .ToList();
         if (series.FindLast(snapshot => snapshot.Time.Seconds == asked.Time.Seconds) is not { } found)
         {
             return new BackupOutcome(null, $"the leader does not find the new snapshot at {target.Access.Url}");
@@ -194,6 +173,7 @@ internal sealed class BackupRunner(
         result.Snapshot = found;
         try
         {
+            await checker.AfterBackupAsync(target, unit.Repository, snapshots, cancellationToken);
             if (snapshots.IncompleteIds.Count > 0)
             {
                 await repository.ForgetAsync(snapshots.IncompleteIds, cancellationToken);

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.OffsiteBackups;
@@ -35,14 +36,34 @@ internal sealed class BackupVerifier(
             ?? throw UseCaseException.NotFound("backup", request.Id);
         var snapshot = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot
             ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
+        var load = request.Load && snapshot.Mode == BackupMode.Command ? ScratchLoads.For(view, unit, request) : null;
         var error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
-        await writes.RecordVerificationAsync(unit.Id, error, time.GetUtcNow(), cancellationToken);
+        var loadError = load is not null && error.Length == 0
+            ? await AskAgentAsync(target, unit, snapshot, unit.NodeId, load, cancellationToken)
+            : null;
+        await writes.UpdateAsync(target, unit.Repository, Record, cancellationToken);
         if (error.Length > 0)
         {
             throw UseCaseException.Precondition(error);
         }
 
+        if (loadError?.Length > 0)
+        {
+            throw UseCaseException.Precondition($"the dump does not load: {loadError}");
+        }
+
         return snapshot;
+
+        void Record(BackupRecord record)
+        {
+            record.Health.IsSuspect |= error.Length > 0;
+            if (record.Id == unit.Id)
+            {
+                record.VerifiedAt = time.GetUtcNow().ToTimestamp();
+                record.VerifyError = error;
+                record.LoadError = loadError ?? record.LoadError;
+            }
+        }
     }
 
     // Empty if there is none. What says nothing about the backup, such as a node that is down, is thrown.
@@ -59,15 +80,17 @@ internal sealed class BackupVerifier(
             var snapshots = await repositories.ListAsync(target, unit.Repository, cancellationToken);
             if (!snapshots.Any(other => other.Id == snapshot.Id))
             {
-                return $"snapshot {BackupNames.ShortId(snapshot)} is no longer on the target";
+                return $"snapshot {BackupNames.ShortId(snapshot)} is no longer on the target, or cannot be read";
             }
 
             var repository = repositories.Open(target, unit.Repository);
             if (unit.IsVolume)
             {
-                await VerifyVolumeAsync(target, unit, snapshot, nodeId, cancellationToken);
+                var command = new BackupCommand { Verb = BackupCommand.Types.Verb.Verify };
+                return await AskAgentAsync(target, unit, snapshot, nodeId, command, cancellationToken);
             }
-            else if (unit.Id == BackupNames.State)
+
+            if (unit.Id == BackupNames.State)
             {
                 await repository.DumpAsync(snapshot.Id, BackupNames.StateFile, ReadStateAsync, cancellationToken);
             }
@@ -80,8 +103,7 @@ internal sealed class BackupVerifier(
 
             return "";
         }
-        catch (Exception e) when (e is ResticException { Error: not ResticError.NotInstalled }
-            or InvalidDataException or NodeStreamException { IsTransient: false })
+        catch (Exception e) when (e is ResticException { IsAboutRepository: true } or InvalidDataException)
         {
             return e.Message;
         }
@@ -93,23 +115,28 @@ internal sealed class BackupVerifier(
         }
     }
 
-    private async Task VerifyVolumeAsync(
+    private async Task<string> AskAgentAsync(
         BackupTarget target,
         BackupUnit unit,
         BackupSnapshot snapshot,
         string nodeId,
+        BackupCommand command,
         CancellationToken cancellationToken)
     {
         nodeId = nodeId.Length > 0 ? nodeId : unit.NodeId;
         BackupCommands.RequireAgent(store.Current, nodeId);
-        var password = TargetRepositories.PasswordOf(target, unit.Volume);
-        var command = new BackupCommand
+        var password = await repositories.PasswordAsync(target, unit.Repository, cancellationToken);
+        command.Access = target.Access;
+        command.Items.Add(new BackupItem { Volume = unit.Volume, Password = password, Snapshot = snapshot });
+        try
         {
-            Verb = BackupCommand.Types.Verb.Verify,
-            Access = target.Access,
-            Items = { new BackupItem { Volume = unit.Volume, Password = password, Snapshot = snapshot } },
-        };
-        await agents.RunAsync(nodeId, command, cancellationToken);
+            await agents.RunAsync(nodeId, command, cancellationToken);
+            return "";
+        }
+        catch (NodeStreamException e) when (!e.IsTransient)
+        {
+            return e.Message;
+        }
     }
 
     private void RemoveScratch()

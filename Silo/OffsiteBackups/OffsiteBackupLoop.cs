@@ -7,15 +7,21 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
-/// <summary>Keeps a record for each unit, and runs the backups that are requested or due (BAK-2).</summary>
+/// <summary>Keeps a record for each unit, and runs the backups and checks that are requested or due (BAK-2).</summary>
 internal sealed partial class OffsiteBackupLoop(
-    ISwarmStore store, IBackupRunner runner, TimeProvider time, ILogger<OffsiteBackupLoop> logger) : ILeaderLoop
+    ISwarmStore store,
+    IBackupRunner runner,
+    RepositoryChecker checker,
+    SeriesGuard guard,
+    TimeProvider time,
+    ILogger<OffsiteBackupLoop> logger) : ILeaderLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ILogger _logger = logger;
     private readonly AsyncSignal _changed = new();
+    private long? _surveyedAt;
 
     public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken,
@@ -93,6 +99,7 @@ internal sealed partial class OffsiteBackupLoop(
         var now = time.GetUtcNow();
         foreach (var job in BackupQueue.Next(view, units, target.Settings, busy, now))
         {
+            var run = BackupTimes.RunOf(job[0], view.Find<BackupRecord>(job[0].Id)!, target.Settings, now);
             var begin = new StoreTransaction().UnderTerm(term).RequireUnchanged(target);
             foreach (var unit in job)
             {
@@ -102,6 +109,7 @@ internal sealed partial class OffsiteBackupLoop(
                     IsRunning = true,
                     AttemptedAt = now.ToTimestamp(),
                     AttemptedMode = unit.Mode,
+                    Run = run,
                 });
             }
 
@@ -109,6 +117,49 @@ internal sealed partial class OffsiteBackupLoop(
             {
                 running.Start(new Job(target.Access.Url, job), stop => BackUpAsync(target, job, now, term, stop));
             }
+        }
+
+        if (!running.Jobs.Exists(job => job.IsMaintenance))
+        {
+            StartMaintenance(target, units, running, now);
+        }
+    }
+
+    private void StartMaintenance(
+        BackupTarget target, List<BackupUnit> units, RunningJobs<Job> running, DateTimeOffset now)
+    {
+        var view = store.Current;
+        var busy = running.Jobs.SelectMany(job => job.Units).Select(unit => unit.Repository).ToHashSet();
+        var idle = units.Where(unit => !busy.Contains(unit.Repository));
+        var series = BackupHealth.OwnSeries(view);
+        var isSurveyed = _surveyedAt is { } at && time.GetElapsedTime(at) < SeriesGuard.IntervalOf(series, now);
+        if (series > 0 && !isSurveyed)
+        {
+            _surveyedAt = time.GetTimestamp();
+            running.Start(new Job(target.Access.Url, [], IsMaintenance: true), stop => guard.SurveyAsync(target, stop));
+        }
+        else if (BackupHealth.NextCheck(view, idle, target.Settings, now) is { } repository)
+        {
+            // It occupies the repository, but no node.
+            var job = new Job(target.Access.Url, [new BackupUnit("", repository)], IsMaintenance: true);
+            running.Start(job, stop => CheckAsync(target, repository, stop));
+        }
+    }
+
+    private async Task CheckAsync(BackupTarget target, string repository, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await checker.RunAsync(target, repository, cancellationToken) is { Length: > 0 } error)
+            {
+                LogCheckFailed(repository, error);
+            }
+        }
+        catch (Exception e) when (BackupOutcome.IsExpected(e))
+        {
+            // Its end was not stored, so it is still due.
+            LogCheckFailed(repository, e.Message);
+            await time.DelayAsync(Interval, cancellationToken);
         }
     }
 
@@ -155,5 +206,8 @@ internal sealed partial class OffsiteBackupLoop(
     [LoggerMessage(5602, LogLevel.Error, "a backup has failed unexpectedly")]
     private partial void LogCrashed(Exception exception);
 
-    private sealed record Job(string Url, IReadOnlyList<BackupUnit> Units);
+    [LoggerMessage(5610, LogLevel.Warning, "the check of repository {Repository} has failed: {Reason}")]
+    private partial void LogCheckFailed(string repository, string reason);
+
+    private sealed record Job(string Url, IReadOnlyList<BackupUnit> Units, bool IsMaintenance = false);
 }

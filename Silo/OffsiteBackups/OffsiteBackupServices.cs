@@ -13,6 +13,10 @@ internal static class OffsiteBackupServices
         services.AddSingleton<IRepositories>(s => new ResticRepositories(s.Time()));
         services.AddSingleton<TargetRepositories>();
         services.AddSingleton<IBackupAgents, BackupAgents>();
+        services.AddSingleton<IClusterUploads, ClusterUploads>();
+        services.AddSingleton<SeriesGuard>();
+        services.AddSingleton<RepositoryChecker>();
+        services.AddSingleton<StoppedBackups>();
         services.AddSingleton<IBackupRunner, BackupRunner>();
         services.AddSingleton<RestoreRunner>();
         services.AddSingleton<BackupVerifier>();
@@ -20,7 +24,12 @@ internal static class OffsiteBackupServices
         services.AddRpc<BackupControlService>();
         services.AddBackground((s, stop) => s.Get<BackupVerifier>().CleanUpAsync(stop));
         services.AddLeaderLoop((store, s) => new OffsiteBackupLoop(
-            store, s.Get<IBackupRunner>(), s.Time(), s.Logger<OffsiteBackupLoop>()));
+            store,
+            s.Get<IBackupRunner>(),
+            s.Get<RepositoryChecker>(),
+            s.Get<SeriesGuard>(),
+            s.Time(),
+            s.Logger<OffsiteBackupLoop>()));
         services.AddLeaderLoop((store, s) => new RestoreLoop(
             store, s.Get<RestoreRunner>(), s.Time(), s.Logger<RestoreLoop>()));
     }

@@ -55,10 +55,10 @@ internal sealed class RestoreRunner(
         bool IsCurrent(VolumeRestore row) => VolumeRestores.IsActive(row) && row.TargetNodeId == restore.TargetNodeId;
     }
 
-    private static async Task<BackupCommand> WithSnapshotAsync(
+    private async Task<BackupCommand> WithSnapshotAsync(
         BackupCommand command, BackupTarget target, string volume, BackupSnapshot snapshot)
     {
-        var password = await Task.Run(() => TargetRepositories.PasswordOf(target, volume));
+        var password = await repositories.PasswordAsync(target, BackupNames.RepositoryOf(volume), default);
         command.Access = target.Access;
         command.Items.Add(new BackupItem { Volume = volume, Password = password, Snapshot = snapshot });
         return command;

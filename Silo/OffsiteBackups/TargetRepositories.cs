@@ -1,25 +1,17 @@
-using System.Security.Cryptography;
-using System.Text;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Restic;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>The repositories of a target as a manager uses them: it alone creates them and holds their keys.</summary>
-internal sealed class TargetRepositories(IRepositories repositories)
+internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore store)
 {
-    // A worker that has one volume's password must not be able to guess the operator's quickly.
-    private const int Rounds = 600_000;
-    private const int KeyBytes = 32;
-
-    /// <summary>The password that opens one volume's repository, and no other (BAK-4).</summary>
-    public static string PasswordOf(BackupTarget target, string volume)
-    {
-        var salt = Encoding.UTF8.GetBytes($"swarmorleans/{BackupNames.RepositoryOf(volume)}");
-        var key = Rfc2898DeriveBytes.Pbkdf2(target.Password, salt, Rounds, HashAlgorithmName.SHA256, KeyBytes);
-        return Convert.ToHexStringLower(key);
-    }
+    /// <summary>The password that opens one volume's repository, and no other.</summary>
+    public Task<string> PasswordAsync(BackupTarget target, string name, CancellationToken cancellationToken) =>
+        repositories.DerivePasswordAsync(target.Password, name, cancellationToken);
 
     /// <summary>Opens a repository with the operator's password.</summary>
     public IRepository Open(BackupTarget target, string name) =>
@@ -27,16 +19,21 @@ internal sealed class TargetRepositories(IRepositories repositories)
 
     /// <summary>The complete snapshots; none if the target has no such repository.</summary>
     public async Task<IReadOnlyList<BackupSnapshot>> ListAsync(
-        BackupTarget target, string name, CancellationToken cancellationToken)
+        BackupTarget target, string name, CancellationToken cancellationToken) =>
+        (await ReadAsync(target, name, cancellationToken)).Complete;
+
+    /// <summary>All snapshots, of which the foreign and the damaged ones are marked.</summary>
+    public async Task<SnapshotList> ReadAsync(BackupTarget target, string name, CancellationToken cancellationToken)
     {
         try
         {
-            return (await Open(target, name).ListAsync(cancellationToken)).Complete;
+            var list = await Open(target, name).ListAsync(cancellationToken);
+            return Marked(list, store.Current, name);
         }
         catch (ResticException e) when (e.Error == ResticError.NoRepository)
         {
             await RequireTargetAsync(target, cancellationToken);
-            return [];
+            return new SnapshotList([], []);
         }
     }
 
@@ -46,12 +43,17 @@ internal sealed class TargetRepositories(IRepositories repositories)
         var state = Open(target, BackupNames.State);
         try
         {
-            var snapshots = (await state.ListAsync(cancellationToken)).Complete;
-            if (snapshots.FirstOrDefault(snapshot => snapshot.Owner != clusterId) is { } foreign)
+            var snapshots = await state.ListAsync(cancellationToken);
+            if (snapshots.Complete.FirstOrDefault(snapshot => snapshot.Owner != clusterId) is { } foreign)
             {
                 throw UseCaseException.Precondition(
                     $"{target.Access.Url} has the backups of another swarm, {foreign.Owner}; choose another path, "
                     + "or bring that swarm back with \"swarmd recover\" on an empty machine");
+            }
+
+            if (snapshots.Series.Any(series => series > BackupHealth.OwnSeries(store.Current)))
+            {
+                throw SeriesGuard.Superseded(target);
             }
         }
         catch (ResticException e) when (e.Error == ResticError.NoRepository)
@@ -63,13 +65,14 @@ internal sealed class TargetRepositories(IRepositories repositories)
     /// <summary>
     /// Returns when the repository exists, has no stale lock, and <paramref name="password"/> opens it.
     /// </summary>
-    public async Task PrepareAsync(
+    /// <returns>Whether it was ready before.</returns>
+    public async Task<bool> PrepareAsync(
         BackupTarget target, string name, string password, CancellationToken cancellationToken)
     {
         try
         {
             await repositories.Open(target.Access, name, password).UnlockAsync(cancellationToken);
-            return;
+            return true;
         }
         catch (ResticException e) when (e.Error == ResticError.NoRepository)
         {
@@ -86,6 +89,22 @@ internal sealed class TargetRepositories(IRepositories repositories)
         {
             await Open(target, name).AddKeyAsync(password, cancellationToken);
         }
+
+        return false;
+    }
+
+    private static SnapshotList Marked(SnapshotList list, StoreView view, string name)
+    {
+        var own = BackupHealth.OwnSeries(view);
+        var earlier = list.Complete.Where(snapshot => snapshot.Series <= own).ToList();
+        var eligible = BackupSeries.Eligible(earlier, BackupHealth.KnownSeries(view)).Select(s => s.Id).ToHashSet();
+        var damaged = BackupHealth.Of(view, name).DamagedIds;
+        var marked = list.Complete.Select(snapshot => new BackupSnapshot(snapshot)
+        {
+            IsForeign = !eligible.Contains(snapshot.Id),
+            IsDamaged = damaged.Contains(snapshot.Id),
+        });
+        return list with { Complete = [.. marked] };
     }
 
     // Only "backup enable" begins a target. Otherwise a disk that is not mounted would get backups at its mount point.

@@ -71,7 +71,7 @@ internal static class BackupListing
 
     public static void WriteSnapshots(TextWriter output, IEnumerable<BackupSnapshot> snapshots)
     {
-        var table = new TextTable("ID", "Time", "Owner", "Mode", "Size");
+        var table = new TextTable("ID", "Time", "Owner", "Mode", "Size", "Note");
         foreach (var snapshot in snapshots)
         {
             table.Add(
@@ -79,7 +79,8 @@ internal static class BackupListing
                 Text.Time(snapshot.Time),
                 snapshot.Owner,
                 BackupNames.WordOf(snapshot.Mode),
-                Text.Size(snapshot.SizeBytes));
+                Text.Size(snapshot.SizeBytes),
+                NoteOf(snapshot));
         }
 
         table.WriteTo(output);
@@ -112,6 +113,13 @@ internal static class BackupListing
         return $"Backups go to {list.Url} on the schedule \"{list.Settings?.Schedule}\" ({zone}).";
     }
 
+    private static string NoteOf(BackupSnapshot snapshot) => snapshot switch
+    {
+        { IsDamaged: true } => "damaged",
+        { IsForeign: true } => "by another swarm",
+        _ => "",
+    };
+
     private static string SpanOf(Duration? span) => span is null ? "" : Text.Span(span);
 
     private static string StatusOf(BackupInfo backup) => backup switch
@@ -120,8 +128,11 @@ internal static class BackupListing
         { Status.IsRunning: true } => "running",
         { Status.IsRequested: true } => "requested",
         { Status.Error.Length: > 0 } => "failed",
-        { Status.VerifyError.Length: > 0 } => "verification failed",
+        { Status.VerifyError.Length: > 0 } or { Status.LoadError.Length: > 0 } => "verification failed",
         { Status.LastGood: null } => "no backup",
+        { Status.Health.IsSuspect: true } => "needs a check",
+        { Status: { Health: { } health, LastGood.Snapshot.Id: var id } }
+            when health.DamagedIds.Contains(id) || health.UnreadableIds.Contains(id) => "damaged",
         _ => "ok",
     };
 
@@ -144,6 +155,16 @@ internal static class BackupListing
         if (status.VerifyError.Length > 0)
         {
             yield return $"{title}: verification failed: {status.VerifyError}";
+        }
+
+        if (status.LoadError.Length > 0)
+        {
+            yield return $"{title}: the dump does not load: {status.LoadError}";
+        }
+
+        foreach (var fault in CheckCommand.FaultsOf(status.Health))
+        {
+            yield return $"{title}: {fault}";
         }
 
         if (status.Warning.Length > 0)

@@ -9,6 +9,9 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>It also waits for the requested checks of their repositories.</summary>
+    public bool AwaitsChecks { get; init; }
+
     /// <summary>Whether a wait has ended because of the user, or of a long outage.</summary>
     public static bool IsInterruption(Exception error) =>
         error is OperationCanceledException || (error is RpcException call && OutageRetry.IsOutage(call));
@@ -47,6 +50,11 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
             {
                 await globals.Error.WriteLineAsync($"Warning: {title}: {backup.Status.Warning}");
             }
+
+            foreach (var fault in CheckCommand.FaultsOf(backup.Status.Health))
+            {
+                await globals.Error.WriteLineAsync($"Warning: {title}: {fault}");
+            }
         }
 
         var vanished = ids.Except(backups.Select(backup => backup.Id));
@@ -54,7 +62,8 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
         return failures;
     }
 
-    private async Task<List<BackupInfo>> WaitAsync(HashSet<string> ids, CancellationToken cancellationToken)
+    /// <summary>Waits until all have ended.</summary>
+    public async Task<List<BackupInfo>> WaitAsync(HashSet<string> ids, CancellationToken cancellationToken)
     {
         globals.OutlastsOutages = true;
         var client = new BackupControl.BackupControlClient(globals.Connect(result));
@@ -81,11 +90,14 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
         catch (Exception e) when (IsInterruption(e))
         {
             throw new CommandException(
-                $"{CauseOf(cancellationToken)}; the backups continue in the background. "
-                + "Check them with \"swarmctl backup ls\"");
+                $"{CauseOf(cancellationToken)}; the {(AwaitsChecks ? "checks" : "backups")} continue "
+                + "in the background. Check them with \"swarmctl backup ls\"");
         }
     }
 
-    private static bool IsPending(BackupInfo backup) =>
-        backup.Exclusion.Length == 0 && (backup.Status.IsRequested || backup.Status.IsRunning);
+    private bool IsPending(BackupInfo backup)
+    {
+        var isChecked = AwaitsChecks && backup.Status.CheckRequest is not null;
+        return backup.Exclusion.Length == 0 && (backup.Status.IsRequested || backup.Status.IsRunning || isChecked);
+    }
 }

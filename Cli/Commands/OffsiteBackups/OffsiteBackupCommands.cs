@@ -13,6 +13,7 @@ internal static class OffsiteBackupCommands
             Disable(globals),
             List(globals),
             Run(globals),
+            CheckCommand.Create(globals),
             VerifyCommand.Create(globals),
         };
 
@@ -58,6 +59,11 @@ internal static class OffsiteBackupCommands
             }
 
             var client = await ConnectAsync(globals, result, cancellationToken);
+            if (request.Settings.CheckSchedule.Length > 0)
+            {
+                await CheckCommand.RequireSupportAsync(globals, result, cancellationToken);
+            }
+
             var run = await client.EnableBackupsAsync(request, cancellationToken: cancellationToken);
             var output = globals.IsJson(result) ? globals.Error : globals.Output;
             await output.WriteLineAsync($"Backups to {request.Access.Url} are enabled.");
@@ -97,6 +103,12 @@ internal static class OffsiteBackupCommands
             {
                 var request = new ListSnapshotsRequest { Name = repository };
                 var found = await client.ListSnapshotsAsync(request, cancellationToken: cancellationToken);
+                if (found.UnreadableIds.Count > 0)
+                {
+                    var ids = CheckCommand.ShortIds(found.UnreadableIds);
+                    await globals.Error.WriteLineAsync($"Warning: unreadable backups: {ids}");
+                }
+
                 if (globals.IsJson(result))
                 {
                     globals.WriteJson(found.Snapshots);

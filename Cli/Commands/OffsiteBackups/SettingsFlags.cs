@@ -12,6 +12,11 @@ internal sealed class SettingsFlags
         DefaultValueFactory = _ => "0 3 * * *",
     };
 
+    private readonly Option<string?> _checkSchedule = new("--check-schedule")
+    {
+        Description = "when the repositories are checked and pruned, as a cron expression; \"0 5 * * *\" by default",
+    };
+
     private readonly Option<string?> _timeZone = new("--time-zone")
     {
         Description = "time zone of the schedule, such as Europe/Berlin; UTC by default",
@@ -34,11 +39,14 @@ internal sealed class SettingsFlags
         {
             command.Add(option);
         }
+
+        command.Add(_checkSchedule);
     }
 
     public BackupSettings Read(ParseResult result) => new()
     {
         Schedule = result.GetValue(_schedule)!,
+        CheckSchedule = result.GetValue(_checkSchedule) ?? "",
         TimeZone = result.GetValue(_timeZone) ?? "",
         KeepLast = CountOf(result, _last),
         KeepDaily = CountOf(result, _daily),

@@ -13,13 +13,27 @@ internal static class VerifyCommand
     {
         var names = OffsiteBackupCommands.NamesArgument();
         var node = LocalVolumeClient.NodeOption("node with room for the scratch copies; each volume's own by default");
+        var load = new Option<bool>("--load") { Description = "also load each dump into a scratch copy of its task" };
+        var memory = new Option<string?>("--memory")
+        {
+            Description = "memory limit of the scratch task; by default that of the task, or 512M",
+        };
         var command = new Command("verify", "Restore the last good backups into a scratch area, and compare checksums")
         {
             names,
             node,
+            load,
+            memory,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
+            var loads = result.GetValue(load);
+            var memoryBytes = MemoryOf(result.GetValue(memory), loads);
+            if (loads)
+            {
+                await CheckCommand.RequireSupportAsync(globals, result, cancellationToken);
+            }
+
             var client = await OffsiteBackupCommands.ConnectAsync(globals, result, cancellationToken);
             var nodeId = await globals.NodeIdAsync(result, node, cancellationToken);
             var list = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
@@ -28,12 +42,17 @@ internal static class VerifyCommand
             foreach (var backup in backups)
             {
                 var title = BackupListing.TitleOf(backup);
-                var request = new VerifyBackupRequest { Id = backup.Id, NodeId = nodeId };
+                var request = new VerifyBackupRequest
+                {
+                    Id = backup.Id,
+                    NodeId = nodeId,
+                    Load = loads,
+                    MemoryBytes = memoryBytes,
+                };
                 try
                 {
                     var good = await client.VerifyBackupAsync(request, cancellationToken: cancellationToken);
-                    var snapshot = $"backup {BackupNames.ShortId(good)} of {Text.Time(good.Time)}";
-                    globals.WriteResult(result, good, $"{title}: verified {snapshot} ({Text.Size(good.SizeBytes)})");
+                    globals.WriteResult(result, good, $"{title}: {ResultOf(good, loads)}");
                 }
                 catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
                 {
@@ -48,6 +67,39 @@ internal static class VerifyCommand
             }
         });
         return command;
+    }
+
+    private static long MemoryOf(string? text, bool loads)
+    {
+        if (text is null)
+        {
+            return 0;
+        }
+
+        if (!loads)
+        {
+            throw new CommandException("--memory: needs --load");
+        }
+
+        var bytes = Sizes.Parse("--memory", text);
+        if (bytes < 16 << 20)
+        {
+            throw new CommandException("--memory: must be at least 16M");
+        }
+
+        return bytes;
+    }
+
+    private static string ResultOf(BackupSnapshot good, bool loads)
+    {
+        var backup = $"backup {BackupNames.ShortId(good)} of {Text.Time(good.Time)} ({Text.Size(good.SizeBytes)})";
+        return (good.Mode, loads) switch
+        {
+            (BackupMode.Command, true) => $"verified {backup}, and loaded the dump into a scratch task",
+            (BackupMode.Command, false) => $"verified {backup}: only the dump's checksums; --load also loads it",
+            (_, true) => $"verified {backup}; it is no dump, so nothing was loaded",
+            _ => $"verified {backup}",
+        };
     }
 
     private static List<BackupInfo> Select(ListBackupsResponse list, string[] names)

@@ -62,6 +62,7 @@ public static class AuditRecords
             LocalVolumeRequest r => $"volume {r.Volume}",
             RestoreFromBackupRequest r => $"volume {r.Volume}",
             EnableBackupsRequest or DisableBackupsRequest or RunBackupsRequest or VerifyBackupRequest => "backups",
+            CheckBackupsRequest r => r.RemoveDamaged ? "damaged backups" : "backups",
             PushImageRequest r => $"image {r.Name}:{r.Tag}",
             RemoveImageRequest r => $"image {r.Reference}",
             AddChannelRequest r => Notifying.ChannelWrites.AuditTarget(r.Name),

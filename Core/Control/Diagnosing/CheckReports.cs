@@ -57,6 +57,7 @@ public static class CheckReports
         Managers = { Failed(view, result.Managers) },
         Links = { Failed(view, result.Links) },
         CarriesNetworks = result.CarriesNetworks,
+        ResticProblem = Text(result.ResticProblem),
         UsesMacvlan = result.UsesMacvlan,
         LacksOutboundNat = result.LacksOutboundNat,
         TaskChecks = { result.TaskChecks.Where(check => IsFailed(view, node, check)).Take(MaxItems).Select(Reduce) },

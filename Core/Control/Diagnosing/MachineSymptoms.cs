@@ -19,6 +19,7 @@ internal static class MachineSymptoms
         var subject = SubjectOf(node);
         return OfDisk(subject, node.DiskFlush, node.DiskProblem, "tasks")
             .Concat(OfAgent(subject, node))
+            .Concat(OfRestic(view, subject, node))
             .Concat(OfNetworking(subject, node))
             .Concat(node.TaskChecks.SelectMany(check => OfTask(view, subject, check)));
     }
@@ -72,6 +73,26 @@ internal static class MachineSymptoms
             var cause = $"container {container.Name} is left running: {container.Reason}";
             var symptom = Advice(ProblemKinds.LeftoverContainer, subject, cause, Remedy.Manual(container.Remedy));
             yield return symptom with { Id = $"{symptom.Id}/{container.Name}" };
+        }
+    }
+
+    private static IEnumerable<Symptom> OfRestic(StoreView view, ProblemObject subject, NodeExamination node)
+    {
+        if (node.ResticProblem.Length == 0 || view.Count<BackupTarget>() == 0)
+        {
+            yield break;
+        }
+
+        // A worker's volumes may have opted out. If not, their backups fail.
+        var cause = $"it cannot back up or restore: {node.ResticProblem}";
+        var remedy = Remedy.Manual($"install restic 0.14 or later on {subject.Name}");
+        if (view.Find<Node>(node.NodeId) is { Role: NodeRole.Manager })
+        {
+            yield return Warning(ProblemKinds.NoRestic, subject, cause, remedy);
+        }
+        else if (view.LocalVolumes.ClaimsOn(node.NodeId).Any())
+        {
+            yield return Advice(ProblemKinds.NoRestic, subject, cause, remedy);
         }
     }
 

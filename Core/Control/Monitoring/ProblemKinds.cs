@@ -10,6 +10,10 @@ internal static class ProblemKinds
     public const string ManagerLocked = "manager-locked";
     public const string ManagerDegraded = "manager-degraded";
     public const string BackupFailed = "backup-failed";
+    public const string BackupDamaged = "backup-damaged";
+    public const string BackupConflict = "backup-conflict";
+    public const string BackupLimit = "backup-limit";
+    public const string NoRestic = "no-restic";
     public const string BackupsOff = "backups-off";
     public const string BackupOverdue = "backup-overdue";
     public const string NoBackup = "no-backup";

@@ -95,6 +95,7 @@ internal static class BackupLabels
         }
 
         ValidateCommands(spec);
+        BackupLimits.Validate(spec, [.. EntriesOf(spec).Select(entry => Parse(entry.Word))]);
     }
 
     private static void ValidateCommands(ServiceSpec spec)

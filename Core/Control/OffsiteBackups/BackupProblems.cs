@@ -31,6 +31,9 @@ public static class BackupProblems
         if (view.Find<BackupTarget>(BackupTarget.RowId) is { } target)
         {
             symptoms.AddRange(units.Select(unit => Of(view, unit, target.Settings, now)).OfType<Symptom>());
+            var included = units.FindAll(unit => unit.Exclusion.Length == 0);
+            symptoms.AddRange(RepositoryProblems.Of(view, target, included, now));
+            symptoms.AddRange(included.Select(unit => LimitProblems.Of(view, unit)).OfType<Symptom>());
             return symptoms;
         }
 
@@ -86,6 +89,15 @@ public static class BackupProblems
         {
             var verify = Remedy.Run("take and check another", command, $"backup verify {unit.Name}");
             return Warning(ProblemKinds.BackupFailed, $"cannot be restored: {status.VerifyError}", verify);
+        }
+
+        if (status.LoadError.Length > 0)
+        {
+            var load = Remedy.Run(
+                "correct its backup and restore commands, then take and load another",
+                command,
+                $"backup verify --load {unit.Name}");
+            return Warning(ProblemKinds.BackupFailed, $"does not load: {status.LoadError}", load);
         }
 
         if (now > BackupTimes.OverdueAt(unit, status, settings, now))
@@ -148,7 +160,8 @@ public static class BackupProblems
         };
     }
 
-    private static Symptom SymptomOf(BackupUnit unit, string kind, Severity severity, string cause, Remedy remedy)
+    internal static Symptom SymptomOf(
+        BackupUnit unit, string kind, Severity severity, string cause, params Remedy[] remedies)
     {
         var volume = new ProblemObject
         {
@@ -158,10 +171,12 @@ public static class BackupProblems
             Stack = ProblemObjects.StackOf(unit.Service),
         };
         var subject = unit.IsVolume ? volume : ProblemObjects.Cluster;
-        return new Symptom(kind, severity, subject, cause, remedy)
+        return new Symptom(kind, severity, subject, cause, remedies)
         {
             Id = $"{kind}/{unit.Id}",
-            CausedBy = severity == Severity.Advice ? [] : [ProblemIds.OfDownNode(unit.NodeId)],
+            CausedBy = severity == Severity.Advice
+                ? []
+                : [ProblemIds.OfDownNode(unit.NodeId), RepositoryProblems.SupersededId],
         };
     }
 }

@@ -52,7 +52,7 @@ public static class BackupQueue
         var since = cluster.Min(unit => DueSince(view, unit, settings, now));
         var isBehind = cluster.Count > 0 && !IsBeingRestored(view, cluster[0]) && IsStateBehind(view, volumes);
         var isDue = hasVolumeWork ? since < now - StateDelay : since is not null || isBehind;
-        if (isDue && !busy.Contains(BackupNames.State))
+        if (isDue && !cluster.Exists(unit => busy.Contains(unit.Repository)))
         {
             jobs.Add(cluster);
         }
@@ -70,6 +70,8 @@ public static class BackupQueue
         }
 
         var due = BackupTimes.DueAt(unit, status, settings, now);
+        var first = BackupTimes.FirstOfSeries(status, BackupHealth.OwnSeries(view));
+        due = first < due ? first : due;
         return due <= now && !IsBeingRestored(view, unit) ? due : null;
     }
 

@@ -59,6 +59,28 @@ public static class BackupTimes
         return (now + (delay < LastRetry ? delay : LastRetry)).ToTimestamp();
     }
 
+    /// <summary>The run of an attempt that starts now: that of its request, of its due time, or of a failure.</summary>
+    public static string RunOf(BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        if (status.IsRequested)
+        {
+            return status.Run;
+        }
+
+        var due = status.AttemptedAt is null ? null : Next(unit, settings, status.AttemptedAt.ToDateTimeOffset());
+        if (due <= now)
+        {
+            return FormattableString.Invariant($"due-{due.Value.ToUnixTimeSeconds()}");
+        }
+
+        return status.Error.Length > 0 ? status.Run : "";
+    }
+
+    /// <summary>When a recovered swarm's first backup is due: an old manager can expire the earlier ones.</summary>
+    internal static DateTimeOffset? FirstOfSeries(BackupRecord status, long series) =>
+        status.AttemptedAt?.Seconds < series ? DateTimeOffset.FromUnixTimeSeconds(series) + FirstDelay : null;
+
     internal static bool IsPauseLimit(TimeSpan? limit) =>
         limit >= TimeSpan.FromSeconds(1) && limit <= TimeSpan.FromMinutes(10);
 
@@ -82,14 +104,14 @@ public static class BackupTimes
     private static DateTimeOffset? Next(BackupUnit unit, BackupSettings settings, DateTimeOffset after)
     {
         var own = BackupLabels.ValueOf(unit.Service?.Spec, BackupNames.ScheduleLabel);
-        var schedule = new JobSchedule
-        {
-            Cron = own.Length > 0 ? own : settings.Schedule,
-            TimeZone = settings.TimeZone,
-        };
+        return Next(own.Length > 0 ? own : settings.Schedule, settings.TimeZone, after);
+    }
+
+    internal static DateTimeOffset? Next(string cron, string timeZone, DateTimeOffset after)
+    {
         try
         {
-            return CronSchedule.Parse(schedule).Next(after);
+            return CronSchedule.Parse(new JobSchedule { Cron = cron, TimeZone = timeZone }).Next(after);
         }
         catch (FormatException)
         {

@@ -1,4 +1,3 @@
-using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 
@@ -33,6 +32,11 @@ public sealed class BackupWrites(ISwarmStore store)
 
         var view = await store.ViewAsync(cancellationToken);
         ManagerCapabilities.Require(view, NodeCapabilities.OffsiteBackups);
+        if (request.Settings.CheckSchedule.Length > 0)
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.BackupChecks);
+        }
+
         RequireNoRehearsal(view);
         if (view.Find<BackupTarget>(BackupTarget.RowId)?.Access.Url != request.Access.Url)
         {
@@ -87,7 +91,72 @@ public sealed class BackupWrites(ISwarmStore store)
     /// <summary>Requests backups, and returns the IDs of their statuses.</summary>
     /// <param name="names">Empty for everything.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
+    public Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
+    {
+        return RequestAsync(names, Request, cancellationToken);
+
+        static void Request(StoreView view, BackupRecord record)
+        {
+            record.IsRequested = true;
+            record.Run = FormattableString.Invariant($"request-{view.Version}");
+        }
+    }
+
+    /// <summary>Requests checks, and returns the IDs of their statuses.</summary>
+    public Task<List<string>> RequestChecksAsync(CheckBackupsRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return RequestAsync(request.Names, Request, cancellationToken);
+
+        void Request(StoreView view, BackupRecord record)
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.BackupChecks);
+            record.CheckRequest = new CheckRequest { Version = view.Version, RemoveDamaged = request.RemoveDamaged };
+        }
+    }
+
+    /// <summary>Stores a restore for the leader to carry out.</summary>
+    public Task BeginRestoreAsync(VolumeRestore restore, CancellationToken cancellationToken) =>
+        store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
+
+    /// <summary>Changes all records of a repository, each with its health, unless the target is another now.</summary>
+    public async Task UpdateAsync(
+        BackupTarget target, string repository, Action<BackupRecord> change, CancellationToken cancellationToken)
+    {
+        if (Changed(store.Current).Any())
+        {
+            await store.DecideAsync(store.Current, Update, cancellationToken);
+        }
+
+        StoreTransaction Update(StoreView view)
+        {
+            var transaction = new StoreTransaction().RequireUnchanged(TargetIn(view));
+            foreach (var record in Changed(view))
+            {
+                transaction.Update(record);
+            }
+
+            return transaction;
+        }
+
+        IEnumerable<BackupRecord> Changed(StoreView view)
+        {
+            var health = BackupHealth.Of(view, repository);
+            var isCurrent = TargetIn(view).Access.Url == target.Access.Url;
+            foreach (var stored in isCurrent ? BackupHealth.RecordsOf(view, repository) : [])
+            {
+                var record = new BackupRecord(stored) { Health = health.Clone() };
+                change(record);
+                if (!record.Equals(stored))
+                {
+                    yield return record;
+                }
+            }
+        }
+    }
+
+    private async Task<List<string>> RequestAsync(
+        IReadOnlyList<string> names, Action<StoreView, BackupRecord> mark, CancellationToken cancellationToken)
     {
         var ids = new List<string>();
         await store.DecideAsync(await store.ViewAsync(cancellationToken), Request, cancellationToken);
@@ -100,35 +169,20 @@ public sealed class BackupWrites(ISwarmStore store)
             ids = [.. Select(BackupUnits.Of(view), names).Select(unit => unit.Id)];
             foreach (var id in ids)
             {
-                if (view.Find<BackupRecord>(id) is { } stored)
+                var stored = view.Find<BackupRecord>(id);
+                var record = stored?.Clone() ?? new BackupRecord { Id = id };
+                mark(view, record);
+                if (stored is null)
                 {
-                    transaction.Update(new BackupRecord(stored) { IsRequested = true });
+                    transaction.Create(record);
                 }
                 else
                 {
-                    transaction.Create(new BackupRecord { Id = id, IsRequested = true });
+                    transaction.Update(record);
                 }
             }
 
             return transaction;
-        }
-    }
-
-    /// <summary>Stores a restore for the leader to carry out.</summary>
-    public Task BeginRestoreAsync(VolumeRestore restore, CancellationToken cancellationToken) =>
-        store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
-
-    /// <summary>Stores the result of a verification; <paramref name="error"/> is empty if it has passed.</summary>
-    public Task RecordVerificationAsync(
-        string id, string error, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        return store.DecideAsync(store.Current, Record, cancellationToken);
-
-        StoreTransaction Record(StoreView view)
-        {
-            var stored = view.Find<BackupRecord>(id) ?? throw UseCaseException.NotFound("backup", id);
-            var record = new BackupRecord(stored) { VerifiedAt = now.ToTimestamp(), VerifyError = error };
-            return new StoreTransaction().Update(record);
         }
     }
 
@@ -204,6 +258,11 @@ public sealed class BackupWrites(ISwarmStore store)
         if (!isInRange || !BackupTimes.IsPauseLimit(settings.PauseLimit.ToTimeSpan()))
         {
             return $"pause limit: {BackupTimes.PauseLimitRule}";
+        }
+
+        if (settings.CheckSchedule.Length > 0 && BackupTimes.ErrorOf(settings.CheckSchedule, "") is { } error)
+        {
+            return $"check schedule: {error}";
         }
 
         return TargetRules.ErrorOf(access) ?? BackupTimes.ErrorOf(settings.Schedule, settings.TimeZone);

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
@@ -43,6 +44,9 @@ public sealed class BackupPlanTests
     [InlineData("backup-command", "pg_dump", "needs swarmorleans.backup=command")]
     [InlineData("backup-schedule", "daily", "five fields")]
     [InlineData("backup-pause-limit", "1h", "from 1s to 10m")]
+    [InlineData("backup-stop-limit", "0s", "from 1s to 24h")]
+    [InlineData("backup-stop-limit", "1m", "needs swarmorleans.backup=stop")]
+    [InlineData("backup-command-timeout", "soon", "from 1s to 24h")]
     public async Task InvalidLabel_IsRefused(string label, string value, string error)
     {
         var spec = Spec("db", "data");
@@ -156,15 +160,19 @@ public sealed class BackupPlanTests
     }
 
     [Fact]
-    public void PasswordOfAVolume_IsItsOwn()
+    public async Task PasswordOfAVolume_IsItsOwn()
     {
         var target = new BackupTarget { Password = "operator" };
+        var repositories = new TargetRepositories(new ResticRepositories(TimeProvider.System), _world.Store);
 
         // Repositories have this key, so the derivation must never change.
         Assert.Equal(
             "dac234ecad0832de128bf2db523f4d52c853890571dc85bcc8edb13756e3cba7",
-            TargetRepositories.PasswordOf(target, "data"));
-        Assert.NotEqual(TargetRepositories.PasswordOf(target, "data"), TargetRepositories.PasswordOf(target, "wal"));
+            await PasswordAsync("data"));
+        Assert.NotEqual(await PasswordAsync("data"), await PasswordAsync("wal"));
+
+        Task<string> PasswordAsync(string volume) =>
+            repositories.PasswordAsync(target, BackupNames.RepositoryOf(volume), TestContext.Current.CancellationToken);
     }
 
     private static BackupSnapshot Snapshot(string id, string lineage) =>
