@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 
 namespace SwarmOrleans.Cli.Commands.Releases;
 
@@ -17,9 +18,20 @@ internal static class GitCommit
     ];
 
     /// <returns>Empty without Git, a repository or a commit, or if Git is too slow.</returns>
-    public static async Task<string> FindAsync(string directory, CancellationToken cancellationToken)
+    public static async Task<string> FindAsync(string directory, CancellationToken cancellationToken) =>
+        Parse(await RunAsync(directory, Arguments, cancellationToken));
+
+    /// <summary>When that commit was made; null if Git does not say.</summary>
+    public static async Task<DateTimeOffset?> TimeAsync(string directory, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo("git", ["-C", directory, .. Arguments])
+        var text = await RunAsync(directory, ["log", "-1", "--no-show-signature", "--format=%cI"], cancellationToken);
+        return DateTimeOffset.TryParse(text.Trim(), CultureInfo.InvariantCulture, out var time) ? time : null;
+    }
+
+    private static async Task<string> RunAsync(
+        string directory, string[] arguments, CancellationToken cancellationToken)
+    {
+        var start = new ProcessStartInfo("git", ["-C", directory, .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -32,9 +44,9 @@ internal static class GitCommit
             using var process = Process.Start(start)!;
             using var kill = limit.Token.Register(process.Kill);
             process.BeginErrorReadLine();
-            var status = await process.StandardOutput.ReadToEndAsync(limit.Token);
+            var output = await process.StandardOutput.ReadToEndAsync(limit.Token);
             await process.WaitForExitAsync(limit.Token);
-            return process.ExitCode == 0 ? Parse(status) : "";
+            return process.ExitCode == 0 ? output : "";
         }
         catch (Win32Exception)
         {

@@ -9,8 +9,6 @@ namespace SwarmOrleans.Cli.Commands.Releases;
 /// <summary>What the user is told about a release. Pure.</summary>
 internal static class ReleaseTexts
 {
-    private const int CommitLength = 12;
-
     /// <summary>The last line about a release that has not failed.</summary>
     public static string Success(Release release, StackScope stack)
     {
@@ -56,7 +54,7 @@ internal static class ReleaseTexts
             release.User,
             NameOf(release.Outcome),
             string.Join(", ", changed.Select(entry => NameOf(entry, release.Stack))),
-            ShortCommit(release.GitCommit),
+            Orchestration.CommitTexts.Of(release),
             MessageOf(release),
             release.Reason,
         ];
@@ -74,10 +72,4 @@ internal static class ReleaseTexts
 
     private static string MessageOf(Release release) =>
         release.RollbackTo == 0 ? release.Message : $"(rollback to {release.RollbackTo}) {release.Message}".TrimEnd();
-
-    private static string ShortCommit(string commit)
-    {
-        var digits = commit.TakeWhile(char.IsAsciiHexDigit).Count();
-        return digits > CommitLength ? commit[..CommitLength] + commit[digits..] : commit;
-    }
 }

@@ -21,6 +21,10 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     {
         RequireLine("message", note?.Message ?? "", MaxMessageLength);
         RequireLine("git_commit", note?.GitCommit ?? "", MaxCommitLength);
+        foreach (var commit in note?.ImageCommits.Values ?? [])
+        {
+            RequireLine("image_commits", commit, MaxCommitLength);
+        }
     }
 
     /// <param name="transaction">It writes the services.</param>
@@ -61,7 +65,9 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             Services = { entries.Values },
         };
         transaction.RequireKeyFree(ObjectKind.Release, StoreKeys.ReleaseNumber(release.Stack, release.Number));
-        transaction.Create(release).Create(SpecsOf(id, written, entries));
+        var specs = SpecsOf(id, written, entries);
+        ImageCommits.Record(view, release, specs, request.Note);
+        transaction.Create(release).Create(specs);
         if (last?.Outcome == Outcome.Running)
         {
             var reason = FormattableString.Invariant($"release {release.Number} has taken its place");

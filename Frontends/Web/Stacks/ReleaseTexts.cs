@@ -7,8 +7,6 @@ namespace SwarmOrleans.Web.Stacks;
 /// <summary>What pages say about a release. Pure.</summary>
 internal static class ReleaseTexts
 {
-    private const int CommitLength = 12;
-
     public static string OutcomeOf(Release release) =>
         release.Outcome == Outcome.RolledBack ? "rolled back" : release.Outcome.ToString().ToLowerInvariant();
 
@@ -51,12 +49,4 @@ internal static class ReleaseTexts
 
     public static string MessageOf(Release release) =>
         release.RollbackTo == 0 ? release.Message : $"(rollback to {release.RollbackTo}) {release.Message}";
-
-    /// <summary>The start of the hash, and whatever follows the hash.</summary>
-    public static string CommitOf(Release release)
-    {
-        var commit = release.GitCommit;
-        var digits = commit.TakeWhile(char.IsAsciiHexDigit).Count();
-        return digits > CommitLength ? commit[..CommitLength] + commit[digits..] : commit;
-    }
 }

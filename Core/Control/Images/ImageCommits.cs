@@ -1,0 +1,39 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Finds the commits that the images of a release were built from.</summary>
+internal static class ImageCommits
+{
+    /// <summary>Fills a new release. An image that the client says nothing about keeps its earlier commit.</summary>
+    public static void Record(StoreView view, Release release, ReleaseSpecs specs, ReleaseNote? note)
+    {
+        // The restored release counts most, and then the newest.
+        var known = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var earlier in view.ReleasesOf(release.Stack).OrderBy(other => other.Number == release.RollbackTo))
+        {
+            foreach (var (service, image) in ImagesOf(view.Find<ReleaseSpecs>(earlier.Id)))
+            {
+                if (earlier.ImageCommits.TryGetValue(service, out var commit))
+                {
+                    known[image] = commit;
+                }
+            }
+        }
+
+        foreach (var (service, image) in ImagesOf(specs))
+        {
+            var told = note?.ImageCommits.GetValueOrDefault(service);
+            var commit = told is { Length: > 0 } ? told : known.GetValueOrDefault(image) ?? told;
+            if (commit is not null)
+            {
+                release.ImageCommits[service] = commit;
+            }
+        }
+    }
+
+    private static IEnumerable<(string Service, string Image)> ImagesOf(ReleaseSpecs? specs) =>
+        from released in specs?.Services ?? []
+        select (released.Spec.Annotations.Name, released.Spec.Task?.Container?.Image ?? "");
+}
