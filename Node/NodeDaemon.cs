@@ -254,6 +254,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,
                 [AccessLogFormat.Stream] = new AccessLogServer(state.Path).ServeAsync,
                 [DirectoryProbe.Protocol] = docker.ServeDirectoryProbeAsync,
+                [SeedChecksums.Protocol] = docker.ServeSeededVolumeAsync,
                 [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
                 [BackupNames.Protocol] = docker.ServeBackupsAsync,
             },

@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using System.IO.Compression;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
@@ -7,28 +6,17 @@ namespace SwarmOrleans.Agent;
 /// <summary>Unpacks a <see cref="ShippedArchive"/>. It comes from a client, so no entry may lead out of the destination.</summary>
 internal static class ShippedFiles
 {
-    // Headers, long names and padding take up to 6 KiB an entry.
-    private const int MaxTarBytes = ShippedArchive.MaxBytes + (ShippedArchive.MaxEntries * (6 << 10));
-
     /// <exception cref="TaskException">The archive is damaged or too large.</exception>
     public static MemoryStream Decompress(byte[] archive)
     {
-        using var gzip = new GZipStream(new MemoryStream(archive), CompressionMode.Decompress);
-        var (tar, buffer) = (new MemoryStream(), new byte[64 << 10]);
         try
         {
-            while (tar.Length <= MaxTarBytes && gzip.Read(buffer) is > 0 and var length)
-            {
-                tar.Write(buffer, 0, length);
-            }
+            return SeedChecksums.Decompress(archive);
         }
         catch (InvalidDataException e)
         {
             throw new TaskException($"cannot unpack shipped files: {e.Message}", inner: e);
         }
-
-        tar.Position = 0;
-        return tar.Length <= MaxTarBytes ? tar : throw new TaskException($"cannot unpack shipped files: larger than {ShippedArchive.MaxBytes >> 20} MiB");
     }
 
     /// <summary>Replaces <paramref name="directory"/> with the archive's entries.</summary>

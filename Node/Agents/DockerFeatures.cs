@@ -105,6 +105,16 @@ internal sealed class DockerFeatures(
     public Task ServeDirectoryProbeAsync(NodeStream stream, CancellationToken cancellationToken) =>
         ProjectDirectoryHandler.ServeAsync(stream, _localEngine, cancellationToken);
 
+    public Task ServeSeededVolumeAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        if (_localEngine is null)
+        {
+            throw new NodeStreamException("access to volumes needs a Docker engine on a unix socket");
+        }
+
+        return _localEngine.ServeSeededVolumeAsync(stream, cancellationToken);
+    }
+
     public Task ServeVolumesAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         if (LocalVolumes is null)

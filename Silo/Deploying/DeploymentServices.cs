@@ -15,5 +15,6 @@ internal static class DeploymentServices
         services.AddSingleton<StackRemovals>();
         services.AddRpc<StackService>();
         services.AddRpc<ProjectDirectoryService>();
+        services.AddRpc<SeededVolumeService>();
     }
 }

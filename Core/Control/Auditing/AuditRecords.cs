@@ -59,6 +59,7 @@ public static class AuditRecords
             StartServicesRequest r => Join(r.ServiceIds.Select(id => Name(view, ObjectKind.Service, id))),
             GrantsRequest r => $"stack {r.Stack}",
             AdoptStackRequest r => $"stack {r.Stack}",
+            ReseedVolumeRequest r => $"volume {r.Volume}",
             LocalVolumeRequest r => $"volume {r.Volume}",
             RestoreFromBackupRequest r => $"volume {r.Volume}",
             EnableBackupsRequest or DisableBackupsRequest or RunBackupsRequest or VerifyBackupRequest => "backups",

@@ -69,6 +69,8 @@ public static class DeployerRequests
         RemoveConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
         PushImageRequest r => DeployerImages.WriteDenial(scope.Stacks, r.Name),
         RemoveImageRequest r => DeployerImages.WriteDenial(scope.Stacks, ImageCatalog.NameIn(r.Reference)),
+        ListSeededFilesRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
+        ReseedVolumeRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         DeployStackRequest r => scope.WriteStack(r.Name),
         RemoveStackRequest r => scope.WriteStack(r.Name),
         RollBackStackRequest r => scope.WriteStack(r.Name),

@@ -28,6 +28,7 @@ public static class RoleTable
         ["swarmorleans.v1.ReleaseControl/"] = Callers.Manager,
         ["swarmorleans.v1.ServiceLifecycle/"] = Callers.Manager,
         ["swarmorleans.v1.ProjectDirectories/"] = Callers.Manager,
+        ["swarmorleans.v1.SeededVolumes/"] = Callers.Manager,
         ["swarmorleans.v1.TaskExec/"] = Callers.Manager,
         ["swarmorleans.v1.Audit/"] = Callers.Manager,
         ["swarmorleans.v1.Grants/"] = Callers.Manager,
