@@ -94,6 +94,10 @@ public sealed class SwarmctlCommand
                 // It forwards signals to the task.
                 configuration.ProcessTerminationTimeout = null;
             }
+            else if (AbortFlags.AreGiven(parsed))
+            {
+                configuration.ProcessTerminationTimeout = AbortFlags.SignalTimeout;
+            }
 
             return await parsed.InvokeAsync(configuration);
         }

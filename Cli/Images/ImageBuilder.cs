@@ -10,8 +10,6 @@ namespace SwarmOrleans.Cli.Images;
 /// <param name="isOnNode">Whether the engine is a node's.</param>
 internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
 {
-    private const string TagFlag = "--tag=";
-
     private static readonly TimeSpan SocketTimeout = TimeSpan.FromSeconds(5);
 
     public static async Task<ImageBuilder> CreateAsync(
@@ -98,9 +96,9 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
             return;
         }
 
-        foreach (var flag in build.Arguments.Where(flag => flag.StartsWith(TagFlag, StringComparison.Ordinal)))
+        foreach (var tag in build.Tags)
         {
-            await TagAsync(id, BuildTag.Of(build.Target.Name, id, flag[TagFlag.Length..]));
+            await TagAsync(id, BuildTag.Of(build.Target.Name, id, tag));
         }
     }
 

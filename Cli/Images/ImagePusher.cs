@@ -122,7 +122,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
         return await ReadAsync($"image {image}", () => LocalDocker.SaveAsync(image, cancellationToken), null, use);
     }
 
-    private async Task<List<StoredImage>> ListAsync(SwarmImage target, CancellationToken cancellationToken) =>
+    public async Task<List<StoredImage>> ListAsync(SwarmImage target, CancellationToken cancellationToken) =>
         [.. (await _client.ListImagesAsync(new ListImagesRequest { Name = target.Name }, cancellationToken: cancellationToken)).Images.Select(status => status.Image)];
 
     // In the classic image store an id is the digest of the config, which pins the layers. That saves the export of an unchanged image.

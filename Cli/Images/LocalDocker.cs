@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Enumeration;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Building;
 
@@ -42,6 +43,32 @@ internal sealed partial class LocalDocker(TextWriter progress)
     /// <summary>The engine's error; null after a success.</summary>
     public static async Task<string?> TryPullAsync(string image, string? platform, CancellationToken cancellationToken) =>
         await RunAsync(["pull", "--quiet", .. platform is null ? [] : (string[])[$"--platform={platform}"], "--", image], ReadTextAsync, cancellationToken) is (false, _, var error) ? error : null;
+
+    /// <summary>Pushes a tag to its registry. Returns the engine's error; null after a success.</summary>
+    public static async Task<string?> TryPublishAsync(string tag, CancellationToken cancellationToken)
+    {
+        var (isOk, _, error) = await RunAsync(["push", "--", tag], ReadTextAsync, cancellationToken);
+        return isOk ? null : error;
+    }
+
+    /// <summary>When the image was created or last tagged; the earliest time if the engine does not say.</summary>
+    public static async Task<DateTimeOffset> TaggedAtAsync(string image, CancellationToken cancellationToken)
+    {
+        var (isOk, output, error) = await RunAsync(["image", "inspect", "--", image], ReadTextAsync, cancellationToken);
+        if (!isOk)
+        {
+            throw new CommandException($"docker image inspect {image}: {error}");
+        }
+
+        using var document = JsonDocument.Parse(output);
+        var found = document.RootElement[0];
+        var created = TimeOf(found, "Created");
+        var tagged = found.TryGetProperty("Metadata", out var metadata) ? TimeOf(metadata, "LastTagTime") : default;
+        return tagged > created ? tagged : created;
+
+        static DateTimeOffset TimeOf(JsonElement parent, string name) =>
+            parent.TryGetProperty(name, out var text) && text.TryGetDateTimeOffset(out var time) ? time : default;
+    }
 
     /// <summary>The image as a seekable archive.</summary>
     public static async Task<Stream> SaveAsync(string image, CancellationToken cancellationToken)

@@ -52,7 +52,7 @@ internal sealed class ExecCommand : Command
             var spec = SpecOf(result, isRun, project is not null && !result.GetValue(_noTty) && globals.Terminal.HasOutput && !Console.IsInputRedirected);
             var request = isRun ? new ExecRequest { Run = spec } : new ExecRequest { Exec = spec };
             request.Target = result.GetValue(_target)!;
-            if (run is not null && await run.PrepareAsync(result, request.Target, cancellationToken) is { } service)
+            if (run is not null && await run.PrepareAsync(result, request, cancellationToken) is { } service)
             {
                 request.ServiceSpec = service;
                 request.Target = service.Annotations.Name;

@@ -28,25 +28,44 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         Description = "use the deployed service instead of the Compose files, and start no dependencies",
     };
 
+    private readonly Option<string[]> _volumes = new(RunMountReader.Flag, "-v", "--volumes")
+    {
+        Description = "mount a volume or a path",
+        HelpName = "[SOURCE:]TARGET[:MODE]",
+    };
+
+    private readonly Option<string[]> _variables = new("--env-from-file")
+    {
+        Description = "file of environment variables",
+        HelpName = "FILE",
+    };
+
     private readonly ImageFlags _images = new();
+    private readonly ReseedFlags _reseed = new();
 
     // A moved tag must not replace the database of a one-off command.
     private readonly StackDeployment _deployment = new(globals, resolveImage: "changed");
 
     public void AddTo(Command command)
     {
-        Array.ForEach([_noDeps, _deployed, _ship, _deployment.RegistryAuthFlag], command.Add);
+        Array.ForEach([_noDeps, _deployed, _ship, _volumes, _variables, _deployment.RegistryAuthFlag], command.Add);
         _images.AddTo(command);
+        _reseed.AddTo(command);
     }
 
     /// <returns>The spec of the one-off task; null for that of the deployed service.</returns>
-    public async Task<ServiceSpec?> PrepareAsync(ParseResult result, string key, CancellationToken cancellationToken)
+    public async Task<ServiceSpec?> PrepareAsync(
+        ParseResult result, ExecRequest run, CancellationToken cancellationToken)
     {
+        var key = run.Target;
+        var volumes = result.GetValue(_volumes) ?? [];
+        await RunVariables.AddAsync(globals, run.Run, result.GetValue(_variables) ?? [], cancellationToken);
         var images = _images.Read(globals, result);
         if (await UsesDeployedAsync(result, cancellationToken))
         {
             var sendsLogin = SpecFlags.IsGiven(result, _deployment.RegistryAuthFlag);
-            if (_images.HasAny(result) || result.GetValue(_ship) || sendsLogin)
+            var hasMountFlags = result.GetValue(_ship) || volumes.Length > 0 || _reseed.HasAny(result);
+            if (_images.HasAny(result) || hasMountFlags || sendsLogin)
             {
                 throw new CommandException("image and mount flags do not apply to a run of the deployed service");
             }
@@ -57,19 +76,28 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         var project = await ProjectDeployment.ReadAsync(globals, input, result, [key], cancellationToken);
         var deployed = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
         var steps = new ProjectDeployment(globals, result, project, deployed);
-        var mounts = new ProjectMounts(globals, result, project, deployed) { Ships = result.GetValue(_ship) };
-        var (stack, _) = await mounts.PlanAsync(cancellationToken);
         IEnumerable<string> keys = result.GetValue(_noDeps) ? [key] : project.Services.Selected;
+        var mounts = new ProjectMounts(globals, result, project, deployed)
+        {
+            Ships = result.GetValue(_ship),
+            Seeds = new ProjectSeeds(globals, result, steps.NamesOf(keys))
+            {
+                Requested = _reseed.Read(result, project.Directory),
+            },
+        };
+        var (stack, _) = await mounts.PlanAsync(cancellationToken);
         var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
         var name = ProjectNames.Service(project.Name, key);
         request.OneOffService = request.Services.Single(spec => spec.Annotations.Name == name);
         request.Services.Remove(request.OneOffService);
         request.UpdateDefaults.Remove(name);
+        await new RunMounts(globals, result, project, mounts.Ships).AddAsync(request, volumes, cancellationToken);
 
         var revivals = new Revivals(steps.Migrations, startsEndedTasks: true);
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(s => s.Name).Except([name]));
         await steps.AddStartsAsync(request, revivals, cancellationToken);
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
+        await mounts.Seeds.ReseedAsync(request, cancellationToken);
         var scope = new StackScope(project.Name, IsProject: true);
         var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
         if (response.Changes.Any(change => change.Action != StackChange.Types.Action.Keep))

@@ -2,6 +2,7 @@ using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
@@ -44,6 +45,8 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
     private readonly NoteFlag _note = NoteFlag.Create();
     private readonly ImageFlags _images = new();
     private readonly UpWaitFlags _wait = new();
+    private readonly AbortFlags _abort = new();
+    private readonly ReseedFlags _reseed = new();
     private readonly StackDeployment _deployment = new(globals, resolveImage: "always");
 
     public Command Create()
@@ -53,9 +56,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             _services, _orphans, _recreate, _renew, _noDeps, _scale, _timeout, _ship, _relocate, _disposable,
             _keepExited, _note,
         };
+        _reseed.AddTo(command);
         _images.AddTo(command);
         _deployment.AddTo(command);
         _wait.AddTo(command);
+        _abort.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
@@ -72,12 +77,14 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             UpAdjustments.Scale(project, value);
         }
 
+        var keys = result.GetValue(_noDeps) && named.Length > 0 ? named : [.. project.Services.Selected];
+        var abort = _abort.Read(result, project, named, keys);
         var lifecycleError = await ProjectDeployment.FindLifecycleErrorAsync(globals, result, cancellationToken);
         var deployed = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
         var steps = new ProjectDeployment(globals, result, project, deployed);
-        var mounts = new ProjectMounts(globals, result, project, deployed) { Ships = result.GetValue(_ship), Relocates = result.GetValue(_relocate) };
+        var selected = steps.NamesOf(keys);
+        var mounts = MountsOf(result, project, deployed, selected);
         var (stack, notes) = await mounts.PlanAsync(cancellationToken);
-        IEnumerable<string> keys = result.GetValue(_noDeps) && named.Length > 0 ? named : project.Services.Selected;
         var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
         UpAdjustments.DropUnmetDependencies(request.Services, deployed);
         ApplyFlags(result, request, steps.NamesOf(named.Length > 0 ? named : keys), lifecycleError);
@@ -87,13 +94,17 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             KeepsExited = result.GetValue(_keepExited),
         };
         request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(state => state.Name));
+        request.RecreatedServices.AddRange(abort?.Repeated(steps.Migrations) ?? []);
         await steps.AddStartsAsync(request, revivals, cancellationToken);
         request.Note.Message = _note.Read(result).Message;
         await images.PinAsync(project.Builds, request, deployed, cancellationToken);
         StackReport.Warn(globals, WarningsOf(request, deployed));
+        await mounts.Seeds.ReseedAsync(request, cancellationToken);
+        var attached = abort is null
+            ? null
+            : await AttachedUp.PrepareAsync(globals, result, project.Name, abort, cancellationToken);
         var scope = new StackScope(project.Name, IsProject: true);
         var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
-        var selected = steps.NamesOf(keys);
         response.Placement.AddRange(notes.Where(note => selected.Contains(note.Service)));
         var wait = new DeploymentWait(globals, result, scope, response);
         if (request.DryRun)
@@ -101,8 +112,9 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             return (await ReportAsync()).Plan();
         }
 
+        var status = 0;
         await wait.GuardAsync(CompleteAsync, cancellationToken);
-        return 0;
+        return status;
 
         async Task<UpCompletion> ReportAsync()
         {
@@ -117,11 +129,34 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             var completion = await ReportAsync();
             wait.Announce();
             await _note.WarnIfLostAsync(globals, result, response, cancellationToken);
+            if (attached is not null)
+            {
+                status = await attached.RunAsync(
+                    response,
+                    stop => completion.StartQuietlyAsync(wait.Release, steps.Migrations, stop),
+                    request.StopTimeout,
+                    cancellationToken);
+                return;
+            }
+
             await (goal is null
                 ? completion.StartAtOnceAsync(cancellationToken)
                 : completion.StartAndWaitAsync(wait, steps.Migrations, _wait, cancellationToken));
         }
     }
+
+    private ProjectMounts MountsOf(
+        ParseResult result, Project project, IReadOnlyList<ServiceState> deployed, List<string> selected) =>
+        new(globals, result, project, deployed)
+        {
+            Ships = result.GetValue(_ship),
+            Relocates = result.GetValue(_relocate),
+            Seeds = new ProjectSeeds(globals, result, selected)
+            {
+                Requested = _reseed.Read(result, project.Directory),
+                Named = result.GetValue(_services)!,
+            },
+        };
 
     private void Validate(ParseResult result, string[] named, ProjectImages images)
     {

@@ -18,7 +18,14 @@ internal sealed class ProjectInput(GlobalOptions globals)
     private readonly Option<string[]> _variables = new("--env-file") { Description = "file of variables for interpolation; .env in the project directory by default", Recursive = true };
     private readonly Option<string[]> _ignored = new("--ignore") { Description = "leave out a key that would be refused, such as cpuset", HelpName = "KEY", Recursive = true };
 
-    public void AddTo(Command command) => Array.ForEach<Option>([_files, _name, _directory, _profiles, _variables, _ignored], command.Add);
+    private readonly Option<bool> _compatibility = new("--compatibility")
+    {
+        Description = "also name built images PROJECT_SERVICE, as Compose 1 did; deploy sections always apply",
+        Recursive = true,
+    };
+
+    public void AddTo(Command command) => Array.ForEach<Option>(
+        [_files, _name, _directory, _profiles, _variables, _ignored, _compatibility], command.Add);
 
     public IReadOnlyList<string> IgnoredKeys(ParseResult result) => [.. (result.GetValue(_ignored) ?? []).SelectMany(keys => Split(keys, ","))];
 
@@ -64,6 +71,7 @@ internal sealed class ProjectInput(GlobalOptions globals)
             Profiles = result.GetValue(_profiles) is { Length: > 0 } profiles ? profiles : Split(variables.ValueOf("COMPOSE_PROFILES"), ","),
             Services = services,
             IgnoredKeys = IgnoredKeys(result),
+            HasLegacyNames = result.GetValue(_compatibility),
             MissingVariables = missing,
         };
         return new ProjectReader(source, new StackFiles());

@@ -21,6 +21,8 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
     public bool Relocates { get; init; }
 
+    public required ProjectSeeds Seeds { get; init; }
+
     public static async Task<Config?> FindRecordAsync(ControlRpc.ControlClient client, string project, CancellationToken cancellationToken) =>
         (await client.ListConfigsAsync(new ListConfigsRequest { Filters = new() { Labels = { { StackNames.RetainedLabel, project } } } }, cancellationToken: cancellationToken))
         .Configs.FirstOrDefault(c => c.Spec.Annotations.Name == MountRecord.NameOf(project));
@@ -33,6 +35,7 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         var mounts = BindMount.Of(project, record, files);
         if (mounts.Count == 0 && NodePinning.EngineUser(stack.Services) is null)
         {
+            await Seeds.PlanAsync([], record, cancellationToken);
             return (stack, []);
         }
 
@@ -44,8 +47,10 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         {
             PlacedVolumes = await PlacedVolumesAsync(record, mounts, cancellationToken),
         };
-        var (secrets, notes) = new MountPlanner(project, mounts, record, site, files).Plan();
-        StackReport.Warn(globals, repinning);
+        var planner = new MountPlanner(project, mounts, record, site, files);
+        planner.Deliveries = await Seeds.PlanAsync(planner.FindSeededDirectories(), record, cancellationToken);
+        var (secrets, notes) = planner.Plan();
+        StackReport.Warn(globals, repinning.Concat(Seeds.Warnings));
         if (record.NodeId is { } id && !IsUsable(nodes.GetValueOrDefault(id)))
         {
             var state = nodes.ContainsKey(id) ? "is not ready and active" : "was removed";
@@ -135,7 +140,7 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
     {
         var config = await FindRecordAsync(_client, project.Name, cancellationToken);
         var stored = new MountRecord(config?.Spec.Annotations.Labels);
-        var record = Relocates ? new MountRecord() : stored;
+        var record = Relocates ? stored.WithoutChoices() : stored;
         WindowsNames.Keep(project, stored, record, deployed.Select(s => s.Service.Spec));
         return record;
     }

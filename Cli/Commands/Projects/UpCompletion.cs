@@ -61,6 +61,22 @@ internal sealed class UpCompletion(
         }
     }
 
+    /// <summary>Waits until the containers have started, and shows no progress.</summary>
+    /// <returns>The services that have not.</returns>
+    public Task<IReadOnlyList<ServiceFailure>> StartQuietlyAsync(
+        ReleaseWatch? release, HashSet<string> migrations, CancellationToken cancellationToken)
+    {
+        var start = new OrderedStart(globals, result, _commander, services)
+        {
+            Display = StackWaitFlags.DisplayOf(globals, isQuiet: true),
+            Unchanged = ProjectDeployment.UnchangedIn(response),
+            Migrations = migrations,
+            Release = release,
+            IsStored = IsStored,
+        };
+        return start.RunAsync(Action.Start, toStart, cancellationToken);
+    }
+
     /// <exception cref="CommandException">A service has failed, or the time is over.</exception>
     public async Task StartAndWaitAsync(
         DeploymentWait wait, HashSet<string> migrations, UpWaitFlags flags, CancellationToken cancellationToken)

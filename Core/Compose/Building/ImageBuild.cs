@@ -9,6 +9,8 @@ namespace SwarmOrleans.Compose.Building;
 /// <param name="Arguments">The arguments of <c>docker build</c>.</param>
 internal sealed record ImageBuild(string Service, string Image, SwarmImage Target, IReadOnlyList<string> Arguments)
 {
+    private const string TagFlag = "--tag=";
+
     /// <summary>An inline Dockerfile, for standard input.</summary>
     public string? Input { get; init; }
 
@@ -23,6 +25,22 @@ internal sealed record ImageBuild(string Service, string Image, SwarmImage Targe
 
     /// <summary>The service's <c>platform</c>.</summary>
     public string? Platform { get; init; }
+
+    /// <summary>A directory or a URL.</summary>
+    public string Context => Arguments[^1];
+
+    /// <summary>The names that the build gives the image.</summary>
+    public IEnumerable<string> Tags => Arguments
+        .Where(flag => flag.StartsWith(TagFlag, StringComparison.Ordinal))
+        .Select(tag => tag[TagFlag.Length..]);
+
+    /// <summary>Adds the name that <c>--compatibility</c> gives an image that the file does not name.</summary>
+    public ImageBuild WithLegacyName(string project)
+    {
+        var name = $"{project}_{Service}".ToLowerInvariant();
+        var isAdded = !IsNamed && ImageReference.TryParse(name) is not null;
+        return isAdded ? this with { Arguments = [TagFlag + name, .. Arguments] } : this;
+    }
 
     /// <summary>Whether a pull is tried before a build, as Compose does.</summary>
     public bool TriesPull(bool isLocal, bool isForced) => IsNamed && !isForced && PullPolicy is not ("build" or "never") && (!isLocal || PullPolicy == "always");

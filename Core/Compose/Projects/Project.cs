@@ -45,6 +45,9 @@ internal sealed record ProjectSource(IReadOnlyList<(string File, byte[] Content)
 
     public IReadOnlyList<string> IgnoredKeys { get; init; } = [];
 
+    /// <summary><c>--compatibility</c> is given.</summary>
+    public bool HasLegacyNames { get; init; }
+
     /// <summary>The unset variables that the env files refer to.</summary>
     public IReadOnlyCollection<string> MissingVariables { get; init; } = [];
 }

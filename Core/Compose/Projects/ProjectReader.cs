@@ -49,7 +49,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys).Concat(NameCollisions.Of(stack)).ToList();
         return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported)
         {
-            Builds = builds,
+            Builds = source.HasLegacyNames ? builds.ConvertAll(build => build.WithLegacyName(name)) : builds,
             FirstFile = source.Contents[0].File,
         };
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Seeding;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Compose.Shipping;
@@ -12,6 +13,17 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
     private readonly MountShipper _shipper = new(project.Name, site.Deployed, record, files);
     private readonly HashSet<string> _pinned = new(StringComparer.Ordinal);
     private readonly bool _bindsNew = site.HasDirectory && !record.HasCopies;
+
+    /// <summary>By the name of a directory from <see cref="FindSeededDirectories"/>.</summary>
+    public Dictionary<string, SeedDelivery> Deliveries { get; set; } = [];
+
+    /// <summary>Call it before <see cref="Plan"/>.</summary>
+    public IEnumerable<SeededDirectory> FindSeededDirectories() =>
+        from mount in mounts
+        where mount.IsOfProject && KindInProject(mount) == MountKind.Volume
+        group mount by VolumeOf(mount)!.Value into inside
+        let volume = MountShipper.NameOf(project.Name, record.SpellingOf(inside.Key.Name))
+        select new SeededDirectory(inside.Key.Name, inside.Key.Source, volume, [.. inside], site.Deployed);
 
     /// <returns>The secrets with the shipped files, and one line of the plan for each decision.</returns>
     /// <exception cref="MountException">A mount cannot be shipped, or would change its kind or node.</exception>
@@ -110,7 +122,16 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
                 : _shipper.Ship(mount);
         }
 
-        return _shipper.ToVolume(mount, name, source, mounts.Where(m => m.Type == SourceType.Missing && m.Source != source && BindMount.IsWithin(m.Source, source)));
+        var delivery = Deliveries.GetValueOrDefault(name);
+        if (delivery == SeedDelivery.Ship)
+        {
+            var volume = MountShipper.NameOf(project.Name, record.SpellingOf(name));
+            return $"{_shipper.Ship(mount)}, in the place of volume {volume}";
+        }
+
+        var inside = mounts.Where(m => m.Source != source && BindMount.IsWithin(m.Source, source));
+        var missing = inside.Where(m => m.Type == SourceType.Missing);
+        return _shipper.ToVolume(mount, name, source, missing, reseeds: delivery == SeedDelivery.Reseed);
     }
 
     private string Bind(BindMount mount)

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Seeding;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
 
@@ -12,6 +13,7 @@ namespace SwarmOrleans.Compose.Shipping;
 internal sealed class MountRecord(IDictionary<string, string>? stored = null)
 {
     private const string MountPrefix = "mount:";
+    private const string SeedPrefix = "seed:";
 
     private readonly Dictionary<string, string> _labels = new(stored ?? new Dictionary<string, string>(), StringComparer.Ordinal);
     private readonly Dictionary<string, string> _spellings = new(StringComparer.Ordinal);
@@ -57,6 +59,17 @@ internal sealed class MountRecord(IDictionary<string, string>? stored = null)
         _spellings[source] = spelling;
         Forget(source);
     }
+
+    /// <summary>The checksums of the files that were last copied to a volume; null if they are not recorded.</summary>
+    public Dictionary<string, string>? SeedOf(string volume) =>
+        SeedManifest.Parse(_labels.GetValueOrDefault(SeedPrefix + volume));
+
+    public void SetSeed(string volume, Dictionary<string, string> checksums) =>
+        _labels[SeedPrefix + volume] = SeedManifest.Format(checksums);
+
+    /// <summary>A record with the seeds only: their volumes outlive a new choice of the mounts.</summary>
+    public MountRecord WithoutChoices() =>
+        new(_labels.Where(label => label.Key.StartsWith(SeedPrefix, StringComparison.Ordinal)).ToDictionary());
 
     public void Forget(string spelling) => _labels.Remove(MountPrefix + spelling);
 

@@ -38,7 +38,8 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
     /// <param name="name">The directory in the project.</param>
     /// <param name="source">Its absolute path.</param>
     /// <param name="missing">Mounts inside it whose sources do not exist yet.</param>
-    public string ToVolume(BindMount mount, string name, string source, IEnumerable<BindMount> missing)
+    /// <param name="reseeds">The volume gets the changed files, so the service gets a new seed.</param>
+    public string ToVolume(BindMount mount, string name, string source, IEnumerable<BindMount> missing, bool reseeds)
     {
         var seed = new ShippedArchive(IsSeed: true, NameOf(name));
         var subpath = mount.Source == source ? "" : ProjectPaths.WithSlashes(Path.GetRelativePath(source, mount.Source));
@@ -50,14 +51,18 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
         var volume = subpath.Length > 0 ? $"{subpath} in volume {seed.Destination} (needs Docker 26)" : $"volume {seed.Destination}";
 
         // A new seed would restart the services and change nothing.
-        if (deployed.Select(s => s.Task.Container).FirstOrDefault(c => c?.Mounts.Any(m => m.Source == seed.Destination) == true) is { } user)
+        var user = deployed.OrderByDescending(s => s.Annotations.Name == mount.Service.Annotations.Name)
+            .Select(s => s.Task.Container)
+            .FirstOrDefault(c => c?.Mounts.Any(m => m.Source == seed.Destination) == true);
+        if (user is not null && !reseeds)
         {
             Attach(mount, seed, user.Secrets.Where(s => ShippedArchive.Of(s) == seed).OrderBy(s => s.File.Name, StringComparer.Ordinal).Select(s => s.SecretName));
-            return subpath.Length > 0 ? $"{volume}; the path must exist in the volume, since local changes are not copied" : $"{volume}; local changes are not copied, unlike with :ro";
+            var condition = subpath.Length > 0 ? "the path must exist in the volume, since " : "";
+            return $"{volume}; {condition}local changes are not copied without --reseed";
         }
 
         Attach(mount, seed, Pack(mount, name, () => files.Pack(source, missing.Select(m => Path.GetRelativePath(source, m.Source)), keepsTimes: true)));
-        return $"{volume}, seeded from the directory unless the volume exists";
+        return reseeds ? $"{volume}, reseeded" : $"{volume}, seeded from the directory unless the volume exists";
     }
 
     private static void Attach(BindMount mount, ShippedArchive archive, IEnumerable<string> parts)

@@ -13,6 +13,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     // A dry run builds and pushes nothing, so it cannot know the digest.
     private static readonly string UnknownDigest = ImageManifest.Sha256 + new string('0', 64);
 
+    private readonly BuildCommits _commits = new(globals);
     private ListNodesResponse? _nodes;
     private ImageBuilder? _builder;
 
@@ -37,14 +38,25 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
         await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
         var platform = needed.Count > 0 ? await DefaultPlatformAsync(cancellationToken) : null;
+        var replaced = deployed.IntersectBy(specs.Select(spec => spec.Annotations.Name), state => state.Name);
+        var leftovers = new LeftoverCheck(globals, result, _commits, [.. replaced.Select(state => state.Service.Spec)]);
+        request.Note ??= new ReleaseNote();
         foreach (var given in needed)
         {
+            var commit = "";
             if (await AdjustAsync(BuildPlatform.WithDefault(given, platform), cancellationToken) is { } build)
             {
-                await PinAsync(users[build.Image], request.DryRun, build, cancellationToken);
+                (var reference, commit) = await ProvideAsync(build, leftovers, request.DryRun, cancellationToken);
+                Pin(users[build.Image], reference);
+            }
+
+            foreach (var spec in users[given.Image].Where(spec => !ReferenceEquals(spec, request.OneOffService)))
+            {
+                request.Note.ImageCommits[spec.Annotations.Name] = commit;
             }
         }
 
+        await DropMisleadingCommitAsync(request.Note, cancellationToken);
         if (PushesLocalImages && Pull != PullPolicy.Always)
         {
             await PinLocalImagesAsync(specs.FindAll(IsFromRegistry), request, deployed, cancellationToken);
@@ -69,10 +81,6 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     }
 
     private static bool IsFromRegistry(ServiceSpec spec) => !SwarmImage.IsNamedBy(spec.Task.Container.Image);
-
-    private async Task PinAsync(
-        IEnumerable<ServiceSpec> specs, bool isDryRun, ImageBuild build, CancellationToken cancellationToken) =>
-        Pin(specs, isDryRun ? await PlanAsync(build, cancellationToken) : await PushAsync(build, cancellationToken));
 
     private async Task<string?> DefaultPlatformAsync(CancellationToken cancellationToken)
     {
@@ -142,45 +150,47 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             }
             else
             {
-                Pin(image.Users, await PlanAsync(new ImageBuild("", image.Name, image.Target, []), cancellationToken));
+                Pin(image.Users, await PlanAsync(image.Name, image.Id, image.Target, cancellationToken));
             }
         }
     }
 
-    private async Task<string> PlanAsync(ImageBuild build, CancellationToken cancellationToken)
+    // An older manager would show the checkout's commit alone.
+    private async Task DropMisleadingCommitAsync(ReleaseNote note, CancellationToken cancellationToken)
     {
-        var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
-        var builds = build.MustBuild(id is not null, Rebuilds);
-        if (!builds && await new ImagePusher(globals, result).FindAsync(build.Image, id!, build.Target, cancellationToken) is { } pushed)
+        if (note.ImageCommits.Values.Any(commit => commit != note.GitCommit))
         {
-            return pushed.ToString();
+            var managers = (await NodesAsync(cancellationToken)).Where(node => node.Role == NodeRole.Manager);
+            note.GitCommit = NodeCapabilities.ImageCommits.UnsupportedError(managers) is null ? note.GitCommit : "";
         }
-
-        await globals.Error.WriteLineAsync($"Would {(builds ? "build and " : "")}push image {build.Image}; the plan assumes that it changes");
-        return $"{build.Image}@{UnknownDigest}";
     }
 
-    private async Task<string> PushAsync(ImageBuild build, CancellationToken cancellationToken)
+    /// <returns>The image's reference and commit.</returns>
+    private async Task<(string Reference, string Commit)> ProvideAsync(
+        ImageBuild build, LeftoverCheck leftovers, bool isDryRun, CancellationToken cancellationToken)
     {
         var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
-        _builder ??= await ImageBuilder.CreateAsync(
-            globals.Error, await NodesAsync(cancellationToken), cancellationToken);
-        if (build.TriesPull(id is not null, Rebuilds))
+        var isPulled = build.TriesPull(id is not null, Rebuilds);
+        if (isPulled && !isDryRun)
         {
-            await globals.Error.WriteLineAsync($"Pulling {build.Image}");
-            if (await LocalDocker.TryPullAsync(build.Image, build.Platform, cancellationToken) is { } error)
-            {
-                await globals.Error.WriteLineAsync($"Cannot pull {build.Image}: {error}");
-            }
-
+            isPulled = await TryPullAsync(build, cancellationToken);
             id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
         }
 
-        if (build.MustBuild(id is not null, Rebuilds))
+        var mustBuild = build.MustBuild(id is not null, Rebuilds)
+            || (!NeverBuilds && !isPulled && await leftovers.IsLeftoverAsync(build, id!, cancellationToken));
+        var commit = mustBuild ? "" : await _commits.CheckAsync(build, id!, cancellationToken);
+        if (isDryRun)
+        {
+            return (await PlanAsync(build.Image, mustBuild ? null : id, build.Target, cancellationToken), commit);
+        }
+
+        _builder ??= await ImageBuilder.CreateAsync(
+            globals.Error, await NodesAsync(cancellationToken), cancellationToken);
+        if (mustBuild)
         {
             await globals.Error.WriteLineAsync($"Building {build.Service}");
-            await _builder.BuildAsync(build, cancellationToken);
-            id = await LocalDocker.FindAsync(build.Image, null, cancellationToken) ?? throw new CommandException($"the build of service {build.Service} has not loaded {build.Image} into the local engine");
+            (id, commit) = await _commits.BuildAsync(_builder, build, cancellationToken);
         }
         else
         {
@@ -190,6 +200,33 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var pusher = new ImagePusher(globals, result) { Expires = true };
         var pushed = await pusher.PushLocalAsync(build.Image, id!, build.Target, cancellationToken);
         await _builder.ReleaseNamesAsync(build, id!, cancellationToken);
-        return pushed.Reference;
+        return (pushed.Reference, commit);
+    }
+
+    private async Task<bool> TryPullAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        await globals.Error.WriteLineAsync($"Pulling {build.Image}");
+        var error = await LocalDocker.TryPullAsync(build.Image, build.Platform, cancellationToken);
+        if (error is not null)
+        {
+            await globals.Error.WriteLineAsync($"Cannot pull {build.Image}: {error}");
+        }
+
+        return error is null;
+    }
+
+    // The id is null for an image that would be built.
+    private async Task<string> PlanAsync(
+        string image, string? id, SwarmImage target, CancellationToken cancellationToken)
+    {
+        var pusher = new ImagePusher(globals, result);
+        if (id is not null && await pusher.FindAsync(image, id, target, cancellationToken) is { } pushed)
+        {
+            return pushed.ToString();
+        }
+
+        var verb = id is null ? "build and push" : "push";
+        await globals.Error.WriteLineAsync($"Would {verb} image {image}; the plan assumes that it changes");
+        return $"{image}@{UnknownDigest}";
     }
 }

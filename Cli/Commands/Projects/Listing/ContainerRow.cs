@@ -41,7 +41,6 @@ internal static class ContainerRow
 
     public static Dictionary<string, object?> Of(string project, Service service, SwarmTask task, string node)
     {
-        var ports = (service.Endpoint?.Ports ?? []).Where(p => p.PublishMode != PortConfig.Types.PublishMode.Host);
         return new Dictionary<string, object?>
         {
             ["ID"] = task.Id,
@@ -55,9 +54,14 @@ internal static class ContainerRow
             ["ExitCode"] = (long)ExitCodeOf(task),
             ["Restarts"] = (long)(task.Lifecycle()?.Restarts ?? 0),
             ["Status"] = StatusOf(task),
-            ["Ports"] = Ports.Format(ports.Concat(task.Status.PortStatus?.Ports ?? [])),
+            ["Ports"] = Ports.Format(PortsOf(service, task)),
         };
     }
+
+    /// <summary>Those of the routing mesh, and those on the task's node.</summary>
+    public static IEnumerable<PortConfig> PortsOf(Service service, SwarmTask task) => (service.Endpoint?.Ports ?? [])
+        .Where(port => port.PublishMode != PortConfig.Types.PublishMode.Host)
+        .Concat(task.Status.PortStatus?.Ports ?? []);
 
     private static bool HasContainer(SwarmTask task) =>
         task.Status.State is TaskState.Complete or TaskState.Failed || task.Status.Container?.ContainerId.Length > 0;

@@ -18,7 +18,7 @@ public sealed class ComposeFlagTests : ComposeTest
     public async Task UnknownFlag_IsNeverTakenForAService()
     {
         string[] commands = ["up", "down", "stop", "start", "restart", "rm", "ps", "logs", "pull", "build", "config"];
-        foreach (var command in commands.Concat(["exec", "run", "cp"]))
+        foreach (var command in commands.Concat(["exec", "run", "cp", "scale", "port"]))
         {
             await FailsAsync("unknown flag \"-X\"", [.. Compose, command, "-X", "web"]);
             await FailsAsync("unknown flag \"--nope\"", [.. Compose, command, "--nope", "web"]);
@@ -34,6 +34,22 @@ public sealed class ComposeFlagTests : ComposeTest
     [InlineData("up --no-wait --wait", "--no-wait cannot be combined")]
     [InlineData("up --build --no-build", "--build cannot be combined")]
     [InlineData("up --pull always --resolve-image never", "--pull cannot be combined")]
+    [InlineData("up -d --exit-code-from web", "--detach cannot be combined")]
+    [InlineData("up --wait --abort-on-container-exit", "--wait cannot be combined")]
+    [InlineData("up --exit-code-from web db", "must name a service that this command deploys")]
+    [InlineData("up --exit-code-from web --scale web=0", "there is no container to wait for")]
+    [InlineData("up --reseed data", "must be a directory that is in a volume")]
+    [InlineData("scale web", "is not of the form key=value")]
+    [InlineData("scale web=2 db=-1", "is not a non-negative integer")]
+    [InlineData("scale web=2 nope=1", "no such service: nope")]
+    [InlineData("port web http", "must be a number from 1 to 65535")]
+    [InlineData("port --protocol icmp web 80", "must be tcp, udp or sctp")]
+    [InlineData("port web 80", "service web is not running")]
+    [InlineData("run -v data:relative web", "with an absolute target")]
+    [InlineData("run -v data:/d:r0 web", "has an unknown mode")]
+    [InlineData("run -v ./no-such-output:/out web", "must exist to be shipped")]
+    [InlineData("run --deployed -v /d web", "do not apply to a run of the deployed service")]
+    [InlineData("run --env-from-file no-such.env web", "no-such.env is missing")]
     [InlineData("stop -t 5s", "must be a number of seconds")]
     [InlineData("stop nope", "project shop has no service nope")]
     [InlineData("start", "project shop is not deployed")]

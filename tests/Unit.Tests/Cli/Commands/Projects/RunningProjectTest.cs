@@ -148,6 +148,7 @@ public abstract class RunningProjectTest : ComposeTest
         {
             task.DesiredState = TaskState.Shutdown;
             task.Status.State = status == 0 ? TaskState.Complete : TaskState.Failed;
+            task.Status.Container.ExitCode = status;
         }
         else if (Unhealthy.Contains(key))
         {

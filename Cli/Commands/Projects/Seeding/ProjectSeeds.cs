@@ -1,0 +1,187 @@
+using System.CommandLine;
+using Google.Protobuf;
+using Grpc.Core;
+using SwarmOrleans.Compose.Seeding;
+using SwarmOrleans.Compose.Shipping;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>Delivers the changes of the directories that are in volumes, or says that they are not delivered.</summary>
+/// <param name="globals">The global options.</param>
+/// <param name="result">The command line.</param>
+/// <param name="selected">The names of the services that the command deploys or runs.</param>
+internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IReadOnlyList<string> selected)
+{
+    private readonly SeededVolumes.SeededVolumesClient _client = new(globals.Connect(result));
+    private readonly List<(SeededDirectory Directory, ReseedVolumeRequest Request)> _reseeds = [];
+
+    /// <summary>As <see cref="ReseedFlags.Read"/> returns them.</summary>
+    public Dictionary<string, bool> Requested { get; init; } = [];
+
+    /// <summary>The services on the command line.</summary>
+    public IReadOnlyList<string> Named { get; init; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <returns>By the name of each directory.</returns>
+    /// <exception cref="CommandException">A delivery that was asked for is not possible.</exception>
+    public async Task<Dictionary<string, SeedDelivery>> PlanAsync(
+        IEnumerable<SeededDirectory> directories, MountRecord record, CancellationToken cancellationToken)
+    {
+        var used = directories.Where(directory => directory.Users.Intersect(selected).Any()).ToList();
+        if (Requested.Keys.Except(used.Select(directory => directory.Source)).FirstOrDefault() is { } unknown)
+        {
+            var names = string.Join(", ", used.Select(directory => directory.Name).DefaultIfEmpty("none"));
+            throw new CommandException(
+                $"{ReseedFlags.Plain}: {unknown} must be a directory that is in a volume; these services have {names}");
+        }
+
+        var deliveries = new Dictionary<string, SeedDelivery>(StringComparer.Ordinal);
+        foreach (var directory in used)
+        {
+            var survey = new SeedSurvey(_client, directory);
+            await survey.RunAsync(record, directory.IsReadOnlyAfter(selected), cancellationToken);
+            deliveries[directory.Name] = Requested.TryGetValue(directory.Source, out var isForced)
+                ? PlanReseed(directory, survey, isForced)
+                : PlanUnasked(directory, survey);
+            if (deliveries[directory.Name] == SeedDelivery.Reseed)
+            {
+                record.SetSeed(directory.Volume, survey.Checksums);
+            }
+        }
+
+        return deliveries;
+    }
+
+    /// <summary>Copies the files, and makes the deployment replace the tasks that use them.</summary>
+    public async Task ReseedAsync(DeployStackRequest deployment, CancellationToken cancellationToken)
+    {
+        var users = _reseeds.SelectMany(reseed => reseed.Directory.Users);
+        deployment.RecreatedServices.AddRange(users.Intersect(deployment.Services.Select(s => s.Annotations.Name)));
+        var isDryRun = deployment.DryRun;
+        if (_reseeds.Count > 0 && !isDryRun)
+        {
+            // A deployment that is refused must leave the files alone.
+            var trial = new DeployStackRequest(deployment) { DryRun = true, ResolveImage = default };
+            await new Contracts.Stacks.StacksClient(globals.Connect(result))
+                .DeployStackAsync(trial, cancellationToken: cancellationToken);
+        }
+
+        foreach (var (directory, request) in _reseeds.Where(reseed => reseed.Request.Paths.Count > 0))
+        {
+            var what = $"volume {directory.Volume} from {directory.Name}";
+            try
+            {
+                if (!isDryRun)
+                {
+                    await _client.ReseedVolumeAsync(request, cancellationToken: cancellationToken);
+                }
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
+            {
+                throw new CommandException(
+                    $"cannot reseed {what}: {e.Status.Detail}; some files may be copied, but nothing was deployed");
+            }
+
+            var verb = isDryRun ? "Would reseed" : "Reseeded";
+            await globals.Error.WriteLineAsync($"{verb} {what}: {SeedTexts.List([.. request.Paths])}");
+        }
+    }
+
+    private bool CanShip(SeededDirectory directory, SeedSurvey survey)
+    {
+        if (!directory.IsReadOnlyAfter(selected))
+        {
+            return false;
+        }
+
+        if (survey.Error is not null)
+        {
+            return directory.IsShipped;
+        }
+
+        // Tasks that already have the right files keep running.
+        var hasReason = !directory.IsMounted || directory.Writers.Any() || survey.Drift!.HasLocalChanges;
+        return survey.Drift!.Written.Count == 0
+            && (directory.IsShipped || (hasReason && Directory.Exists(directory.Source)));
+    }
+
+    private SeedDelivery PlanReseed(SeededDirectory directory, SeedSurvey survey, bool isForced)
+    {
+        var error = Directory.Exists(directory.Source) ? survey.Error : "the directory does not exist";
+        if (error is not null)
+        {
+            throw new CommandException($"cannot reseed {directory.Name}: {error}");
+        }
+
+        if (CanShip(directory, survey))
+        {
+            return SeedDelivery.Ship;
+        }
+
+        var drift = survey.Drift!;
+        if (drift.LosesData && !isForced)
+        {
+            var remedy = SeedTexts.Remedy(result, Named, directory.Name, drift);
+            throw new CommandException($"cannot reseed {directory.Name} without a loss of data; {remedy}");
+        }
+
+        if (!drift.HasLocalChanges)
+        {
+            return SeedDelivery.Keep;
+        }
+
+        var request = new ReseedVolumeRequest
+        {
+            Volume = directory.Volume,
+            Archive = ByteString.CopyFrom(survey.Archive),
+            Paths = { drift.Undelivered },
+        };
+        _reseeds.Add((directory, request));
+        return SeedDelivery.Reseed;
+    }
+
+    private SeedDelivery PlanUnasked(SeededDirectory directory, SeedSurvey survey)
+    {
+        if (CanShip(directory, survey))
+        {
+            return SeedDelivery.Ship;
+        }
+
+        // A checkout usually lacks the directories for data.
+        if (!Directory.Exists(directory.Source))
+        {
+            return SeedDelivery.Keep;
+        }
+
+        var name = directory.Name;
+        var volume = directory.Volume;
+        if (survey.Drift is not { } drift)
+        {
+            Warnings.Add($"cannot tell whether volume {volume} has the present files of {name}: {survey.Error}");
+            return SeedDelivery.Keep;
+        }
+
+        var obstacle = survey.Error is null
+            ? $"a read-only copy would hide what tasks wrote to volume {volume}: {SeedTexts.List(drift.Written)}"
+            : $"volume {volume} may have data that a read-only copy would hide";
+        var remedy = SeedTexts.Remedy(result, Named, name, drift);
+        var next = survey.Error is null ? remedy : $"{remedy}, once this is solved: {survey.Error}";
+        var asksForCopy = directory.IsReadOnlyAfter(selected) && (directory.Writers.Any() || directory.IsShipped);
+        if (drift.Undelivered.Count == 0)
+        {
+            Warnings.AddRange(asksForCopy ? [$"{name} stays in its volume, since {obstacle}"] : []);
+            return SeedDelivery.Keep;
+        }
+
+        var changes = SeedTexts.List(drift.Undelivered);
+        if (asksForCopy)
+        {
+            throw new CommandException($"cannot ship the changes of {name} ({changes}), since {obstacle}; {next}");
+        }
+
+        Warnings.Add($"{name} has changes that its volume {volume} lacks: {changes}; {next}");
+        return SeedDelivery.Keep;
+    }
+}
