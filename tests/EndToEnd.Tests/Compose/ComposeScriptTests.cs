@@ -71,7 +71,9 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
         Assert.Equal("Nothing has changed.\n", await ComposeAsync("up -d"));
         await ComposeAsync("down");
 
-        Assert.Equal("by hand", await ComposeAsync("run -T --no-deps tool cat /out/saved"));
+        await Client.WriteAsync("script/run.env", "FILES='/out/saved /again/saved /made'");
+        const string Flags = "-T --no-deps -v out:/again -v ./made:/made:ro --env-from-file run.env";
+        Assert.Equal("by handby handby hand", await ComposeAsync($"run {Flags} tool sh -c 'cat $FILES'"));
         Assert.Contains("Removed network script_default", await ComposeAsync("down -v"));
     }
 

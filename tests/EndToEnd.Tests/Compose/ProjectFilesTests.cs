@@ -32,8 +32,10 @@ public sealed class ProjectFilesTests(SharedLab shared) : SharedLabTest(shared)
 
         await ComposeAsync(Client, "shipped", "down");
         await Client.WriteAsync("shipped/data/lines", "other\n");
-        await ComposeAsync(Client, "shipped", "up");
+        Assert.Contains("up --force-reseed ./data", await ComposeAsync(Client, "shipped", "up"));
         Assert.EndsWith(" seed run run\n", await ComposeAsync(Client, "shipped", "logs reader"));
+        var output = await ComposeAsync(Client, "shipped", "up --force-reseed ./data --exit-code-from reader");
+        Assert.Contains("reader-1  | other run\n", output);
 
         await ComposeAsync(Client, "shipped", "down -v");
         Assert.Contains(

@@ -48,13 +48,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
     }
 
     /// <summary>Leaves both hosts ready for the next scenario.</summary>
-    public Task CleanUpAsync() => OnBothAsync(async site =>
-    {
-        var result = await site.ComposeAsync("down -v");
-        await Wait.UntilAsync(
-            $"{site.Host} has no containers after down -v: {result.StandardError}",
-            async () => (await site.ContainersAsync()).Count == 0);
-    });
+    public Task CleanUpAsync() => OnBothAsync(site => site.CleanUpAsync());
 
     private static async Task CrashAsync(Site site, string key)
     {
@@ -141,7 +135,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
             throw new LabException($"exit status {expected.ExitCode} with Compose, {actual.ExitCode} with swarmctl");
         }
 
-        if (command.IsRun && expected.StandardOutput != actual.StandardOutput)
+        if ((command.IsRun || command.IsQuery) && expected.StandardOutput != actual.StandardOutput)
         {
             throw new LabException(
                 $"output \"{expected.StandardOutput}\" with Compose, \"{actual.StandardOutput}\" with swarmctl");

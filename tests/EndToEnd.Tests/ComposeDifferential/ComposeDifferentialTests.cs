@@ -17,7 +17,7 @@ public sealed partial class ComposeDifferentialTests : LabTest
     [Fact]
     public async Task Project_LivesAsWithDockerCompose()
     {
-        var seeds = ReadSeeds();
+        var seeds = ReadSeeds("DIFFERENTIAL_SEEDS", DefaultSeeds);
         LabImage[] images = [Project.Image, Project.ImageWithVolume];
         await StartAsync(new LabOptions { Hosts = 1, ClientEngine = true, Images = images }, "docker-compose");
         var version = await Client.RunAsync("docker-compose", "version", "--short");
@@ -59,20 +59,22 @@ public sealed partial class ComposeDifferentialTests : LabTest
     [InlineData("kill -9", "docker stop", "restart the engine", "edit: a new version", "the migration fails")]
     [InlineData("compose stop", "compose start", "compose restart", "compose down -v", "compose rm", "compose run")]
     [InlineData("--wait", "--no-deps", "--scale", "--force-recreate", "--renew-anon-volumes")]
+    [InlineData("compose scale", "compose port", "-T -v", "--env-from-file")]
     public void ExtendedSeeds_HaveEveryKindOfStep(params string[] kinds)
     {
-        var steps = string.Join('\n', Enumerable.Range(1, 20).SelectMany(seed => new Scenario(seed).Steps));
+        var seeds = Enumerable.Range(1, 20).Concat(Enumerable.Range(Scenario.FirstWideSeed, 6));
+        var steps = string.Join('\n', seeds.SelectMany(seed => new Scenario(seed).Steps));
 
         Assert.All(kinds, kind => Assert.Contains(kind, steps, StringComparison.Ordinal));
     }
 
-    private static List<int> ReadSeeds()
+    internal static List<int> ReadSeeds(string variable, string defaults)
     {
-        var text = Environment.GetEnvironmentVariable("DIFFERENTIAL_SEEDS") is { Length: > 0 } set ? set : DefaultSeeds;
+        var text = Environment.GetEnvironmentVariable(variable) is { Length: > 0 } set ? set : defaults;
         var seeds = new List<int>();
         foreach (var range in text.Split(','))
         {
-            Assert.True(SeedRange().IsMatch(range), $"DIFFERENTIAL_SEEDS must be like 7, 1-20 or 3,5, not '{text}'");
+            Assert.True(SeedRange().IsMatch(range), $"{variable} must be like 7, 1-20 or 3,5, not '{text}'");
             var ends = range.Split('-').Select(end => int.Parse(end, CultureInfo.InvariantCulture)).ToList();
             seeds.AddRange(Enumerable.Range(ends.Min(), ends.Max() - ends.Min() + 1));
         }

@@ -25,6 +25,9 @@ internal sealed record Project(string Name, IReadOnlyList<Server> Servers)
             ["/bin/serve"] = """
                 trap "exit $STOP_STATUS" TERM
                 echo "$KEY" > /www/key
+                echo "$PASSWORD" > /www/password
+                [ -z "$STORE" ] || [ "$(timeout 2 wget -qO- "http://$STORE/password")" = "$PASSWORD" ] || exit 1
+                sleep "$START_SECONDS" & wait
                 httpd -f -p 0.0.0.0:80 -h /www & wait
                 """,
             ["/bin/migrate"] = """
@@ -44,6 +47,8 @@ internal sealed record Project(string Name, IReadOnlyList<Server> Servers)
     };
 
     public int MigrationVersion { get; init; } = 1;
+
+    public int Password { get; init; } = 1;
 
     public bool MigrationFails { get; init; }
 
@@ -90,6 +95,9 @@ internal sealed record Project(string Name, IReadOnlyList<Server> Servers)
                 ["KEY"] = server.Key,
                 ["VERSION"] = server.Version,
                 ["STOP_STATUS"] = server.StopStatus,
+                ["START_SECONDS"] = server.StartSeconds,
+                ["STORE"] = server.Store ?? "",
+                ["PASSWORD"] = Password,
             },
             ["volumes"] = VolumesOf(server),
             ["depends_on"] = DependenciesOf(server),
@@ -97,6 +105,17 @@ internal sealed record Project(string Name, IReadOnlyList<Server> Servers)
         if (server.HasHostname)
         {
             service["hostname"] = server.Hostname;
+        }
+
+        if (server.IsRouted)
+        {
+            var route = new JsonObject { ["swarmorleans.route"] = $"{server.Key}.test:80,plain-http" };
+            service["deploy"] = new JsonObject { ["labels"] = route };
+        }
+
+        if (server.Port is { } port)
+        {
+            service["ports"] = new JsonArray($"{port}:80");
         }
 
         if (server.HasContainerName)
@@ -111,7 +130,7 @@ internal sealed record Project(string Name, IReadOnlyList<Server> Servers)
             {
                 ["test"] = $"timeout 2 wget -qO- http://{server.Key}/key",
                 ["interval"] = "1s",
-                ["retries"] = 60,
+                ["retries"] = server.HealthRetries,
             };
         }
 

@@ -3,6 +3,9 @@ namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 /// <summary>A project and what happens to it. The seed decides everything.</summary>
 internal sealed class Scenario
 {
+    /// <summary>Lower seeds, among them that of the gate, have neither slow starters nor script commands.</summary>
+    public const int FirstWideSeed = 100;
+
     private const int Length = 14;
 
     private const string Report = "sh -c 'echo version $VERSION; cat /named/marks /anonymous/marks /image/marks; "
@@ -47,6 +50,8 @@ internal sealed class Scenario
 
     public IReadOnlyList<Step> Steps => _steps;
 
+    private bool IsWide => Seed >= FirstWideSeed;
+
     public override string ToString() =>
         $"seed {Seed}\n{Project}{string.Join('\n', Steps.Select((step, i) => $"{i + 1}. {step}"))}";
 
@@ -68,6 +73,8 @@ internal sealed class Scenario
                 HasContainerName = hasContainerName,
                 Dependency = servers.Count > 0 && OneIn(2) ? Pick([.. servers]).Key : null,
                 AwaitsMigration = servers.Count == 1 && OneIn(2),
+                StartSeconds = IsWide ? Pick(0, 0, 3) : 0,
+                Port = IsWide && hasContainerName ? 8080 + servers.Count : null,
             });
         }
 
@@ -90,6 +97,9 @@ internal sealed class Scenario
             (2, AddRun),
             (2, AddRemoval),
             (_current.HasMigration ? 2 : 0, AddFailingMigration),
+            (IsWide ? 6 : 0, AddScaleCommand),
+            (IsWide ? 4 : 0, () => AddCommand($"port {AnyServer().Key} 80")),
+            (IsWide ? 4 : 0, AddRunWithFlags),
         ];
         Pick([.. choices.SelectMany(choice => Enumerable.Repeat(choice.Add, choice.Weight))])();
     }
@@ -125,6 +135,26 @@ internal sealed class Scenario
             AddCommand($"up -d --scale {server.Key}={Pick(0, 1)}");
             AddCommand($"up -d --scale {server.Key}=2");
         }
+    }
+
+    // Compose's scale would also apply an edit.
+    private void AddScaleCommand()
+    {
+        AddCommand("up -d");
+        if (OneIn(3))
+        {
+            AddCommand($"stop{AnyOrAll()}");
+        }
+
+        var server = AnyServer();
+        AddCommand($"scale {Pick("", "--no-deps ")}{server.Key}={(server.HasContainerName ? 1 : Pick(0, 2, 3))}");
+        AddCommand("up -d");
+    }
+
+    private void AddRunWithFlags()
+    {
+        var mount = Pick("./compose.yaml:/image/marks:ro", "/named", "./kept:/named");
+        AddCommand($"run --rm -T -v {mount} --env-from-file <(echo VERSION=9) {AnyServer().Key} {Report}");
     }
 
     private void AddEdit()

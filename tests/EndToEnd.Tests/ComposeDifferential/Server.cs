@@ -27,6 +27,21 @@ internal sealed record Server(string Key, string Restart)
 
     public bool AwaitsMigration { get; init; }
 
+    /// <summary>The time that it takes before it listens.</summary>
+    public int StartSeconds { get; init; }
+
+    /// <summary>The failed health checks after which it is unhealthy.</summary>
+    public int HealthRetries { get; init; } = 60;
+
+    /// <summary>It exits at its start unless the server with this key has the same password.</summary>
+    public string? Store { get; init; }
+
+    /// <summary>It has a route, so swarmctl gives it the default rollback.</summary>
+    public bool IsRouted { get; init; }
+
+    /// <summary>The port at which it is published.</summary>
+    public int? Port { get; init; }
+
     public string Hostname => $"{Key.Replace('.', '-')}-host";
 
     public string ContainerName => $"{Key.Replace('.', '-')}-box";

@@ -32,6 +32,14 @@ internal sealed class Site(Host host, string program, Project project)
     public Task<BufferedCommandResult> ComposeAsync(string line) =>
         host.TryAsync("bash", "-c", $"cd {project.Name} && timeout 120 {program} {line} < /dev/null");
 
+    public async Task CleanUpAsync()
+    {
+        var result = await ComposeAsync("down -v");
+        await Wait.UntilAsync(
+            $"{host} has no containers after down -v: {result.StandardError}",
+            async () => (await ContainersAsync()).Count == 0);
+    }
+
     /// <summary>The containers of the project's services, whatever their state.</summary>
     public async Task<List<Container>> ContainersAsync()
     {

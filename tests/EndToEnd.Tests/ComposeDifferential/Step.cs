@@ -9,6 +9,9 @@ internal abstract record Step
         /// <summary>It runs a program, whose output and exact exit status count.</summary>
         public bool IsRun => Line.StartsWith("run ", StringComparison.Ordinal);
 
+        /// <summary>Its output counts.</summary>
+        public bool IsQuery => Line.StartsWith("port ", StringComparison.Ordinal);
+
         public bool IsRemoval => Line.Split(' ')[0] is "down" or "rm";
 
         public override string ToString() => $"compose {Line}";
