@@ -221,6 +221,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             Database = database,
             Managers = managers,
             FilesDirectory = files,
+            LogDirectory = Path.Combine(state.WorkerDirectory, "saved-logs"),
             ClusterVolumes = docker.ClusterVolumes,
             AgentId = RandomIdSource.Secure.NewId(),
             Hostname = options.Hostname,

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Agent.Restarting;
 /// </summary>
 internal static class ContainerRetention
 {
-    // Long enough for a deployment to roll back and print the log.
+    // Long enough for a deployment to roll back and print the log, even if a full disk keeps that from being saved.
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMinutes(5);
 
     /// <summary>The time until its removal; null if it stays as long as its task.</summary>

@@ -26,6 +26,9 @@ public sealed class AgentOptions
     /// </summary>
     public string FilesDirectory { get; init; } = "";
 
+    /// <summary>Where the logs of replaced containers are saved; empty to save none.</summary>
+    public string LogDirectory { get; init; } = "";
+
     /// <summary>Mounts cluster volumes; null if the executor has no mounts.</summary>
     public VolumeMounter? ClusterVolumes { get; init; }
 

@@ -52,7 +52,13 @@ public sealed partial class SwarmAgent(AgentOptions options)
         }
 
         var inputs = new TaskInputs(new DependencySet(), options.FilesDirectory, DescribeAsync);
-        var worker = new Worker(_executor, options.Database, inputs, options.TimeProvider, _reporter) { Logger = options.Logger };
+        var worker = new Worker(_executor, options.Database, inputs, options.TimeProvider, _reporter)
+        {
+            Logger = options.Logger,
+            SavedLogs = options.LogDirectory.Length > 0
+                ? new SavedLogs(options.LogDirectory, options.TimeProvider, options.Logger)
+                : null,
+        };
         if (options.Executor.GuardedEngine is { } engine)
         {
             _guard = new VolumeGuard(engine, worker.StateOf, options.TimeProvider, options.Logger);

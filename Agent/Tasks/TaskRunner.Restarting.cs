@@ -62,6 +62,7 @@ internal sealed partial class TaskRunner : ISupervisedTask
 
         try
         {
+            await SaveLogAsync(_stop.Token);
             if (remaining > TimeSpan.Zero)
             {
                 await _changed.Task.WithinAsync(remaining.Value, _time, _stop.Token);

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Restarting;
@@ -51,37 +50,6 @@ internal sealed partial class TaskRunner
 
     /// <summary>Begins, when what was there of an earlier assignment of the task has been removed.</summary>
     public void Start(Task? removal = null) => _running = removal is null ? RunAsync() : RunAfterAsync(removal);
-
-    /// <summary>True when the selector names the task, its service or its node.</summary>
-    public bool IsSelected(LogSelector selector) =>
-        selector.TaskIds.Contains(_task.Id) || selector.ServiceIds.Contains(_task.ServiceId) || selector.NodeIds.Contains(_task.NodeId);
-
-    /// <summary>What the task has written and, when that is followed, writes until it has ended or is removed.</summary>
-    /// <exception cref="TaskException">Its runtime has nothing to read.</exception>
-    public async IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        using var either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token, _retired.Token);
-        if (options.Follow)
-        {
-            await _resolved.Task.OrCancelledAsync(either.Token);
-        }
-
-        if (_controller is not { } controller)
-        {
-            yield break;
-        }
-
-        var context = new LogContext { NodeId = _task.NodeId, ServiceId = _task.ServiceId, TaskId = _task.Id };
-        var messages = options.Follow && _supervisor is not null
-            ? new FollowedLogs(controller, () => Status, _time).ReadAsync(options, either.Token)
-            : controller.ReadLogsAsync(options, either.Token);
-        await foreach (var message in messages)
-        {
-            message.Context = context;
-            yield return message;
-        }
-    }
 
     /// <summary>The assignment as it is now; one with a lower desired state is an old one.</summary>
     public void Update(SwarmTask task)
@@ -137,6 +105,7 @@ internal sealed partial class TaskRunner
         var removal = new TaskRemoval(() => _controller ??= _executor.CreateController(_task, _inputs.FilesOf(_task)), _time);
         var failure = await removal.RunAsync(timeout, cancellationToken);
         _inputs.FilesOf(_task).Remove();
+        SavedLogs?.Delete(_task.Id);
         if (_controller is not null)
         {
             await _controller.DisposeAsync();
@@ -369,6 +338,7 @@ internal sealed partial class TaskRunner
         if (_supervisor?.IsHeldByClient == true)
         {
             // The tool that has stopped it would start it beside its successor.
+            await SaveLogAsync(cancellationToken);
             await _controller.RemoveAsync(cancellationToken);
         }
     }

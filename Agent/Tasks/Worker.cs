@@ -27,6 +27,9 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     /// </summary>
     public StartGuard? Guard { get; set; }
 
+    /// <summary>Keeps the logs of replaced tasks; null for none.</summary>
+    public SavedLogs? SavedLogs { get; init; }
+
     /// <summary>Completes when another task is taken up.</summary>
     public Task NextTask => Volatile.Read(ref _nextTask).Task;
 
@@ -41,6 +44,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     {
         var tasks = database.Load();
         inputs.KeepOnly(tasks.Select(t => t.Id));
+        SavedLogs?.Adopt(tasks.Select(t => t.Id).ToHashSet());
         foreach (var task in tasks)
         {
             var hasYetToStart = task.Status?.State is null or < TaskState.Running;
@@ -199,6 +203,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             runner = new TaskRunner(task, executor, inputs, time, (id, status) => OnStatus(serviceId, id, status))
             {
                 Guard = Guard,
+                SavedLogs = SavedLogs,
             };
             _runners.Add(task.Id, runner);
             removal = _removals.GetValueOrDefault(task.Id);

@@ -8,13 +8,14 @@ namespace SwarmOrleans.Silo.TaskLogs;
 /// <param name="Unplaced">Selected tasks without a node.</param>
 internal sealed record LogSelection(IReadOnlySet<string> Nodes, IReadOnlySet<string> Unplaced)
 {
-    /// <summary>Looks once: of services that are not followed only tasks that have come to run count.</summary>
+    /// <summary>Looks once: of services that are not followed only tasks that may have started count.</summary>
     public static LogSelection Of(StoreView view, LogSelector selector, bool isFollowed)
     {
         var nodes = selector.NodeIds.ToHashSet();
         var unplaced = new HashSet<string>();
         var named = selector.TaskIds.Select(view.Find<SwarmTask>).OfType<SwarmTask>();
-        var ofServices = selector.ServiceIds.SelectMany(view.Tasks.OfService).Where(t => isFollowed || t.Status.State >= TaskState.Running);
+        var ofServices = selector.ServiceIds.SelectMany(view.Tasks.OfService)
+            .Where(t => isFollowed || t.Status.State >= TaskState.Starting);
         foreach (var task in named.Concat(ofServices))
         {
             if (task.NodeId.Length > 0)

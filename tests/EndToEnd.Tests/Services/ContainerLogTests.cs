@@ -22,4 +22,39 @@ public sealed class ContainerLogTests(SharedLab shared) : SharedLabTest(shared)
         await Wait.UntilAsync("all five are read", () => follower.Log.AsSpan().Count("❯ tier=front hello") == 5);
         await follower.KillAsync();
     }
+
+    [Fact]
+    public async Task ContainerThatWasNeverReady_HasALog_AlsoAfterItsRemoval()
+    {
+        const string Compose = "swarmctl compose -p unready -f unready.yaml";
+        await StartAsync();
+        await Client.WriteAsync("unready.yaml", """
+            services:
+              api:
+                image: tiny
+                restart: unless-stopped
+                command: sh -c 'echo version ${VERSION:-1}; exec serve'
+                healthcheck: {test: "[ ${VERSION:-1} = 2 ]", interval: 1s, start_period: 5m}
+            """);
+        await Client.ShellAsync($"{Compose} up --no-wait --no-push-local --pull never");
+        await Client.UntilPrintsAsync($"{Compose} logs", "version 1");
+
+        await Client.ShellAsync($"VERSION=2 {Compose} up --no-wait --no-push-local --pull never");
+        await Client.UntilPrintsAsync($"{Compose} logs", "version 2");
+        await Wait.UntilAsync("the first container is removed", async () => await CountContainersAsync() == 1);
+        Assert.Equal("version 1\nversion 2\n", await Client.ShellAsync($"{Compose} logs --no-log-prefix"));
+        await Client.ShellAsync($"{Compose} down");
+    }
+
+    private async Task<int> CountContainersAsync()
+    {
+        var count = 0;
+        foreach (var host in Hosts.Where(host => host != Client))
+        {
+            var ids = await host.Engine.DockerAsync("ps", "-aq", "-f", "label=com.docker.compose.project=unready");
+            count += ids.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
+        }
+
+        return count;
+    }
 }

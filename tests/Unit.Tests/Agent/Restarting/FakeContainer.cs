@@ -28,6 +28,8 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
 
     public bool IsRemoved { get; private set; }
 
+    public List<LogMessage> Log { get; } = [];
+
     public TimeSpan? LastStopTimeout { get; private set; }
 
     public IRestartableContainer Restartable => this;
@@ -38,6 +40,17 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
 
     /// <summary>Its state at each drain.</summary>
     public List<RunState> Drains { get; } = [];
+
+    public IAsyncEnumerable<LogMessage> ReadLogsAsync(
+        LogSubscriptionOptions options, CancellationToken cancellationToken)
+    {
+        if (IsRemoved)
+        {
+            throw new TaskException("no such container");
+        }
+
+        return Log.ToAsyncEnumerable();
+    }
 
     public void Exit(int code, Cause cause = Cause.Exited)
     {

@@ -107,6 +107,17 @@ public sealed class LogBrokerTests : IDisposable
     }
 
     [Fact]
+    public void TaskThatHasNeverBeenReady_HasLogs()
+    {
+        var agent = _world.Connect("n1", "m1");
+        _world.Create(LogWorld.Task("a", "s", "n1", TaskState.Starting));
+        var client = _world.Subscribe(new LogSelector { ServiceIds = { "s" } });
+        _world.Thread.Finish(agent.Publish(agent.Lines("a", "no database"), agent.End()));
+        _world.Thread.Finish(client.Reading);
+        Assert.Equal(["no database"], client.Lines);
+    }
+
+    [Fact]
     public void NoFollow_ByNode_EndsWithTheNode()
     {
         var agent = _world.Connect("n1", "m1");
