@@ -10,6 +10,10 @@ namespace SwarmOrleans.Proxy;
 internal sealed class HandshakeReader(PipeReader input, PipeWriter output) : PipeReader, IDuplexPipe
 {
     private bool _isEstablished;
+    private bool _hasRead;
+
+    /// <summary>Judged by the first read, since the ClientHello of GnuTLS fits in one TCP segment.</summary>
+    public bool IsGnuTls { get; private set; }
 
     PipeReader IDuplexPipe.Input => this;
 
@@ -57,6 +61,12 @@ internal sealed class HandshakeReader(PipeReader input, PipeWriter output) : Pip
     {
         var result = await input.ReadAsync(cancellationToken);
         await Task.Yield();
+        if (!_hasRead)
+        {
+            _hasRead = true;
+            IsGnuTls = ClientHello.IsFromGnuTls(result.Buffer);
+        }
+
         return result;
     }
 }

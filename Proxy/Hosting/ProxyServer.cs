@@ -51,7 +51,7 @@ internal static class ProxyServer
                 options.UseHttps(new TlsHandshakeCallbackOptions
                 {
                     HandshakeTimeout = ProxyLimits.HeaderTimeout,
-                    OnConnection = tls => ValueTask.FromResult(TlsOptionsOf(state, tls.ClientHelloInfo.ServerName)),
+                    OnConnection = tls => ValueTask.FromResult(TlsOptionsOf(state, tls)),
                 });
                 options.Use(HandshakeReader.EndAsync);
                 options.Use(RequestLineReader.UseAsync);
@@ -63,8 +63,20 @@ internal static class ProxyServer
         return app;
     }
 
-    private static SslServerAuthenticationOptions TlsOptionsOf(ProxyState state, string serverName) => new()
+    private static SslServerAuthenticationOptions TlsOptionsOf(ProxyState state, TlsHandshakeCallbackContext tls)
     {
-        ServerCertificateContext = state.Certificates.Find(serverName) ?? throw new AuthenticationException("no certificate for this server name"),
-    };
+        if (state.Certificates.Find(tls.ClientHelloInfo.ServerName) is not { } certificate)
+        {
+            throw new AuthenticationException("no certificate for this server name");
+        }
+
+        var options = new SslServerAuthenticationOptions { ServerCertificateContext = certificate };
+        if (tls.Connection.Features.Get<HandshakeReader>()!.IsGnuTls)
+        {
+            // With libcurl 7.88 it corrupts HTTP/2 uploads; see docs/reference/route-traffic.md.
+            options.ApplicationProtocols = [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2];
+        }
+
+        return options;
+    }
 }
