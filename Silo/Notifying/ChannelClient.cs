@@ -23,7 +23,7 @@ internal interface IChannelClient
     Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken);
 }
 
-/// <summary>Sends over HTTP. It follows no redirect, and reads no response body.</summary>
+/// <summary>Sends over HTTP. It follows no redirect, and reads only the start of a heartbeat's response.</summary>
 internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDisposable
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
@@ -48,7 +48,17 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
         try
         {
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            return response.IsSuccessStatusCode ? null : ErrorOf(response);
+            if (!response.IsSuccessStatusCode)
+            {
+                return ErrorOf(response);
+            }
+
+            if (call.Json is null && await IsUnknownCheckAsync(response, either.Token))
+            {
+                return new DeliveryError("the monitor does not know this check");
+            }
+
+            return null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -61,6 +71,24 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
     }
 
     public void Dispose() => _http.Dispose();
+
+    // The hosted Healthchecks service says so with status 200.
+    private static async Task<bool> IsUnknownCheckAsync(
+        HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        const string NotFound = "OK (not found)";
+        var start = new byte[NotFound.Length];
+        try
+        {
+            var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+            await body.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
+            return Ascii.Equals(start, NotFound);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 
     private DeliveryError ErrorOf(HttpResponseMessage response)
     {

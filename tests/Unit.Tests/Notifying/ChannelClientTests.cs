@@ -62,6 +62,20 @@ public sealed class ChannelClientTests : IDisposable
         Assert.Equal((isRefusal, TimeSpan.FromSeconds(seconds)), (error!.IsRefusal, error.RetryAfter));
     }
 
+    [Theory]
+    [InlineData("OK", null)]
+    [InlineData("OK (not found)", "the monitor does not know this check")]
+    public async Task HeartbeatToAnUnknownCheck_Fails(string body, string? error)
+    {
+        var sending = _client.SendAsync(new ChannelCall(new Uri($"http://{_listener.LocalEndpoint}"), null, ""), Stop);
+        using var connection = await _listener.AcceptTcpClientAsync(Stop);
+        await ReadHeadAsync(connection);
+        var answer = $"HTTP/1.1 200 OK\r\nContent-Length: {body.Length}\r\n\r\n{body}";
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer), Stop);
+
+        Assert.Equal(error, (await sending)?.Reason);
+    }
+
     [Fact]
     public async Task ReceiverThatHangs_TimesOut_AndLosesItsConnection()
     {
