@@ -35,9 +35,9 @@ public static class MessageFormats
             ChannelFormat.Heartbeat => null,
             _ => Webhook(title, channel, message),
         };
-        if (channel.Format == ChannelFormat.Discord)
+        if (channel.Format == ChannelFormat.Discord && url.Host.Split('.') is [.., "discord" or "discordapp", "com"])
         {
-            url = WithConfirmation(url);
+            url = WithConfirmation(WithApiVersion(url));
         }
 
         return new ChannelCall(url, body?.ToJsonString(), message.EventId);
@@ -58,12 +58,18 @@ public static class MessageFormats
         return brief;
     }
 
+    // Without a version, Discord sends Retry-After in milliseconds.
+    private static Uri WithApiVersion(Uri url)
+    {
+        var path = url.AbsolutePath.Replace("/api/webhooks/", "/api/v10/webhooks/", StringComparison.Ordinal);
+        return new UriBuilder(url) { Path = path }.Uri;
+    }
+
     // Unless it is told to wait, Discord reports success for a message that it has not saved.
     private static Uri WithConfirmation(Uri url)
     {
-        var isDiscord = url.Host.Split('.') is [.., "discord" or "discordapp", "com"];
         var parameters = url.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries);
-        if (!isDiscord || parameters.Any(parameter => parameter.StartsWith("wait=", StringComparison.Ordinal)))
+        if (parameters.Any(parameter => parameter.StartsWith("wait=", StringComparison.Ordinal)))
         {
             return url;
         }

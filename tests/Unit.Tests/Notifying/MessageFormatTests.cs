@@ -47,6 +47,13 @@ public sealed class MessageFormatTests
         Assert.Equal(query, CallOf(ChannelFormat.Discord, "down", 1, url).Url.Query);
 
     [Theory]
+    [InlineData("https://discord.com/api/webhooks/1/a", "/api/v10/webhooks/1/a")]
+    [InlineData("https://discord.com/api/v9/webhooks/1/a", "/api/v9/webhooks/1/a")]
+    [InlineData("https://compatible.test/api/webhooks/1/a", "/api/webhooks/1/a")]
+    public void Discord_IsCalledWithAnApiVersion(string url, string path) =>
+        Assert.Equal(path, CallOf(ChannelFormat.Discord, "down", 1, url).Url.AbsolutePath);
+
+    [Theory]
     [InlineData("https://ntfy.test/alerts", "https://ntfy.test/")]
     [InlineData("https://me:pw@host.test/ntfy/alerts/?auth=abc", "https://me:pw@host.test/ntfy/?auth=abc")]
     public void Ntfy_GetsJsonAtItsRoot(string url, string root)
