@@ -3,6 +3,7 @@ using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker.Connecting;
 using SwarmOrleans.Agent.Docker.Exec;
+using SwarmOrleans.Agent.Docker.Restarting;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Readiness;
 using SwarmOrleans.Contracts;
@@ -163,13 +164,13 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
             if (code != 0)
             {
-                var state = (await InspectAsync(cancellationToken))?.State;
-                if (code < 0 && state is { Running: true })
+                var exited = await InspectAsync(cancellationToken);
+                if (code < 0 && exited?.State is { Running: true })
                 {
                     throw new TaskException("the Docker engine has aborted the wait", isTemporary: true);
                 }
 
-                throw Failed(code, state?.Error is { Length: > 0 } error ? error : state?.OOMKilled == true ? OutOfMemory : "");
+                throw Failed(code, await CauseOfExitAsync(exited, cancellationToken));
             }
         }
         finally
@@ -177,6 +178,18 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             await watching.CancelAsync();
             await Task.WhenAny(Task.WhenAll(end, unhealthy));
         }
+    }
+
+    private async Task<string> CauseOfExitAsync(ContainerInspectResponse? exited, CancellationToken cancellationToken)
+    {
+        if (exited?.State is not { Error: null or "", OOMKilled: true })
+        {
+            return exited?.State?.Error ?? "";
+        }
+
+        var isOutOfMemory = await ExitCauses.IsOutOfMemoryAsync(
+            engine.Client, ContainerObservations.Of(exited), TimeProvider.System, cancellationToken);
+        return isOutOfMemory ? OutOfMemory : "";
     }
 
     public async Task ShutdownAsync(CancellationToken cancellationToken)

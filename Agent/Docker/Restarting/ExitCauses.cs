@@ -13,6 +13,10 @@ namespace SwarmOrleans.Agent.Docker.Restarting;
 internal static class ExitCauses
 {
     private const int EventCapacity = 256;
+    private const int Killed = 137;
+
+    // A parent can take this long to exit after its child was killed.
+    private static readonly TimeSpan OomExitTime = TimeSpan.FromMinutes(1);
 
     // The event "stop" follows "die" by a moment.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(200);
@@ -56,8 +60,13 @@ internal static class ExitCauses
             return Cause.EngineRestart;
         }
 
-        return exited is { WasOutOfMemory: true, ExitCode: not 0 } ? Cause.OutOfMemory : Cause.Exited;
+        return IsOutOfMemory(events, exited) ? Cause.OutOfMemory : Cause.Exited;
     }
+
+    /// <summary>Whether an OOM kill has caused the exit.</summary>
+    public static async Task<bool> IsOutOfMemoryAsync(
+        DockerClient client, ContainerObservation exited, TimeProvider time, CancellationToken cancellationToken) =>
+        exited.WasOutOfMemory && IsOutOfMemory(await ReadEventsAsync(client, time, cancellationToken), exited);
 
     /// <summary>
     /// After a crash, the next engine stops the containers that it finds, with the same events as for a client. Pure.
@@ -73,6 +82,15 @@ internal static class ExitCauses
         }
 
         return events.Count < EventCapacity && !engine.HasLiveRestore;
+    }
+
+    // The engine sets its flag when any process of the container is killed, and keeps it until the next start.
+    private static bool IsOutOfMemory(IReadOnlyList<Message> events, ContainerObservation exited)
+    {
+        var since = (exited.FinishedAt - DateTimeOffset.UnixEpoch - OomExitTime).Ticks;
+        var hasRecentKill = OfLastRun(events, exited)
+            .Any(e => e.Action == "oom" && e.TimeNano / TimeSpan.NanosecondsPerTick >= since);
+        return exited is { WasOutOfMemory: true, ExitCode: not 0 } && (exited.ExitCode == Killed || hasRecentKill);
     }
 
     private static bool RemembersStart(IReadOnlyList<Message> events, ContainerObservation exited) =>

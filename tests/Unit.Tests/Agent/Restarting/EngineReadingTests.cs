@@ -29,6 +29,17 @@ public sealed class EngineReadingTests
         Assert.Equal(expected, ExitCauses.Decide(events, Exited));
     }
 
+    [Theory]
+    [InlineData(137, 200, Cause.OutOfMemory)]
+    [InlineData(1, 9_995, Cause.OutOfMemory)]
+    [InlineData(1, 200, Cause.Exited)]
+    public void OomKillOfAChild_ExplainsOnlyAnExitSoonAfter(int code, long killedAt, Cause expected)
+    {
+        var end = DateTimeOffset.UnixEpoch.AddSeconds(10_000);
+        var exited = Exited with { WasOutOfMemory = true, ExitCode = code, FinishedAt = end };
+        Assert.Equal(expected, ExitCauses.Decide([Event("c", "oom", killedAt), Event("c", "die", 10_000)], exited));
+    }
+
     [Fact]
     public void ExitThatABusyEngineHasForgotten_IsTheContainersOwn() =>
         Assert.Equal(Cause.Exited, ExitCauses.Decide([.. Enumerable.Repeat(Event("other", "exec_die"), 256)], Exited));
