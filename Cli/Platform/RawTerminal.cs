@@ -14,6 +14,25 @@ internal sealed partial class RawTerminal : IDisposable
 
     public void Dispose() => _restore();
 
+    /// <summary>The classic Windows console prints escape sequences as text unless a program enables them.</summary>
+    public static void EnableEscapeSequences()
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            return;
+        }
+
+        ReadOnlySpan<int> outputAndError = [-11, -12];
+        foreach (var stream in outputAndError)
+        {
+            var handle = GetStdHandle(stream);
+            if (GetConsoleMode(handle, out var mode) != 0)
+            {
+                _ = SetConsoleMode(handle, mode | VirtualTerminalOutput);
+            }
+        }
+    }
+
     private static Action EnterOnUnix()
     {
         var saved = new byte[TermiosBytes];
