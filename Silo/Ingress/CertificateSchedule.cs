@@ -98,6 +98,7 @@ internal static class CertificateSchedule
     public static HostCertificate Checked(HostCertificate row, RenewalWindow? window, TimeSpan? retryAfter, double fraction, DateTimeOffset now)
     {
         var next = new HostCertificate(row) { RenewalCheckAt = (now + Min(Max(retryAfter ?? (Day / 4), TimeSpan.FromMinutes(1)), Day)).ToTimestamp() };
+        next.RenewalWindowEnd = window?.End.ToTimestamp() ?? row.RenewalWindowEnd;
         if (window is not null && window.End < Of(row.NotAfter) && (Of(row.RenewAt) < window.Start || Of(row.RenewAt) > window.End))
         {
             next.RenewAt = (window.Start + ((window.End - window.Start) * fraction)).ToTimestamp();

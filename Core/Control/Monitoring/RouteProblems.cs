@@ -44,7 +44,7 @@ public static class RouteProblems
         {
             foreach (var route in ProxyItems.RoutesOf(service).Where(route => !route.PlainHttp))
             {
-                if (OfCertificate(RouteQueries.CertificateOf(view, route.Host), service, route, now) is { } symptom)
+                if (OfCertificate(view, service, route, now) is { } symptom)
                 {
                     yield return symptom;
                 }
@@ -166,9 +166,9 @@ public static class RouteProblems
         });
     }
 
-    private static Symptom? OfCertificate(
-        RouteCertificate certificate, Service service, ServiceRoute route, DateTimeOffset now)
+    private static Symptom? OfCertificate(StoreView view, Service service, ServiceRoute route, DateTimeOffset now)
     {
+        var certificate = RouteQueries.CertificateOf(view, route.Host);
         var end = certificate.NotAfter?.ToDateTimeOffset();
         var isOwn = certificate.Source == RouteCertificate.Types.Source.Secret;
         var hasError = certificate.LastError.Length > 0;
@@ -181,7 +181,14 @@ public static class RouteProblems
 
         var cause = "it has no certificate";
         var severity = Severity.Critical;
-        if (isValid)
+        var windowEnd = view.Find<HostCertificate>(route.Host)?.RenewalWindowEnd?.ToDateTimeOffset();
+        if (isValid && !isOwn && windowEnd < now)
+        {
+            cause = $"its certificate expires at {end:u}, but the CA wanted it renewed by {windowEnd:u}, "
+                + "and may have revoked it";
+            severity = Severity.Warning;
+        }
+        else if (isValid)
         {
             cause = $"its certificate is valid until {end:u}, and is not renewed";
             severity = endsSoon ? Severity.Warning : Severity.Advice;

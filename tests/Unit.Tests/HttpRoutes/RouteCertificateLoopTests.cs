@@ -43,6 +43,20 @@ public sealed class RouteCertificateLoopTests
     }
 
     [Fact]
+    public void FailedRenewal_KeepsTheEndOfItsWindow()
+    {
+        using var world = new World();
+        world.Ca.Window = world.Now.AddDays(7);
+        world.PassHours(12);
+        world.Ca.Verdict = "invalid";
+        world.Ca.Window = world.Now.AddHours(-2);
+        world.PassHours(10);
+
+        Assert.True(world.Row.RenewalWindowEnd.ToDateTimeOffset() < world.Now);
+        Assert.Equal("dns: no A record", world.Certificate.LastError);
+    }
+
+    [Fact]
     public void WrongDns_FailsAtMostFiveValidationsAnHour_DespiteRetriesAndElections()
     {
         using var world = new World();

@@ -91,15 +91,18 @@ public sealed class ProbedProblemTests
     [Theory]
     [InlineData(60, "", null)]
     [InlineData(25, "rate limited", Severity.Advice)]
+    [InlineData(60, "rate limited", Severity.Warning, -1)]
     [InlineData(5, "rate limited", Severity.Warning)]
     [InlineData(-1, "", Severity.Critical)]
-    public async Task RouteCertificate_GetsMoreSevereAsItExpires(int days, string error, Severity? severity)
+    public async Task RouteCertificate_GetsMoreSevereAsItExpires(
+        int days, string error, Severity? severity, int windowDays = 1)
     {
         await _world.CreateAsync(ReleaseWorld.Routed("good"), 1);
         Assert.Equal("ingress-disabled", Assert.Single(RouteProblems.OfSettings(Swarm.View, Now)).Kind);
         var config = new IngressConfig { Id = IngressConfig.RowId, Spec = new IngressSpec { Enabled = true } };
         var end = Now.AddDays(days).ToTimestamp();
         var certificate = new HostCertificate { Id = "shop.internal", NotAfter = end, LastError = error };
+        certificate.RenewalWindowEnd = Now.AddDays(windowDays).ToTimestamp();
         Swarm.Commit(new StoreTransaction().Create(config).Create(certificate));
 
         Assert.Equal(severity, RouteProblems.OfSettings(Swarm.View, Now).SingleOrDefault()?.Severity);
