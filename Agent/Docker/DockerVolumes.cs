@@ -19,6 +19,9 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
         return (Path.Combine(root, "volumes"), (await engine.TraitsAsync(cancellationToken)).Users.IsShifted ? Path.GetFileName(root) : "");
     }
 
+    public async Task<bool> ContainsAgentAsync(CancellationToken cancellationToken) =>
+        await OwnContainer.InspectAsync(_client, cancellationToken) is not null;
+
     // Another driver may list the same thousands of volumes on every node, so only those in use count.
     public Task<VolumeInventory> ListAsync(CancellationToken cancellationToken) => Errors.TranslateAsync(async () => new VolumeInventory
     {
@@ -58,19 +61,30 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
 
     public async Task<IReadOnlyList<VolumeUser>> UsersAsync(string name, CancellationToken cancellationToken)
     {
-        var parameters = new ContainersListParameters { All = true, Filters = EngineNetworkCalls.Filter("volume", name) };
-        var containers = await Errors.TranslateAsync(() => _client.Containers.ListContainersAsync(parameters, cancellationToken));
+        var containers = await MountingContainers.ListAsync(_client, name, cancellationToken);
         return
         [
             .. containers.Select(c => new VolumeUser(
-                c.Names?.FirstOrDefault()?.TrimStart('/') ?? c.ID, c.Labels?.ContainsKey("com.docker.swarm.task.id") == true, c.State is "running" or "paused" or "restarting")),
+                c.Names?.FirstOrDefault()?.TrimStart('/') ?? c.ID, c.Labels?.ContainsKey("com.docker.swarm.task.id") == true, c.State is "running" or "paused" or "restarting")
+            {
+                OnlyReadsBind = LocalMounts.IsBind(name) && !MountingContainers.Writes(c, name),
+            }),
         ];
     }
 
     public async Task<bool> WasMountedSinceAsync(string name, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var parameters = new ContainerEventsParameters { Since = Format(since), Until = Format(time.GetUtcNow()), Filters = EngineNetworkCalls.Filter("type", "volume") };
-        var mounts = new MountEvents(name);
+        // A bind mount has no event of its own, so the start of a container that writes to it stands for one.
+        var isBind = LocalMounts.IsBind(name);
+        var mounts = isBind
+            ? new MountEvents("start", await MountingContainers.WritersAsync(_client, name, cancellationToken))
+            : new MountEvents("mount", [name]);
+        var parameters = new ContainerEventsParameters
+        {
+            Since = Format(since),
+            Until = Format(time.GetUtcNow()),
+            Filters = EngineNetworkCalls.Filter("type", isBind ? "container" : "volume"),
+        };
         await Errors.TranslateAsync(() => _client.System.MonitorEventsAsync(parameters, mounts, cancellationToken));
         return mounts.HasAny;
 
@@ -99,10 +113,10 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
             .Where(v => LocalMounts.IsLocalDriver(v.Driver, v.Options) == isLocal && !(v.Name.Length == 64 && v.Name.All(char.IsAsciiHexDigitLower)))
             .Select(v => v.Name).Order(StringComparer.Ordinal);
 
-    private sealed class MountEvents(string volume) : IProgress<Message>
+    private sealed class MountEvents(string action, List<string> ids) : IProgress<Message>
     {
         public bool HasAny { get; private set; }
 
-        public void Report(Message value) => HasAny |= value.Action == "mount" && value.Actor?.ID == volume;
+        public void Report(Message value) => HasAny |= value.Action == action && ids.Contains(value.Actor?.ID ?? "");
     }
 }

@@ -8,6 +8,9 @@ internal interface IEngineVolumes
     /// <summary>The directory that holds the volumes, and the engine's user mapping.</summary>
     Task<(string Root, string UserMapping)> DescribeAsync(CancellationToken cancellationToken);
 
+    /// <summary>Whether the agent runs in one of the engine's containers.</summary>
+    Task<bool> ContainsAgentAsync(CancellationToken cancellationToken);
+
     /// <summary>Named volumes, sorted.</summary>
     Task<VolumeInventory> ListAsync(CancellationToken cancellationToken);
 
@@ -20,7 +23,7 @@ internal interface IEngineVolumes
     /// <summary>Deletes a volume, if it exists, and the exited task containers that would prevent that.</summary>
     Task RemoveAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>The containers that mount a volume, running or not.</summary>
+    /// <summary>The containers that mount a volume or bind a path, running or not.</summary>
     Task<IReadOnlyList<VolumeUser>> UsersAsync(string name, CancellationToken cancellationToken);
 
     /// <summary>Whether a container has mounted the volume since that time, as far as the engine's event history shows.</summary>
@@ -31,4 +34,8 @@ internal interface IEngineVolumes
 }
 
 /// <summary>A container that mounts a volume.</summary>
-internal sealed record VolumeUser(string Name, bool IsTask, bool IsRunning);
+internal sealed record VolumeUser(string Name, bool IsTask, bool IsRunning)
+{
+    /// <summary>Its bind mounts of the path are read-only, so no backup stops it.</summary>
+    public bool OnlyReadsBind { get; init; }
+}

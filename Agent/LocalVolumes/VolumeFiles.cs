@@ -18,7 +18,7 @@ internal static partial class VolumeFiles
 
     /// <summary>The disk space that a directory takes; null if it is unknown.</summary>
     public static async Task<long?> MeasureAsync(string directory, CancellationToken cancellationToken) =>
-        long.TryParse((await ToolProcess.OutputOfAsync("du", ["-sk", directory], cancellationToken)).Split('\t')[0], CultureInfo.InvariantCulture, out var kib) ? kib << 10 : null;
+        long.TryParse((await ToolProcess.OutputOfAsync("du", ["-skx", directory], cancellationToken)).Split('\t')[0], CultureInfo.InvariantCulture, out var kib) ? kib << 10 : null;
 
     /// <summary>Empties a staging directory. Its files may have names that .NET cannot represent.</summary>
     public static async Task ClearAsync(string directory, CancellationToken cancellationToken)

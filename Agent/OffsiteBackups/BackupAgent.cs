@@ -68,7 +68,13 @@ public sealed class BackupAgent : IAsyncDisposable
         var names = command.Items.Select(item => item.Volume).ToHashSet();
         var hasVolumes = command.Verb == Verb.Backup ? names.Count > 0 : names.Count == 1;
         return command.Access is not null && hasVolumes && names.Count == command.Items.Count
-            && command.Items.All(item => LocalMounts.IsVolumeName(item.Volume) && item.Snapshot is not null);
+            && command.Items.All(item => IsSource(item) && item.Snapshot is not null);
+
+        bool IsSource(BackupItem item)
+        {
+            var mayBePath = command.Verb == Verb.Verify || (command.Verb == Verb.Backup && item.Bind is not null);
+            return LocalMounts.IsVolumeName(item.Volume) || (mayBePath && Binds.BindSites.IsPath(item.Volume));
+        }
     }
 
     // The manager's answer is awaited from the start, so a stream that closes cancels the work.

@@ -16,8 +16,7 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
         var ids = new HashSet<string>();
         foreach (var volume in volumes)
         {
-            var users = await ListAsync("volume", volume, cancellationToken);
-            ids.UnionWith(users.Where(c => c.Mounts?.Any(m => m.Name == volume && m.RW) == true).Select(c => c.ID));
+            ids.UnionWith(await MountingContainers.WritersAsync(client, volume, cancellationToken));
         }
 
         var writers = new List<VolumeWriter>();

@@ -1,4 +1,5 @@
 using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups.Binds;
 using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
@@ -9,6 +10,8 @@ internal sealed class VolumeAccess(IEngineVolumes engine, StagingArea staging, D
     public IEngineVolumes Engine => engine;
 
     public DiskBudget Disks => disks;
+
+    public BindSites Binds { get; } = new(engine.ContainsAgentAsync);
 
     public VolumeServer Server { get; } = new(engine, staging, disks, time);
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups.Binds;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Restic;
@@ -24,20 +25,36 @@ internal sealed class VolumeUploader(
             var result = new BackupReply.Types.Item { Volume = item.Volume };
             reply.Items.Add(result);
             var repository = repositories.Open(command.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
-            jobs.Add(new Job(item.Volume, item.Snapshot, repository, result));
+            jobs.Add(new Job(item, repository, result));
         }
 
-        if (command.Mode != BackupMode.Command)
+        try
         {
-            await ForEachAsync(async job => job.Source = await FindAsync(job.Volume, cancellationToken));
+            await RunJobsAsync(jobs, command, reply, exchange, cancellationToken);
         }
+        finally
+        {
+            foreach (var job in jobs)
+            {
+                job.Site?.Dispose();
+            }
+        }
+    }
 
+    private async Task RunJobsAsync(
+        List<Job> jobs,
+        BackupCommand command,
+        BackupReply reply,
+        StagedExchange? exchange,
+        CancellationToken cancellationToken)
+    {
+        await ForEachAsync(job => FindSourceAsync(job, command.Mode, cancellationToken));
         switch (command.Mode)
         {
             case BackupMode.Live:
             case BackupMode.Stop when command.IsProvisional:
-                await UploadEachAsync(
-                    job => job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: true, [], cancellationToken));
+                await UploadEachAsync(job => job.Repository.UploadAsync(
+                    job.Source, job.Snapshot, isLive: true, job.Excluded, cancellationToken));
                 break;
             case BackupMode.Stop when exchange is null:
                 await UploadEachAsync(job => UploadUnusedAsync(job, cancellationToken));
@@ -71,7 +88,10 @@ internal sealed class VolumeUploader(
             async Task CopyAndUploadAsync(string directory, CancellationToken stop)
             {
                 var staged = found
-                    .Select((job, i) => new StagedVolume(job.Volume, job.Source, $"{directory}/{i}/_data"))
+                    .Select((job, i) => new StagedVolume(job.Volume, job.Source, $"{directory}/{i}/_data")
+                    {
+                        Skipped = job.Excluded.ConvertAll(path => Path.GetRelativePath(job.Volume, path)),
+                    })
                     .ToList();
                 if (exchange is null)
                 {
@@ -133,8 +153,9 @@ internal sealed class VolumeUploader(
     private async Task<Upload> UploadUnusedAsync(Job job, CancellationToken cancellationToken)
     {
         var begin = time.GetUtcNow();
-        await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
-        var upload = await job.Repository.UploadAsync(job.Source, job.Snapshot, isLive: false, [], cancellationToken);
+        await RequireUnusedAsync(job, cancellationToken);
+        var upload = await job.Repository.UploadAsync(
+            job.Source, job.Snapshot, isLive: false, job.Excluded, cancellationToken);
         await RequireUnusedSinceAsync(job, begin, cancellationToken);
         return upload;
     }
@@ -144,7 +165,7 @@ internal sealed class VolumeUploader(
     {
         await exchange.ReportAsync(cancellationToken);
         var begin = time.GetUtcNow();
-        await Task.WhenAll(jobs.Select(job => volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken)));
+        await Task.WhenAll(jobs.Select(job => RequireUnusedAsync(job, cancellationToken)));
         await copy();
         await Task.WhenAll(jobs.Select(job => RequireUnusedSinceAsync(job, begin, cancellationToken)));
         await exchange.ReportAsync(cancellationToken);
@@ -152,10 +173,33 @@ internal sealed class VolumeUploader(
 
     private async Task RequireUnusedSinceAsync(Job job, DateTimeOffset begin, CancellationToken cancellationToken)
     {
-        await volumes.Server.RequireUnusedAsync(job.Volume, cancellationToken);
+        await RequireUnusedAsync(job, cancellationToken);
         if (await volumes.Engine.WasMountedSinceAsync(job.Volume, begin, cancellationToken))
         {
             throw new BackupException($"a container mounted volume {job.Volume} during the backup", isTransient: true);
+        }
+    }
+
+    private async Task RequireUnusedAsync(Job job, CancellationToken cancellationToken)
+    {
+        var users = await volumes.Engine.UsersAsync(job.Volume, cancellationToken);
+        if (users.FirstOrDefault(user => user is { IsRunning: true, OnlyReadsBind: false }) is { } running)
+        {
+            throw new BackupException($"volume {job.Volume} is in use by container {running.Name}", running.IsTask);
+        }
+    }
+
+    private async Task FindSourceAsync(Job job, BackupMode mode, CancellationToken cancellationToken)
+    {
+        if (job.Item.Bind is not null)
+        {
+            job.Site = await volumes.Binds.FindAsync(job.Volume, cancellationToken);
+            job.Source = job.Site.Content;
+            job.Excluded = BindUpload.Prepare(job.Site, job.Item, job.Result);
+        }
+        else if (mode != BackupMode.Command)
+        {
+            job.Source = await FindAsync(job.Volume, cancellationToken);
         }
     }
 
@@ -170,9 +214,16 @@ internal sealed class VolumeUploader(
         return path;
     }
 
-    private sealed record Job(
-        string Volume, BackupSnapshot Snapshot, IRepository Repository, BackupReply.Types.Item Result)
+    private sealed record Job(BackupItem Item, IRepository Repository, BackupReply.Types.Item Result)
     {
+        public string Volume => Item.Volume;
+
+        public BackupSnapshot Snapshot => Item.Snapshot;
+
+        public BindSite? Site { get; set; }
+
+        public List<string> Excluded { get; set; } = [];
+
         public string Source { get; set; } = "";
 
         public bool HasFailed => Result.Error.Length > 0;

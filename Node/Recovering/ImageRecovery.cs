@@ -1,28 +1,32 @@
+using System.Security.Cryptography;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Daemon.Recovering;
 
 /// <summary>Restores the blobs of the image store.</summary>
-internal sealed class ImageRecovery(IRepository repository, string imageDirectory)
+internal sealed class ImageRecovery(IRepository repository, string imageDirectory, TextWriter output)
 {
+    private const int LatestTried = 3;
+
     private readonly string _blobs = Path.Combine(imageDirectory, "blobs");
     private readonly string _scratch = Path.Combine(imageDirectory, "recovering");
 
     /// <summary>Restores what belongs to a snapshot of the state.</summary>
     /// <returns>The images that still lack blobs.</returns>
     public async Task<List<StoredImage>> RunAsync(
-        List<StoredImage> images, BackupSnapshot state, CancellationToken cancellationToken)
+        List<StoredImage> images, BackupSnapshot state, IEnumerable<long> series, CancellationToken cancellationToken)
     {
         try
         {
             // An image that was pushed just before the state was backed up is only in the snapshot that follows.
-            var snapshots = await ListAsync(cancellationToken);
+            var snapshots = await ListAsync(series, cancellationToken);
             BackupSnapshot?[] nearest =
             [
                 snapshots.LastOrDefault(snapshot => snapshot.Time <= state.Time),
                 snapshots.FirstOrDefault(snapshot => snapshot.Time > state.Time),
-                snapshots.Count > 0 ? snapshots[^1] : null,
+                .. snapshots.Reverse().Take(LatestTried),
             ];
             foreach (var snapshot in nearest.OfType<BackupSnapshot>().Distinct())
             {
@@ -44,15 +48,17 @@ internal sealed class ImageRecovery(IRepository repository, string imageDirector
         return images.FindAll(image => !IsComplete(image));
     }
 
-    private async Task<IReadOnlyList<BackupSnapshot>> ListAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<BackupSnapshot>> ListAsync(
+        IEnumerable<long> series, CancellationToken cancellationToken)
     {
         try
         {
-            return (await repository.ListAsync(cancellationToken)).Complete;
+            return BackupSeries.Eligible((await repository.ListAsync(cancellationToken)).Complete, series);
         }
-        catch (ResticException e) when (e.Error == ResticError.NoRepository)
+        catch (ResticException e) when (e.Error != ResticError.Unreachable)
         {
-            // They were never backed up. That must not keep the volumes from being recovered.
+            // That must not keep the volumes from being recovered.
+            await output.WriteLineAsync($"Warning: cannot list the backups of the images: {e.Message}");
             return [];
         }
     }
@@ -62,8 +68,7 @@ internal sealed class ImageRecovery(IRepository repository, string imageDirector
         DeleteScratch();
         Directory.CreateDirectory(_scratch);
         Directory.CreateDirectory(_blobs);
-        var restored = await repository.RestoreAsync(snapshot.Id, _scratch, cancellationToken);
-        foreach (var path in Directory.GetFiles(restored))
+        foreach (var path in await DownloadAsync(snapshot, cancellationToken))
         {
             using (var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite))
             {
@@ -74,6 +79,27 @@ internal sealed class ImageRecovery(IRepository repository, string imageDirector
         }
 
         DurableFile.FlushDirectory(_blobs);
+    }
+
+    // restic restores what it can of a damaged snapshot, and a blob's name is its digest.
+    private async Task<List<string>> DownloadAsync(BackupSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return [.. Directory.GetFiles(await repository.RestoreAsync(snapshot.Id, _scratch, cancellationToken))];
+        }
+        catch (ResticException e) when (e.Error != ResticError.Unreachable && !DiskFullException.IsCauseOf(e))
+        {
+            await output.WriteLineAsync(
+                $"Warning: cannot restore all of backup {BackupNames.ShortId(snapshot)} of the images: {e.Message}");
+            return [.. Directory.GetDirectories(_scratch).SelectMany(Directory.GetFiles).Where(IsIntact)];
+        }
+    }
+
+    private static bool IsIntact(string blob)
+    {
+        using var file = File.OpenRead(blob);
+        return Convert.ToHexStringLower(SHA256.HashData(file)) == Path.GetFileName(blob);
     }
 
     private bool IsComplete(StoredImage image) => image.Layers.Append(image.Config).All(IsPresent);

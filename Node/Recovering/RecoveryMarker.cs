@@ -43,6 +43,9 @@ internal sealed record RecoveryMarker
 
     public required IReadOnlyList<string> IncompleteImages { get; init; }
 
+    /// <summary>The snapshots of the state that restic could not list.</summary>
+    public IReadOnlyList<string>? UnreadableIds { get; init; }
+
     public static RecoveryMarker? Load(string stateDirectory) =>
         File.Exists(FileOf(stateDirectory)) ? JsonFile.Read<RecoveryMarker>(FileOf(stateDirectory)) : null;
 

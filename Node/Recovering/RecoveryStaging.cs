@@ -36,11 +36,11 @@ internal sealed class RecoveryStaging(
 
         using var state = OpenEmpty();
         var repository = repositories.Open(options.Access, BackupNames.State, options.Password);
-        var snapshot = await FindSnapshotAsync(repository, cancellationToken);
-        var snapshotTime = RecoverySummary.TimeOf(snapshot.Time.ToDateTimeOffset());
+        var backups = await StateBackups.ListAsync(repository, options, cancellationToken);
+        var snapshotTime = RecoverySummary.TimeOf(backups.Chosen.Time.ToDateTimeOffset());
         await output.WriteLineAsync($"Reading the cluster state of {snapshotTime}...");
-        await using var backup = await ReadAsync(repository, snapshot, cancellationToken);
-        return await StageAsync(state, snapshot, backup, cancellationToken);
+        await using var backup = await backups.ReadAsync(cancellationToken);
+        return await StageAsync(state, backups, backup, cancellationToken);
     }
 
     private async Task ResumeAsync(RecoveryMarker marker, CancellationToken cancellationToken)
@@ -96,49 +96,11 @@ internal sealed class RecoveryStaging(
         }
     }
 
-    private async Task<BackupSnapshot> FindSnapshotAsync(IRepository repository, CancellationToken cancellationToken)
-    {
-        var none = $"TARGET: {options.Access.Url} has no complete backup of a cluster state";
-        IReadOnlyList<BackupSnapshot> snapshots;
-        try
-        {
-            snapshots = (await repository.ListAsync(cancellationToken)).Complete;
-        }
-        catch (ResticException e) when (e.Error == ResticError.NoRepository)
-        {
-            throw new IOException(none, e);
-        }
-        catch (ResticException e) when (e.Error == ResticError.WrongPassword)
-        {
-            throw new IOException($"--password-file: wrong password for the backups in {options.Access.Url}", e);
-        }
-
-        if (snapshots.Count == 0)
-        {
-            throw new IOException(none);
-        }
-
-        var oldest = RecoverySummary.TimeOf(snapshots[0].Time.ToDateTimeOffset());
-        return snapshots.LastOrDefault(snapshot => options.Before is null || snapshot.Time <= options.Before)
-            ?? throw new IOException($"--before: the oldest backup of the cluster state is from {oldest}");
-    }
-
-    private async Task<SwarmStore> ReadAsync(
-        IRepository repository, BackupSnapshot snapshot, CancellationToken cancellationToken)
-    {
-        SwarmStore? store = null;
-        await repository.DumpAsync(
-            snapshot.Id,
-            BackupNames.StateFile,
-            async (stream, stop) => store = (await ClusterBackup.ReadAsync(stream, options.Password, stop)).Store,
-            cancellationToken);
-        return store!;
-    }
-
     private async Task<RecoveryMarker> StageAsync(
-        StateDirectory state, BackupSnapshot snapshot, SwarmStore backup, CancellationToken cancellationToken)
+        StateDirectory state, StateBackups backups, SwarmStore backup, CancellationToken cancellationToken)
     {
         var view = backup.Current;
+        var snapshot = backups.Chosen;
         var recovered = new RecoveredState(view, time.GetUtcNow())
         {
             Access = options.Access,
@@ -146,6 +108,7 @@ internal sealed class RecoveryStaging(
             NodeWait = options.NodeWait,
             Before = options.Before,
             Snapshot = snapshot,
+            Series = backups.SeriesAt(time.GetUtcNow()),
             Rehearsal = options.Rehearsed is null ? null : RehearsalScope.Of(view, options.Rehearsed),
         };
         var managers = view.All<Manager>().Select(manager => manager.Addr).Order(StringComparer.Ordinal).ToList();
@@ -155,10 +118,12 @@ internal sealed class RecoveryStaging(
         }
 
         await using var store = SeededStore.Create(recovered.Objects(), view.Version, backup.Keyring);
-        var incomplete = await RestoreImagesAsync(state, view, snapshot, cancellationToken);
+        var incomplete = await RestoreImagesAsync(state, view, backups, cancellationToken);
         var seeded = store.Current;
         var cluster = seeded.Cluster ?? throw new InvalidDataException("the backup has no cluster");
         var address = Addresses.Advertised(options.Advertise ?? IPEndPoint.Parse(NodeCommand.DefaultListenAddress));
+        var restores = seeded.All<VolumeRestore>().Where(restore => restore.IsRecovery).ToList();
+        var binds = restores.Count(restore => restore.Bind is not null);
         var marker = new RecoveryMarker
         {
             Arguments = options.Arguments,
@@ -167,7 +132,8 @@ internal sealed class RecoveryStaging(
             ClusterId = cluster.Id,
             BackupTime = snapshot.Time.ToDateTimeOffset(),
             Counts = $"services: {seeded.Count<Service>()}, secrets: {seeded.Count<Secret>()}, "
-                + $"images: {seeded.Count<StoredImage>()}, volumes: {seeded.Count<VolumeRestore>()}",
+                + $"images: {seeded.Count<StoredImage>()}, volumes: {restores.Count - binds}"
+                + (binds > 0 ? $", bind mounts: {binds}" : ""),
             RetiredNodes = [.. recovered.RetiredNodes.Select(NameOf).Order(StringComparer.Ordinal)],
             OldManagerAddresses = managers,
             Workers = seeded.Count<Node>(),
@@ -176,6 +142,7 @@ internal sealed class RecoveryStaging(
             WorkerToken = cluster.RootCa.JoinTokens.Worker,
             UnlockKey = ClusterLocking.UnlockKeyOf(cluster)?.Text,
             BindMounts = [.. recovered.BindMounts.Order(StringComparer.Ordinal)],
+            UnreadableIds = backups.UnreadableIds,
             IncompleteImages = [.. incomplete.Select(NameOf)],
         };
         marker.Save(_directory);
@@ -186,7 +153,7 @@ internal sealed class RecoveryStaging(
     }
 
     private async Task<List<StoredImage>> RestoreImagesAsync(
-        StateDirectory state, StoreView view, BackupSnapshot snapshot, CancellationToken cancellationToken)
+        StateDirectory state, StoreView view, StateBackups backups, CancellationToken cancellationToken)
     {
         var images = view.All<StoredImage>().ToList();
         if (images.Count == 0)
@@ -196,7 +163,8 @@ internal sealed class RecoveryStaging(
 
         await output.WriteLineAsync("Restoring the images...");
         var repository = repositories.Open(options.Access, BackupNames.Images, options.Password);
-        return await new ImageRecovery(repository, state.ImageDirectory).RunAsync(images, snapshot, cancellationToken);
+        return await new ImageRecovery(repository, state.ImageDirectory, output)
+            .RunAsync(images, backups.Chosen, backups.Series, cancellationToken);
     }
 
     // As after a migration, the stored addresses replace the defaults of swarmd's flags.

@@ -45,10 +45,16 @@ internal static class RecoverySummary
             yield return $"Warning: other machines cannot reach {own}; start swarmd with --advertise-remote-api.";
         }
 
+        if (recovery.UnreadableIds is { Count: > 0 } unreadable)
+        {
+            yield return "Warning: these backups of the cluster state cannot be read, and may be newer: "
+                + $"{Join(unreadable)}.";
+        }
+
         if (recovery.BindMounts.Count > 0)
         {
-            yield return $"Warning: the data of bind mounts is not in the backup: {Join(recovery.BindMounts)}. "
-                + "A service that requires it waits for \"swarmctl volume release PATH\".";
+            yield return $"Warning: these bind mounts are not in the backup: {Join(recovery.BindMounts)}. "
+                + "A service that writes to one may wait for \"swarmctl volume release PATH\".";
         }
 
         foreach (var image in recovery.IncompleteImages)

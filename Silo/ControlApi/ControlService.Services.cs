@@ -14,7 +14,17 @@ public sealed partial class ControlService
         {
             var before = services.Current;
             var service = await services.CreateAsync(request.Spec, context.CancellationToken);
-            return new CreateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), VolumeWarnings.OfService(before, service) } };
+            return new CreateServiceResponse
+            {
+                Service = service,
+                Warnings =
+                {
+                    SpecWarnings.Of(service.Spec),
+                    LabelWarnings.Of(services.Current, service.Spec),
+                    RouteQueries.WarningsOf(before, service.Spec),
+                    VolumeWarnings.OfService(before, service),
+                },
+            };
         });
 
     /// <inheritdoc />
@@ -53,7 +63,19 @@ public sealed partial class ControlService
         string[] scale = request is { KeepSettings: true, Rollback: UpdateServiceRequest.Types.Rollback.None } && !Equals(request.Spec.Replicated, service.Spec.Replicated)
             ? [$"replicas: ignored, because the service is autoscaled; it has {service.Spec.Replicated.Replicas}"]
             : [];
-        return new UpdateServiceResponse { Service = service, Warnings = { SpecWarnings.Of(service.Spec), RouteQueries.WarningsOf(before, service.Spec), access, scale, VolumeWarnings.OfService(before, service) } };
+        return new UpdateServiceResponse
+        {
+            Service = service,
+            Warnings =
+            {
+                SpecWarnings.Of(service.Spec),
+                LabelWarnings.Of(before, service.Spec),
+                RouteQueries.WarningsOf(before, service.Spec),
+                access,
+                scale,
+                VolumeWarnings.OfService(before, service),
+            },
+        };
     });
 
     /// <inheritdoc />

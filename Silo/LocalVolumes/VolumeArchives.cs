@@ -13,6 +13,11 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
     {
         var request = await client.ReceiveAsync<LocalVolumeRequest>(cancellationToken);
         await UserCall.RecordStartAsync($"volume {request.Volume}");
+        if (LocalMounts.IsBind(request.Volume))
+        {
+            throw UseCaseException.Invalid($"{request.Volume} is a bind mount; use \"swarmctl backup run\"");
+        }
+
         var backup = await operations.CheckAsync(Type.Backup, request, cancellationToken);
         if (request.Live)
         {

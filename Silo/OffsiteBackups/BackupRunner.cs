@@ -131,9 +131,15 @@ internal sealed class BackupRunner(
                 continue;
             }
 
+            if (item.Bind is not null)
+            {
+                item.Snapshot.Lineage = answer.Lineage;
+            }
+
             var result = new BackupResult
             {
                 Snapshot = item.Snapshot,
+                SkippedMounts = { answer.SkippedMounts },
                 AddedBytes = answer.AddedBytes,
                 Duration = duration,
                 Pause = reply.Pause,

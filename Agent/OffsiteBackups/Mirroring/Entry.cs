@@ -17,6 +17,7 @@ internal sealed class Entry : IDisposable
     private const int AtNoFollow = 0x100;
     private const int AtRemoveDirectory = 0x200;
     private const int AtEmptyPath = 0x1000;
+    private const uint NoReplace = 1;
     private const int RecordLengthOffset = 16;
     private const int NameOffset = 19;
     private const int MaxLinkBytes = 4096;
@@ -33,7 +34,13 @@ internal sealed class Entry : IDisposable
     /// <summary>Leads to the file itself, also if that is a symbolic link.</summary>
     public byte[] Path { get; }
 
+    /// <summary>As <see cref="Path"/>, for child processes too.</summary>
+    public string SharedPath =>
+        FormattableString.Invariant($"/proc/{Environment.ProcessId}/fd/{Handle.DangerousGetHandle()}");
+
     public FileStatus Status { get; private set; }
+
+    public static byte[] NameOf(string name) => Encoding.UTF8.GetBytes(name + "\0");
 
     public static Entry OpenRoot(string path) =>
         new((int)Check(Open(Encoding.UTF8.GetBytes(path + "/\0"), PathOnly | CloseOnExec), $"open {path}"));
@@ -94,6 +101,31 @@ internal sealed class Entry : IDisposable
         Check(result, "create the copy");
         return Find(name) ?? throw new IOException("the copy has vanished");
     }
+
+    /// <summary>An entry of this directory, of any kind. If there is none, a directory is created durably.</summary>
+    public Entry FindOrMakeDirectory(byte[] name, uint mode)
+    {
+        if (Find(name) is { } present)
+        {
+            return present;
+        }
+
+        var result = MakeDirectory(Handle, name, mode);
+        if (LastError != Exists)
+        {
+            Check(result, $"create the directory {Encoding.UTF8.GetString(name.AsSpan(..^1))}");
+        }
+
+        Contracts.DurableFile.FlushDirectory(SharedPath);
+        return Find(name) ?? throw new IOException("a new directory has vanished");
+    }
+
+    /// <summary>Moves an entry of this directory to a name that is free.</summary>
+    public void Move(byte[] name, Entry directory, byte[] newName) =>
+        Check(Rename(Handle, name, directory.Handle, newName, NoReplace), "move the copy into place");
+
+    /// <summary>Removes an entry of this directory if that is an empty directory.</summary>
+    public void TryRemoveDirectory(byte[] name) => _ = Unlink(Handle, name, AtRemoveDirectory);
 
     /// <summary>Removes an entry of this directory, with all that is below it.</summary>
     public void Remove(byte[] name)

@@ -3,8 +3,8 @@ using System.Text;
 namespace SwarmOrleans.Agent.OffsiteBackups.Mirroring;
 
 /// <summary>
-/// One pass that makes a directory equal to another, without its sockets. Its memory grows only with the files that
-/// have several links.
+/// One pass that makes a directory or file equal to another, without sockets. Its memory grows only with the files
+/// that have several links.
 /// </summary>
 internal sealed class Mirror
 {
@@ -13,6 +13,7 @@ internal sealed class Mirror
 
     private readonly Dictionary<(ulong FileSystem, ulong Inode), (byte[] Path, ulong Inode)> _firstLinks = [];
     private readonly HashSet<ulong> _takenCopies = [];
+    private readonly List<byte[]> _skipped = [];
     private readonly MetadataCopier _metadata = new();
     private readonly ContentCopier _content;
     private readonly Entry _root;
@@ -29,27 +30,62 @@ internal sealed class Mirror
     }
 
     /// <summary>Blocks until the pass has ended, and returns the number of regular files.</summary>
-    /// <param name="source">The directory to read.</param>
+    /// <param name="source">The directory or regular file to read. Its last name must be no link.</param>
     /// <param name="target">The copy, which nothing else changes.</param>
     /// <param name="isFinal">The source stands still, so any error is fatal. Otherwise the entry is skipped.</param>
     /// <param name="requireSpace">Throws, but no <see cref="IOException"/>, unless so many bytes may be added.</param>
     /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="skipped">Paths to leave out, relative to the source.</param>
     public static long Run(
-        string source, string target, bool isFinal, Action<long> requireSpace, CancellationToken cancellationToken)
+        string source,
+        string target,
+        bool isFinal,
+        Action<long> requireSpace,
+        CancellationToken cancellationToken,
+        params IEnumerable<string> skipped)
     {
         if (!Syscalls.AreKnown)
         {
             throw new BackupException("the backup mode pause needs an amd64 or arm64 machine");
         }
 
-        Directory.CreateDirectory(target);
-        using var from = Entry.OpenRoot(source);
-        using var to = Entry.OpenRoot(target);
+        using var sourceParent = Entry.OpenRoot(Path.GetDirectoryName(source)!);
+        using var from = sourceParent.Find(Entry.NameOf(Path.GetFileName(source)));
+        if (from is not { Status.Kind: FileKind.Directory or FileKind.Regular })
+        {
+            throw new BackupException("it is no longer a directory or a regular file");
+        }
+
+        using var parent = Entry.OpenRoot(Directory.CreateDirectory(Path.GetDirectoryName(target)!).FullName);
+        var name = Entry.NameOf(Path.GetFileName(target));
+        using var to = parent.Find(name) ?? parent.Create(name, from);
         var mirror = new Mirror(to, isFinal, requireSpace, cancellationToken);
+        mirror._skipped.AddRange(skipped.Select(Entry.NameOf));
         to.MakeWritable();
-        mirror.CopyDirectory(from, to, []);
+        if (from.Status.Kind == FileKind.Directory)
+        {
+            mirror.CopyDirectory(from, to, []);
+        }
+        else
+        {
+            mirror.CopyOnlyFile(from, to);
+        }
+
         mirror._metadata.Copy(from, to);
         return mirror._files;
+    }
+
+    private void CopyOnlyFile(Entry source, Entry copy)
+    {
+        try
+        {
+            _files = 1;
+            _content.Copy(source, copy, _cancellation);
+        }
+        catch (IOException) when (!_isFinal)
+        {
+            // It is being written, and the final pass copies it.
+        }
     }
 
     private void CopyDirectory(Entry source, Entry copy, byte[] prefix)
@@ -67,6 +103,11 @@ internal sealed class Mirror
         {
             _cancellation.ThrowIfCancellationRequested();
             byte[] path = [.. prefix, .. name];
+            if (_skipped.Exists(skipped => skipped.AsSpan().SequenceEqual(path)))
+            {
+                continue;
+            }
+
             try
             {
                 CopyEntry(source, copy, name, path);

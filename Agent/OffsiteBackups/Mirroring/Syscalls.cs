@@ -8,6 +8,7 @@ internal static partial class Syscalls
 {
     public const int NoEntry = 2;
     public const int NoMoreData = 6;
+    public const int Exists = 17;
     public const int NotSupported = 95;
 
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
@@ -54,6 +55,10 @@ internal static partial class Syscalls
     [LibraryImport("libc", EntryPoint = "linkat", SetLastError = true)]
     public static partial int Link(
         SafeFileHandle from, ReadOnlySpan<byte> path, SafeFileHandle directory, ReadOnlySpan<byte> name, int flags);
+
+    [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true)]
+    public static partial int Rename(
+        SafeFileHandle from, ReadOnlySpan<byte> name, SafeFileHandle directory, ReadOnlySpan<byte> newName, uint flags);
 
     [LibraryImport("libc", EntryPoint = "symlinkat", SetLastError = true)]
     public static partial int Symlink(ReadOnlySpan<byte> target, SafeFileHandle directory, ReadOnlySpan<byte> name);

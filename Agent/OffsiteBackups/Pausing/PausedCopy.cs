@@ -9,6 +9,9 @@ namespace SwarmOrleans.Agent.OffsiteBackups.Pausing;
 /// <summary>A volume's directory, and that of its copy.</summary>
 internal sealed record StagedVolume(string Name, string Source, string Copy)
 {
+    /// <summary>The paths to leave out, relative to the source.</summary>
+    public IReadOnlyList<string> Skipped { get; init; } = [];
+
     /// <summary>The regular files of the copy.</summary>
     public long Files { get; set; }
 }
@@ -148,7 +151,8 @@ internal sealed class PausedCopy(
             {
                 try
                 {
-                    volume.Files = Mirror.Run(volume.Source, volume.Copy, isFinal, claim.Require, cancellationToken);
+                    volume.Files = Mirror.Run(
+                        volume.Source, volume.Copy, isFinal, claim.Require, cancellationToken, volume.Skipped);
                 }
                 catch (Exception e) when (e is BackupException or IOException)
                 {

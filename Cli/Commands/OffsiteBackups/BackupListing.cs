@@ -146,6 +146,16 @@ internal static class BackupListing
             yield break;
         }
 
+        if (backup.NestedPaths.Count > 0)
+        {
+            yield return $"{title}: includes, in its own mode: {string.Join(", ", backup.NestedPaths)}";
+        }
+
+        if (status.LastGood?.SkippedMounts is { Count: > 0 } skipped)
+        {
+            yield return $"{title}: mount points below it are not backed up: {string.Join(", ", skipped)}";
+        }
+
         if (status.Error.Length > 0)
         {
             var retry = status.RetryAt is null ? "" : $" (next attempt at {Text.Time(status.RetryAt)})";

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
 
-/// <summary>The flags of <c>backup enable</c> for the schedule, the retention and the pause limit.</summary>
+/// <summary>The flags of <c>backup enable</c> for the schedule, the retention and the other settings.</summary>
 internal sealed class SettingsFlags
 {
     private readonly Option<string> _schedule = new("--schedule")
@@ -28,6 +28,12 @@ internal sealed class SettingsFlags
         DefaultValueFactory = _ => "10s",
     };
 
+    private readonly Option<bool?> _bindMounts = new("--bind-mounts")
+    {
+        Description = "back up the files that projects bind, and warn of data without a backup; "
+            + "on if backups were off, otherwise unchanged by default",
+    };
+
     private readonly Option<int> _last = Keep("--keep-last", "number of latest backups to keep", 10);
     private readonly Option<int> _daily = Keep("--keep-daily", "number of days to keep one backup of", 7);
     private readonly Option<int> _weekly = Keep("--keep-weekly", "number of weeks to keep one backup of", 4);
@@ -41,9 +47,21 @@ internal sealed class SettingsFlags
         }
 
         command.Add(_checkSchedule);
+        command.Add(_bindMounts);
     }
 
-    public BackupSettings Read(ParseResult result) => new()
+    public BackupSettings Read(ParseResult result)
+    {
+        var settings = ReadValues(result);
+        if (result.GetValue(_bindMounts) is { } bindMounts)
+        {
+            settings.BindMounts = bindMounts;
+        }
+
+        return settings;
+    }
+
+    private BackupSettings ReadValues(ParseResult result) => new()
     {
         Schedule = result.GetValue(_schedule)!,
         CheckSchedule = result.GetValue(_checkSchedule) ?? "",

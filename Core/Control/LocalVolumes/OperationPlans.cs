@@ -10,6 +10,11 @@ internal static class OperationPlans
 {
     public static VolumeOperation Of(Type type, LocalVolumeRequest request, StoreView view)
     {
+        if (type == Type.Backup && LocalMounts.IsBind(request.Volume))
+        {
+            return StopOfWriters(request, view);
+        }
+
         RequireName(request.Volume);
         var (source, target) = NodesOf(type, request, RequireEnabled(view));
         var operation = new VolumeOperation
@@ -110,6 +115,27 @@ internal static class OperationPlans
         {
             throw UseCaseException.Precondition($"the {operation.Title} is in progress; wait, or run \"swarmctl volume cancel {volume}\"").Because(ErrorReason.InUse);
         }
+    }
+
+    // For an off-site backup of a bound directory, whose tasks may bind any path below it.
+    private static VolumeOperation StopOfWriters(LocalVolumeRequest request, StoreView view)
+    {
+        var unit = OffsiteBackups.BindUnits.Find(view, request.Volume, request.NodeId);
+        var operation = new VolumeOperation
+        {
+            Type = Type.Backup,
+            Volumes = { unit.Claims.Select(claim => claim.Volume).Distinct() },
+            SourceNodeId = unit.NodeId,
+            SourceNodeName = view.NodeName(unit.NodeId),
+        };
+        foreach (var path in operation.Volumes)
+        {
+            RequireUnlocked(view, unit.NodeId, path);
+        }
+
+        RequireAgent(view, unit.NodeId);
+        AddUsers(operation, view);
+        return operation;
     }
 
     // A move would make a wrong copy the expected one without anybody having chosen it.

@@ -17,7 +17,8 @@ internal static class OperationPreflight
             return problem;
         }
 
-        if (source is not null && operation.Volumes.Except(source.Volumes.Select(v => v.Name)).FirstOrDefault() is { } missing)
+        var named = operation.Volumes.Where(volume => !LocalMounts.IsBind(volume));
+        if (source is not null && named.Except(source.Volumes.Select(v => v.Name)).FirstOrDefault() is { } missing)
         {
             return $"volume {missing} does not exist on {operation.SourceNodeName}; to drop its claims, run \"swarmctl volume release {missing} --node {operation.SourceNodeName}\"";
         }

@@ -29,21 +29,32 @@ public static class BackupCommands
                 Lineage = CopyIdentities.LineageOf(view.LocalVolumes.Copy(unit.NodeId, unit.Volume)?.Identity),
                 Mode = unit.Mode,
             };
-            command.Items.Add(new BackupItem { Volume = unit.Volume, Snapshot = snapshot });
+            var bind = BindUnits.SourceFor(view, unit, unit.NodeId);
+            command.Items.Add(new BackupItem { Volume = unit.Volume, Snapshot = snapshot, Bind = bind });
         }
 
         if (command.Mode == BackupMode.Command)
         {
-            command.Command = BackupLabels.ValueOf(job[0].Service?.Spec, BackupNames.CommandLabel);
-            command.TaskId = ReadyTaskOf(view, job[0].Claims[0])?.Id ?? "";
-            if (command.TaskId.Length == 0)
+            var slot = BackupUnits.OwnerOf(job[0].Claims[0]);
+            var task = ReadyTaskOf(view, job[0].Claims[0])
+                ?? throw UseCaseException.Precondition($"{slot} is not ready, so it cannot run its backup command");
+            command.TaskId = task.Id;
+            command.Command = LabelOf(view, task, BackupNames.CommandLabel);
+            if (command.Command.Length == 0)
             {
-                throw UseCaseException.Precondition(
-                    $"{BackupUnits.OwnerOf(job[0].Claims[0])} is not ready, so it cannot run its backup command");
+                throw UseCaseException.Precondition($"{slot} still runs a spec that has no backup command");
             }
         }
 
         return command;
+    }
+
+    /// <summary>The restore command of the spec that a task runs; empty if that has none.</summary>
+    public static string RestoreCommandOf(StoreView view, SwarmTask task)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(task);
+        return LabelOf(view, task, BackupNames.RestoreCommandLabel);
     }
 
     /// <exception cref="UseCaseException">The node cannot serve backups now.</exception>
@@ -66,13 +77,26 @@ public static class BackupCommands
             task => task.ServiceId == serviceId && task.Slot == claim.Slot && task.IsWanted() && task.IsServing());
     }
 
+    // A command was authorized together with the access of its own spec, and a task of another spec may have more.
+    // New labels alone replace no task, so those that it was created with may be out of date.
+    private static string LabelOf(StoreView view, SwarmTask task, string label)
+    {
+        var service = view.Find<Service>(task.ServiceId);
+        ServiceSpec?[] specs = [service?.ActiveSpec(), service?.PreviousSpec];
+        var own = Array.Find(specs, spec => spec is not null && HasSameAccess(spec.Task, task.Spec));
+        return (own?.Annotations ?? task.ServiceAnnotations)?.Labels.GetValueOrDefault(label) ?? "";
+    }
+
+    private static bool HasSameAccess(TaskSpec wanted, TaskSpec running) =>
+        NormalSpec.Equal(new TaskSpec(wanted) { Placement = running.Placement }, running);
+
     // A backup of the wrong data would become the latest one.
     private static void RequireRightCopy(StoreView view, BackupUnit unit)
     {
         OperationPlans.RequireUnlocked(view, unit.NodeId, unit.Volume);
         if (VolumeRestores.Unfinished(view, unit.Claims) is not null)
         {
-            throw UseCaseException.Precondition($"the restore of volume {unit.Volume} has not been completed");
+            throw UseCaseException.Precondition($"the restore of {unit.Title} has not been completed");
         }
 
         if (new CopyJudge(view).FaultOf(unit.Claims[0]) is { } fault)

@@ -24,10 +24,10 @@ internal static class BackupLabels
                 return given;
             }
 
-            // An image can declare volumes beside the one that the dump stands for.
-            var isBesideDump = given == BackupMode.Command
-                && AnonymousVolumes.IsAnonymous(mount)
+            // An image can declare volumes beside the one that the dump stands for, and a bind mount may be anything.
+            var isDeclared = AnonymousVolumes.IsAnonymous(mount)
                 && VolumesOf(spec).Any(other => !AnonymousVolumes.IsAnonymous(other));
+            var isBesideDump = given == BackupMode.Command && (isDeclared || mount.Type != Mount.Types.Type.Volume);
             if (key.Length == 0 && !isBesideDump)
             {
                 mode = given;
@@ -36,6 +36,20 @@ internal static class BackupLabels
 
         return mode;
     }
+
+    /// <summary>Whether the label gives this mount a mode of its own.</summary>
+    public static bool IsNamed(ServiceSpec spec, Mount mount) =>
+        EntriesOf(spec).Any(entry => entry.Key.Length > 0 && Names(spec, entry.Key, mount));
+
+    /// <summary>The volumes and paths in the label that are none of the service's mounts.</summary>
+    public static IEnumerable<string> UnmatchedKeysOf(ServiceSpec spec) => EntriesOf(spec)
+        .Select(entry => entry.Key)
+        .Where(key => key.Length > 0 && !MountsOf(spec).Any(mount => Names(spec, key, mount)));
+
+    /// <summary>The mounts that hold data: local volumes, bind mounts and cluster volumes.</summary>
+    public static IEnumerable<Mount> MountsOf(ServiceSpec spec) => VolumesOf(spec)
+        .Concat(BindMounts.Of(spec))
+        .Concat((spec.Task?.Container?.Mounts ?? []).Where(mount => mount.Type == Mount.Types.Type.Cluster));
 
     /// <summary>Empty if the service lacks the label.</summary>
     public static string ValueOf(ServiceSpec? spec, string label) =>
@@ -78,9 +92,12 @@ internal static class BackupLabels
 
             // A project's anonymous volumes can be added later, from its image.
             var mayBeDeclared = key.StartsWith('/') && spec.Task.Project is not null;
-            if (key.Length > 0 && !mayBeDeclared && !VolumesOf(spec).Any(mount => Names(spec, key, mount)))
+            if (!mayBeDeclared && UnmatchedKeysOf(spec).Contains(key))
             {
-                throw Invalid(BackupNames.ModeLabel, $"the service mounts no local volume \"{key}\"");
+                throw Invalid(
+                    BackupNames.ModeLabel,
+                    $"the service mounts no local volume \"{key}\"; name a volume, a mount's path in the container, "
+                    + "or the absolute source of a bind mount that is no socket or system path");
             }
         }
 
@@ -114,7 +131,7 @@ internal static class BackupLabels
             }
         }
 
-        var dumped = VolumesOf(spec)
+        var dumped = MountsOf(spec)
             .Where(mount => !mount.Readonly && !AnonymousVolumes.IsAnonymous(mount))
             .Where(mount => ModeOf(spec, mount) == BackupMode.Command)
             .Select(mount => mount.Source)
@@ -142,7 +159,7 @@ internal static class BackupLabels
     }
 
     private static bool Names(ServiceSpec spec, string key, Mount mount) =>
-        key == mount.Source
+        LocalMounts.Normalize(key) == LocalMounts.Normalize(mount.Source)
         || $"{ValueOf(spec, StackLabels.Stack)}_{key}" == mount.Source
         || (key.StartsWith('/') && LocalMounts.Normalize(key) == LocalMounts.Normalize(mount.Target));
 

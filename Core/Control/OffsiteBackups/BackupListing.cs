@@ -36,6 +36,7 @@ public static class BackupListing
                 Status = status,
                 NextDue = isScheduled ? BackupTimes.DueAt(unit, status, target!.Settings, now)?.ToTimestamp() : null,
                 Exclusion = unit.Exclusion,
+                NestedPaths = { unit.NestedPaths },
             });
         }
 

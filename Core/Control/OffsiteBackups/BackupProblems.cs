@@ -59,12 +59,7 @@ public static class BackupProblems
     {
         if (unit.Exclusion.Length > 0)
         {
-            var remedy = Remedy.Manual(
-                $"use a named volume, or back it up yourself and set the label {BackupNames.ModeLabel}=off");
-            return unit.Service is null
-                ? null
-                : SymptomOf(
-                    unit, ProblemKinds.NoBackup, Severity.Advice, $"it is not backed up: {unit.Exclusion}", remedy);
+            return CoverageProblems.Of(unit, settings);
         }
 
         var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord();

@@ -103,8 +103,8 @@ public static class BackupQueue
         var candidates = volumes.FindAll(other => other.NodeId == unit.NodeId && other.Mode == unit.Mode);
         for (var i = 0; i < group.Count; i++)
         {
-            var slots = group[i].Claims.Select(BackupUnits.OwnerOf).ToHashSet();
-            var sharing = candidates.Where(other => other.Claims.Select(BackupUnits.OwnerOf).Any(slots.Contains));
+            var slots = group[i].Slots.ToHashSet();
+            var sharing = candidates.Where(other => other.Slots.Any(slots.Contains));
             group.AddRange(sharing.Where(other => !group.Contains(other)).ToList());
         }
 

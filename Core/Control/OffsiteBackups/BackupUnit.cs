@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control.OffsiteBackups;
 
-/// <summary>What is backed up as one snapshot: the state, the images, or one node's copy of a volume.</summary>
+/// <summary>What is backed up as one snapshot: the state, the images, or a volume or bound path of one node.</summary>
 /// <param name="Id">That of its <see cref="BackupRecord"/>.</param>
 /// <param name="Repository">Empty for what cannot be backed up.</param>
 public sealed record BackupUnit(string Id, string Repository)
@@ -19,14 +19,44 @@ public sealed record BackupUnit(string Id, string Repository)
     /// <summary>How a volume is backed up.</summary>
     public BackupMode Mode { get; init; }
 
-    /// <summary>The claims on the volume. The first one's service has chosen the mode.</summary>
+    /// <summary>
+    /// The claims on the volume, or on the path and below it. The first one's service has chosen the mode. Those of a
+    /// read-only bind mount only name its slots, and are not stored.
+    /// </summary>
     public IReadOnlyList<VolumeClaim> Claims { get; init; } = [];
 
-    /// <summary>That service; null if it has been removed.</summary>
+    /// <summary>That service; null if it has been removed, or was only granted the volume.</summary>
     public Service? Service { get; init; }
 
-    /// <summary>Why it is not backed up; empty if it is.</summary>
-    public string Exclusion { get; init; } = "";
+    /// <summary>Every service that mounts it on its node.</summary>
+    public IReadOnlyList<Service> Services { get; init; } = [];
+
+    /// <summary>The slots whose other volumes are backed up at the same instant.</summary>
+    public IReadOnlyList<string> Slots { get; init; } = [];
+
+    /// <summary>Null unless it is a bind mount that can be backed up.</summary>
+    public BindSource? Bind { get; init; }
+
+    /// <summary>The sources of other bind mounts that are a part of it.</summary>
+    public IReadOnlyList<string> NestedPaths { get; init; } = [];
+
+    /// <summary>Why it is not backed up.</summary>
+    public BackupGap Gap { get; init; }
+
+    /// <summary>The gap as text; empty if there is none.</summary>
+    public string Exclusion => Gap switch
+    {
+        BackupGap.OptedOut => $"its service has the label {BackupNames.ModeLabel}=off",
+        BackupGap.Unmounted => "no service mounts it",
+        BackupGap.BindMountsOff => "it is a bind mount, and backups were enabled without --bind-mounts",
+        BackupGap.OutsideProject => "it is a bind mount outside a project directory",
+        BackupGap.DriverOptions => "it has driver options",
+        BackupGap.GlobalService => "it belongs to a global service",
+        BackupGap.UnstableName => "its name depends on the node or the task",
+        BackupGap.NoAffinity => "its service has the volume affinity none",
+        BackupGap.ClusterVolume => "it is a cluster volume",
+        _ => "",
+    };
 
     /// <summary>Whether it is a volume or a bind mount.</summary>
     public bool IsVolume => Volume.Length > 0;

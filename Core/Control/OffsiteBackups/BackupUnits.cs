@@ -1,6 +1,5 @@
 using System.Globalization;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Role = SwarmOrleans.Contracts.VolumeClaim.Types.Role;
 
@@ -9,7 +8,7 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>Finds what there is to back up, and in which mode (BAK-1). Pure.</summary>
 public static class BackupUnits
 {
-    /// <summary>The state, the images if there are any, then the claimed volumes by name.</summary>
+    /// <summary>The state, the images if there are any, then the bind mounts and the volumes by name.</summary>
     public static List<BackupUnit> Of(StoreView view)
     {
         ArgumentNullException.ThrowIfNull(view);
@@ -21,11 +20,13 @@ public static class BackupUnits
         }
 
         var volumes = view.All<VolumeClaim>()
-            .Where(claim => claim.Role != Role.Unpinned)
+            .Where(claim => claim.Role != Role.Unpinned && !LocalMounts.IsBind(claim.Volume))
             .GroupBy(claim => (claim.NodeId, claim.Volume))
             .Select(claims => OfClaims(view, [.. claims]))
-            .Concat(OfGlobalServices(view));
-        units.AddRange(volumes.OrderBy(unit => unit.Id, StringComparer.Ordinal));
+            .Concat(BindUnits.Of(view))
+            .ToList();
+        var unclaimed = UnclaimedUnits.Of(view, volumes);
+        units.AddRange(volumes.Concat(unclaimed).OrderBy(unit => unit.Id, StringComparer.Ordinal));
         return units;
     }
 
@@ -41,9 +42,10 @@ public static class BackupUnits
 
         var hasPrefix = name.StartsWith(BackupNames.VolumePrefix, StringComparison.Ordinal);
         var volume = hasPrefix ? name[BackupNames.VolumePrefix.Length..] : name;
-        if (!LocalMounts.IsVolumeName(volume))
+        if (!LocalMounts.IsVolumeName(volume) && !LocalMounts.IsBind(name))
         {
-            throw UseCaseException.Invalid($"name: \"{name}\" must be state, images or the name of a volume");
+            throw UseCaseException.Invalid(
+                $"name: \"{name}\" must be state, images, the name of a volume or the absolute path of a bind mount");
         }
 
         return BackupNames.RepositoryOf(volume);
@@ -56,101 +58,65 @@ public static class BackupUnits
         return string.Create(CultureInfo.InvariantCulture, $"{claim.Service}.{claim.Slot}");
     }
 
-    /// <summary>The unit of the claims on one node's copy.</summary>
+    /// <summary>The unit of the claims on one node's copy of a named volume.</summary>
     public static BackupUnit OfClaims(StoreView view, IReadOnlyList<VolumeClaim> claims)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var users = claims
-            .Select(claim => UserOf(view, claim))
-            .OrderBy(user => user.Mount is null)
-            .ThenBy(user => user.Claim.Role)
-            .ThenBy(user => user.Claim.Service, StringComparer.Ordinal)
-            .ThenBy(user => user.Claim.Slot)
-            .ToList();
+        var users = MountUser.InOrder(claims.Select(claim => MountUser.Of(view, claim)));
         var first = users[0];
-        var volume = first.Claim.Volume;
-        var owner = OwnerOf(first.Claim);
-        var id = $"{BackupNames.RepositoryOf(volume)}/{owner}";
 
         // A sidecar that opts out must not end the backups of the database whose volume it shares.
         var chooser = users
-            .Where(user => user.Claim.Role == first.Claim.Role && user.Mount is not null)
+            .Where(user => user.Claim.Role == first.Claim.Role && user is { Mount: not null, IsGuest: false })
             .MaxBy(user => user.Mode) ?? first;
-        var exclusion = ExclusionOf(chooser, view.Find<BackupRecord>(id));
-        return new BackupUnit(id, LocalMounts.IsBind(volume) ? "" : BackupNames.RepositoryOf(volume))
+        var unit = Create(first.Claim.Volume, users, chooser);
+        return unit with { Gap = GapOf(chooser, view.Find<BackupRecord>(unit.Id)) };
+    }
+
+    /// <summary>
+    /// Whether a claim's service may choose the command that loads a dump into the volume. One whose stack was only
+    /// granted the volume may if no other stack uses it, because earlier releases have stored such dumps.
+    /// </summary>
+    public static bool MayChoose(StoreView view, VolumeClaim claim)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(claim);
+        var user = MountUser.Of(view, claim);
+        return !user.IsGuest || view.LocalVolumes.ClaimsOf(claim.Volume)
+            .All(other => view.FindByName<Service>(other.Service)?.Owner == user.Service!.Owner);
+    }
+
+    /// <summary>The unit of a volume or path, whose first user owns its snapshots.</summary>
+    internal static BackupUnit Create(string volume, List<MountUser> users, MountUser chooser)
+    {
+        var repository = BackupNames.RepositoryOf(volume);
+        var owner = OwnerOf(users[0].Claim);
+        return new BackupUnit($"{repository}/{owner}", repository)
         {
             Volume = volume,
-            NodeId = first.Claim.NodeId,
+            NodeId = chooser.Claim.NodeId,
             Owner = owner,
             Mode = chooser.Mode,
-            Claims = [chooser.Claim, .. users.Where(user => user != chooser).Select(user => user.Claim)],
-            Service = chooser.Service,
-            Exclusion = exclusion,
+            Claims = [.. users.Prepend(chooser).Select(user => user.Claim).DistinctBy(claim => claim.Id)],
+            Service = chooser.IsGuest ? null : chooser.Service,
+            Services = MountUser.ServicesOf(users),
+            Slots = [.. users.Where(user => !user.IsGuest).Select(user => OwnerOf(user.Claim)).Distinct()],
         };
     }
 
-    private static string ExclusionOf(VolumeUser user, BackupRecord? status)
+    private static BackupGap GapOf(MountUser user, BackupRecord? status)
     {
         if (user.Mode == BackupMode.Off)
         {
-            return $"its service has the label {BackupNames.ModeLabel}=off";
-        }
-
-        if (LocalMounts.IsBind(user.Claim.Volume))
-        {
-            return "it is a bind mount";
+            return BackupGap.OptedOut;
         }
 
         if (user.Mount?.VolumeOptions?.DriverConfig?.Options.Count > 0)
         {
-            return "it has driver options";
+            return BackupGap.DriverOptions;
         }
 
         // Nothing tells any more whether its service had opted out.
-        return user.Mount is null && status?.LastGood is null ? "no service mounts it" : "";
+        return user.Mount is null && status?.LastGood is null ? BackupGap.Unmounted : BackupGap.None;
     }
-
-    private static VolumeUser UserOf(StoreView view, VolumeClaim claim)
-    {
-        if (view.FindByName<Service>(claim.Service) is not { } service)
-        {
-            return new VolumeUser(claim, null, null, BackupMode.Pause);
-        }
-
-        var sample = new SwarmTask
-        {
-            Spec = service.Spec.Task,
-            ServiceId = service.Id,
-            ServiceAnnotations = service.Spec.Annotations,
-            Slot = claim.Slot,
-        };
-        var mount = service.Spec.Task.Container?.Mounts
-            .FirstOrDefault(m => LocalMounts.IsLocal(m) && LocalMounts.SourceOf(m, sample, null) == claim.Volume);
-        var mode = mount is null ? BackupMode.Pause : BackupLabels.ModeOf(service.Spec, mount);
-
-        // Without a task nothing can run the command, and nothing writes to the files.
-        var isAtRest = service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
-        return new VolumeUser(claim, service, mount, isAtRest && mode == BackupMode.Command ? BackupMode.Pause : mode);
-    }
-
-    private static IEnumerable<BackupUnit> OfGlobalServices(StoreView view)
-    {
-        foreach (var service in view.All<Service>().Where(service => service.IsPerNode()))
-        {
-            var mounts = BackupLabels.VolumesOf(service.Spec).Where(mount => !mount.Readonly);
-            foreach (var mount in mounts.DistinctBy(mount => mount.Source))
-            {
-                var id = $"{BackupNames.RepositoryOf(mount.Source)}/{service.Spec.Annotations.Name}.global";
-                yield return new BackupUnit(id, "")
-                {
-                    Volume = mount.Source,
-                    Mode = BackupLabels.ModeOf(service.Spec, mount),
-                    Service = service,
-                    Exclusion = "it belongs to a global service",
-                };
-            }
-        }
-    }
-
-    private sealed record VolumeUser(VolumeClaim Claim, Service? Service, Mount? Mount, BackupMode Mode);
 }

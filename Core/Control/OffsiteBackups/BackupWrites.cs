@@ -48,7 +48,7 @@ public sealed class BackupWrites(ISwarmStore store)
             Id = BackupTarget.RowId,
             Access = request.Access,
             Password = request.Password,
-            Settings = request.Settings,
+            Settings = CoverageSettings.Resolve(view, request.Settings),
         };
     }
 

@@ -115,8 +115,10 @@ public static class VolumeRestores
             return null;
         }
 
-        var command = RestoreCommandOf(view, claim);
-        return new BackupCommand { Verb = BackupCommand.Types.Verb.Load, Command = command, TaskId = task.Id };
+        var command = BackupCommands.RestoreCommandOf(view, task);
+        return command.Length == 0
+            ? null
+            : new BackupCommand { Verb = BackupCommand.Types.Verb.Load, Command = command, TaskId = task.Id };
     }
 
     /// <summary>The row after the volume's content has been replaced.</summary>
@@ -216,7 +218,8 @@ public static class VolumeRestores
 
     /// <summary>The claim whose service has a restore command; null if none has.</summary>
     internal static VolumeClaim? LoaderOf(StoreView view, VolumeRestore restore) =>
-        ClaimsOf(view, restore).Find(claim => RestoreCommandOf(view, claim).Length > 0);
+        ClaimsOf(view, restore).Find(
+            claim => BackupUnits.MayChoose(view, claim) && RestoreCommandOf(view, claim).Length > 0);
 
     private static string RestoreCommandOf(StoreView view, VolumeClaim claim) =>
         BackupLabels.ValueOf(view.FindByName<Service>(claim.Service)?.Spec, BackupNames.RestoreCommandLabel);

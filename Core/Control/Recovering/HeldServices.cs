@@ -26,8 +26,7 @@ internal sealed class HeldServices
         _view = state.View;
         var unfinished = _view.All<VolumeRestore>()
             .Where(restore => restore.Stage != Stage.Done)
-            .SelectMany(
-                restore => VolumeRestores.ClaimsOf(_view, restore), (restore, claim) => (restore, claim.Service))
+            .SelectMany(restore => LostBinds.UsersOf(_view, restore), (restore, name) => (restore, Service: name))
             .ToList();
         _restoresByService = unfinished.ToLookup(pair => pair.Service, pair => pair.restore);
         _dumpsByStack = unfinished
@@ -56,7 +55,7 @@ internal sealed class HeldServices
     }
 
     private bool IsDump(VolumeRestore restore) => restore.Snapshot is null
-        ? VolumeRestores.LoaderOf(_view, restore) is not null
+        ? restore.Bind is not { IsReadOnly: true } && VolumeRestores.LoaderOf(_view, restore) is not null
         : restore.Snapshot.Mode == BackupMode.Command;
 
     private string? ReasonOf(Service service)
@@ -83,7 +82,7 @@ internal sealed class HeldServices
             r => r.Stage != Stage.Loading || VolumeRestores.LoaderOf(_view, r)?.Service != name);
         if (blocking is not null)
         {
-            return $"waiting for volume {blocking.Volume} to be restored; see \"swarmctl backup ls\"";
+            return $"waiting for {VolumeLocation.TitleOf(blocking.Volume)} to be restored; see \"swarmctl backup ls\"";
         }
 
         return restores.Count > 0 ? null : ReasonOfOthers(service);

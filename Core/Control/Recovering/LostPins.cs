@@ -1,5 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using FormerNode = SwarmOrleans.Contracts.Recovery.Types.FormerNode;
@@ -83,7 +85,7 @@ internal static class LostPins
 
                 if (successor is not null)
                 {
-                    return Rewrite(WithSuccessor(state.Row, former, successor.Id), service, text, successor);
+                    return Rewrite(state, service, text, former, successor);
                 }
             }
         }
@@ -110,9 +112,20 @@ internal static class LostPins
     }
 
     // The spec keeps its version: this is no update to roll out, or to roll back from.
-    private static StoreTransaction Rewrite(Recovery row, Service service, string text, Node successor)
+    private static StoreTransaction Rewrite(
+        RecoveryState state, Service service, string text, FormerNode former, Node successor)
     {
-        var replacement = $"node.hostname=={successor.Description.Hostname}";
+        var row = WithSuccessor(state.Row, former, successor.Id);
+        var transaction = new StoreTransaction();
+        var recorded = ProjectPins.RecordOf(state.View, service).NodeId;
+
+        // Without its files, the project moves only when it is deployed from a node that has them.
+        var movesProject = text == ProjectPins.ConstraintOf(former.Id)
+            && (recorded == former.Id || recorded == successor.Id)
+            && state.View.All<VolumeRestore>().Any(r => r.Bind is not null && r.SourceNodeId == former.Id);
+        var replacement = movesProject
+            ? ProjectPins.ConstraintOf(successor.Id)
+            : $"node.hostname=={successor.Description.Hostname}";
         var moved = service.Clone();
         foreach (var spec in (ServiceSpec?[])[moved.Spec, moved.PreviousSpec])
         {
@@ -123,14 +136,18 @@ internal static class LostPins
             }
         }
 
-        if (row.Notes.Count < MaxNotes)
+        if (movesProject)
+        {
+            ProjectPins.Move(transaction, state.View, former.Id, successor.Id, ProblemObjects.StackOf(service));
+        }
+        else if (row.Notes.Count < MaxNotes)
         {
             row.Notes.Add(
                 $"service {service.Spec.Annotations.Name}: constraint {text} is now {replacement}; "
                 + "change your stack file too");
         }
 
-        return new StoreTransaction().Update(row).Update(moved);
+        return transaction.Update(row).Update(moved);
     }
 
     private static Recovery WithSuccessor(Recovery row, FormerNode former, string successorId)

@@ -13,14 +13,17 @@ internal sealed class LostVolumes(RecoveryState state)
     private const int MaxCandidates = 20;
 
     private readonly StoreView _view = state.View;
-    private readonly List<VolumeRestore> _restores = [.. state.View.All<VolumeRestore>()];
+    private readonly List<VolumeRestore> _restores =
+        [.. state.View.All<VolumeRestore>().Where(r => r.IsRecovery || !IsOlder(r, state.Row))];
 
     /// <summary>The next writes. At most one chooses a node, because each choice bears on the next.</summary>
     public List<StoreTransaction> Next()
     {
         var writes = new List<StoreTransaction>();
         var undecided = _restores.Where(r => r is { IsRecovery: true, Stage: Stage.Waiting, Force: false });
-        foreach (var restore in undecided.OrderBy(restore => restore.Id, StringComparer.Ordinal))
+
+        // Volumes come first: only they can show where a lost node's disk is.
+        foreach (var restore in undecided.OrderBy(r => r.Bind is not null).ThenBy(r => r.Id, StringComparer.Ordinal))
         {
             var transaction = new StoreTransaction();
             var next = Decide(restore, transaction);
@@ -38,6 +41,9 @@ internal sealed class LostVolumes(RecoveryState state)
         return writes;
     }
 
+    // Such a row only remembers what a restore has set aside.
+    private static bool IsOlder(VolumeRestore restore, Recovery row) => restore.Meta.CreatedAt < row.Meta.CreatedAt;
+
     private static VolumeRestore Done(VolumeRestore restore, string note) =>
         new(restore) { Stage = Stage.Done, Snapshot = null, Note = note, Error = "" };
 
@@ -47,7 +53,7 @@ internal sealed class LostVolumes(RecoveryState state)
     private VolumeRestore Decide(VolumeRestore restore, StoreTransaction transaction)
     {
         var claims = VolumeRestores.ClaimsOf(_view, restore).FindAll(claim => claim.NodeId == restore.SourceNodeId);
-        if (claims.Count == 0)
+        if (claims.Count == 0 && restore.Bind is not { IsReadOnly: true })
         {
             return Done(restore, "its claims have been released or moved");
         }
@@ -56,6 +62,11 @@ internal sealed class LostVolumes(RecoveryState state)
         if (state.IsAwaited(restore.SourceNodeId) || mayNotHaveReported)
         {
             return Waiting(restore, $"waiting for {state.NameOf(restore.SourceNodeId)} to return");
+        }
+
+        if (restore.Bind is not null)
+        {
+            return DecideBind(restore);
         }
 
         if (SurvivingCopies.Of(_view, restore) is { } survivor)
@@ -71,16 +82,33 @@ internal sealed class LostVolumes(RecoveryState state)
         }
 
         var unit = BackupUnits.OfClaims(_view, claims);
-        var hasNoBackup = restore.Error.StartsWith(VolumeRestores.NoBackup, StringComparison.Ordinal);
-        if (unit.Mode == BackupMode.Off || (unit.Service is null && hasNoBackup))
+        if (unit.Mode == BackupMode.Off || (unit.Services.Count == 0 && restore.HasNoBackup))
         {
             claims.ForEach(claim => transaction.Remove(claim));
             transaction.SetMark(_view, restore.SourceNodeId, restore.Volume, Mark.Stale, "left behind in a recovery");
             return Done(
-                restore, hasNoBackup ? VolumeRestores.NoBackup : "it has opted out of backups, and starts empty");
+                restore, restore.HasNoBackup ? "it has no backup" : "it has opted out of backups, and starts empty");
         }
 
         return _view.IsConnected(restore.TargetNodeId) ? restore : Place(restore);
+    }
+
+    private VolumeRestore DecideBind(VolumeRestore restore)
+    {
+        if (_view.IsConnected(restore.SourceNodeId))
+        {
+            return Done(On(restore, restore.SourceNodeId), $"{state.NameOf(restore.SourceNodeId)} has survived");
+        }
+
+        if (LostBinds.UsersOf(_view, restore).All(name => _view.FindByName<Service>(name) is null))
+        {
+            return Done(restore, "its services have been removed");
+        }
+
+        // What the lost node's own disk still has is newer than the backup, so it is restored only if it is missing.
+        var next = _view.IsConnected(restore.TargetNodeId) ? restore.Clone() : Place(restore);
+        next.Bind.IsReadOnly |= LostBinds.HasDiskOf(_view, next.TargetNodeId, restore.SourceNodeId);
+        return next;
     }
 
     private VolumeRestore Place(VolumeRestore restore)
@@ -101,9 +129,10 @@ internal sealed class LostVolumes(RecoveryState state)
 
         var input = VolumeWarnings.InputOf(_view);
         var services = group
-            .SelectMany(other => VolumeRestores.ClaimsOf(_view, other))
-            .Select(claim => _view.FindByName<Service>(claim.Service))
+            .SelectMany(other => LostBinds.UsersOf(_view, other))
+            .Select(name => _view.FindByName<Service>(name))
             .OfType<Service>()
+            .Where(service => !state.IsLeftOut(service))
             .DistinctBy(service => service.Id)
             .Select(service => new PredictedEligibility(service, input))
             .ToList();
@@ -138,8 +167,13 @@ internal sealed class LostVolumes(RecoveryState state)
             return "it cannot restore volumes";
         }
 
+        if (group.Exists(restore => restore.Bind is not null) && !NodeCapabilities.BindBackups.IsSupportedBy(node))
+        {
+            return "it cannot restore bind mounts";
+        }
+
         // Replicas have copies of their own, under one name.
-        var taken = group.Find(restore =>
+        var taken = group.Where(restore => restore.Bind is not { IsReadOnly: true }).FirstOrDefault(restore =>
             _restores.Exists(r => r.Volume == restore.Volume && r.TargetNodeId == node.Id && !group.Contains(r))
             || (node.Id != restore.SourceNodeId && _view.LocalVolumes.Copy(node.Id, restore.Volume) is not null));
         return taken is null ? null : $"it has another volume {taken.Volume}";
@@ -159,8 +193,9 @@ internal sealed class LostVolumes(RecoveryState state)
         return group;
     }
 
-    private IEnumerable<string> SlotsOf(VolumeRestore restore) =>
-        VolumeRestores.ClaimsOf(_view, restore).Select(BackupUnits.OwnerOf);
+    private IEnumerable<string> SlotsOf(VolumeRestore restore) => restore.Bind is null
+        ? VolumeRestores.ClaimsOf(_view, restore).Select(BackupUnits.OwnerOf)
+        : BindUnits.OwnersOf(restore);
 
     private VolumeRestore On(VolumeRestore restore, string nodeId) =>
         new(restore) { TargetNodeId = nodeId, TargetNodeName = _view.NodeName(nodeId), Note = "" };

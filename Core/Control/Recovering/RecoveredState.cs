@@ -31,19 +31,17 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
     /// <summary>The snapshot that the state is from. The state itself knows only the one before.</summary>
     public BackupSnapshot? Snapshot { get; init; }
 
+    /// <summary>The series of backups, oldest first. The recovered swarm writes to the last.</summary>
+    public IReadOnlyList<long> Series { get; init; } = [];
+
     /// <summary>Null for a real recovery.</summary>
     public RehearsalScope? Rehearsal { get; init; }
 
     /// <summary>The nodes that are removed: the managers, or all in a rehearsal.</summary>
     public IEnumerable<Node> RetiredNodes => backup.All<Node>().Where(IsRetired);
 
-    /// <summary>The writable bind mounts of the services that will start, as "PATH (SERVICE)".</summary>
-    public IEnumerable<string> BindMounts =>
-        from service in backup.All<Service>()
-        where !service.PendingDelete && Rehearsal?.Includes(service) != false
-        from mount in service.Spec.Task?.Container?.Mounts ?? []
-        where mount.Type == Mount.Types.Type.Bind && LocalMounts.IsLocal(mount)
-        select $"{mount.Source} ({service.Spec.Annotations.Name})";
+    /// <summary>The bind mounts that no backup has, of the services that will start, as "PATH (SERVICE)".</summary>
+    public IEnumerable<string> BindMounts => LostBinds.LeftOut(backup, Rehearsal);
 
     /// <summary>All objects. Their versions are at most the backup's.</summary>
     public List<IStoreObject> Objects()
@@ -53,13 +51,14 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
             .SelectMany(backup.All)
             .Select(Recover)
             .OfType<IStoreObject>();
-        return [.. kept, NewTarget(), NewRecovery(), .. NewRestores()];
+        var binds = LostBinds.RestoresOf(backup, Rehearsal).Select(row => new VolumeRestore(row) { Meta = NewMeta() });
+        return [.. kept, NewTarget(), NewRecovery(), .. NewRestores(), .. binds];
     }
 
     private bool IsDropped(ObjectKind kind) => kind switch
     {
         ObjectKind.Manager or ObjectKind.SiloMember => true,
-        ObjectKind.BackupTarget or ObjectKind.VolumeRestore or ObjectKind.Recovery => true,
+        ObjectKind.BackupTarget or ObjectKind.Recovery => true,
         ObjectKind.NotificationChannel or ObjectKind.Volume => Rehearsal is not null,
         _ => false,
     };
@@ -81,7 +80,8 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         SwarmTask task => RecoverTask(task),
         VolumeCopy copy => Survives(copy.NodeId) ? copy : null,
         BackupRecord record => RecoverRecord(record),
-        Service { PendingDelete: false } service => new Service(service) { RecoveryHold = FirstHold },
+        VolumeRestore restore => HasSurvivingSetAside(restore) ? restore : null,
+        Service { PendingDelete: false } service => new Service(service) { RecoveryHold = FirstHold, RestoreHold = "" },
         VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation => new VolumeOperation(operation)
         {
             Phase = VolumeOperation.Types.Phase.Done,
@@ -90,6 +90,10 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         },
         _ => item,
     };
+
+    private bool HasSurvivingSetAside(VolumeRestore restore) =>
+        restore is { IsRecovery: false, Progress: { Step: RestoreProgress.Types.Step.Ended, AsidePath.Length: > 0 } }
+        && Survives(restore.TargetNodeId);
 
     private BackupRecord RecoverRecord(BackupRecord stored)
     {
@@ -182,6 +186,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
             Nodes = { backup.All<Node>().Select(FormerNodeOf).Concat(earlier.Nodes).DistinctBy(node => node.Id) },
             NodeWait = NodeWait,
             Before = Before,
+            Series = { Series },
             IsRehearsal = Rehearsal is not null,
             ServiceIds = { Rehearsal?.Services.Select(service => service.Id) ?? [] },
             RunningServiceIds = { running.Select(service => service.Id) },

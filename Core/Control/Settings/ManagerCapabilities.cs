@@ -65,6 +65,9 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.OffsiteBackups
             && view.Count<BackupTarget>() + view.Count<VolumeRestore>() + view.Count<Recovery>() > 0
             ? "the swarm"
+        : capability == NodeCapabilities.BindBackups
+            && view.All<BackupTarget>().Any(t => t.Settings?.BindMounts == true)
+            ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.EncryptNetworks && view.Cluster?.Spec?.EncryptNetworks == true ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"

@@ -11,7 +11,7 @@ namespace SwarmOrleans.Control;
 /// <summary>Turns the spec that any front end sent into the spec to store: applies setting labels, validates, and checks the managers' capabilities.</summary>
 internal static class ServiceSettings
 {
-    private static readonly string[] Keys =
+    public static readonly string[] Keys =
     [
         .. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key),
         DockerSocketMount.Label,

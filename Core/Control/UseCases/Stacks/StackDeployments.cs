@@ -70,6 +70,7 @@ public sealed class StackDeployments(
     /// <summary>Warnings about the services that a deployment changes.</summary>
     public IEnumerable<string> WarningsOf(IEnumerable<StackChange> changes) => HostAccessWarnings.Of(store.Current, changes)
         .Concat(ProjectWarnings.Of(store.Current, changes))
+        .Concat(LabelWarnings.Of(store.Current, changes))
         .Concat(MovedRoutes.WarningsOf(changes))
         .Concat(changes.SelectMany(c => RouteQueries.WarningsOf(store.Current, store.Current.Find<Service>(c.Id) is { PendingDelete: false } service ? service.Spec : null)));
 

@@ -44,6 +44,8 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
 
     public Task<(string Root, string UserMapping)> DescribeAsync(CancellationToken cancellationToken) => Task.FromResult((Root, ""));
 
+    public Task<bool> ContainsAgentAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
     public Task<VolumeInventory> ListAsync(CancellationToken cancellationToken) =>
         Task.FromResult(new VolumeInventory { Local = { new DirectoryInfo(Root).GetFileSystemInfos().Select(f => f.Name) } });
 

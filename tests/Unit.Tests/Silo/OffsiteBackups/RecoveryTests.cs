@@ -152,18 +152,66 @@ public sealed class RecoveryTests
     }
 
     [Theory]
-    [InlineData("restic: connection refused", Stage.Waiting)]
-    [InlineData(VolumeRestores.NoBackup, Stage.Done)]
-    public async Task VolumeOfARemovedService_IsGivenUpOnlyIfItHasNoBackup(string error, Stage expected)
+    [InlineData(false, Stage.Waiting)]
+    [InlineData(true, Stage.Done)]
+    public async Task VolumeOfARemovedService_IsGivenUpOnlyIfItHasNoBackup(bool hasNoBackup, Stage expected)
     {
         await RecoverAsync(Pinned("db", "data", "a"));
         _world.Commit(new StoreTransaction().Remove(_world.Service("db")));
         await StepAsync(NodeWait);
 
-        _world.Commit(new StoreTransaction().Update(VolumeRestores.Failed(RestoreOf("data"), error)));
+        var failed = new VolumeRestore(RestoreOf("data")) { Error = "it has no backup", HasNoBackup = hasNoBackup };
+        _world.Commit(new StoreTransaction().Update(failed));
         await StepAsync(NodeWait);
 
         Assert.Equal(expected, RestoreOf("data").Stage);
+    }
+
+    [Fact]
+    public async Task Project_MovesWithItsBoundFiles_AndReadersWaitForThem()
+    {
+        BoundProject.Record(_world);
+        await RecoverAsync(
+            BoundProject.Spec("app", "/shop/media"),
+            BoundProject.Spec("cdn", "/shop/media/small:ro"),
+            BoundProject.Spec("web", "/shop/site.conf:ro"));
+        await StepAsync(NodeWait);
+        Assert.Equal("", RunningOn("app") + RunningOn("cdn") + RunningOn("web"));
+        Assert.Equal(new BindSource(), RestoreOf("/shop/media").Bind);
+
+        await InstallAsync("/shop/site.conf");
+        Assert.Equal("c", RunningOn("app") + RunningOn("cdn") + RunningOn("web"));
+        await InstallAsync("/shop/media");
+
+        Assert.Equal("ccc", RunningOn("app") + RunningOn("cdn") + RunningOn("web"));
+        Assert.Equal(["node.id==c"], _world.Service("web").Spec.Task.Placement.Constraints);
+        Assert.Equal("c", _world.View.Find<Config>("record")!.Spec.Annotations.Labels["node"]);
+    }
+
+    [Fact]
+    public async Task BoundDirectoryOfASurvivingWorker_IsKept()
+    {
+        BoundProject.Record(_world, "b");
+        await RecoverAsync(BoundProject.Spec("app", "/shop/media", node: "b"));
+
+        await _world.SetNodeAsync("b", NodeStatus.Types.State.Ready);
+        await StepAsync(NodeWait);
+
+        Assert.Equal(Stage.Done, RestoreOf("/shop/media").Stage);
+        Assert.Equal("b", RunningOn("app"));
+    }
+
+    [Fact]
+    public async Task BoundDirectoryOnTheDiskOfALostManager_IsRestoredOnlyIfItIsMissing()
+    {
+        BoundProject.Record(_world);
+        await RecoverAsync(BoundProject.Spec("app", "data /shop/media"));
+
+        Join("n", hostname: "a");
+        await ReportAsync("n", "data");
+        await StepAsync(TimeSpan.Zero);
+
+        Assert.True(RestoreOf("/shop/media") is { TargetNodeId: "n", Bind.IsReadOnly: true });
     }
 
     private static ServiceSpec Pinned(string name, string mounts, string node)
@@ -201,10 +249,10 @@ public sealed class RecoveryTests
         await _world.DeployAsync(specs);
         foreach (var claims in _world.View.All<VolumeClaim>().GroupBy(claim => claim.NodeId))
         {
-            await ReportAsync(claims.Key, [.. claims.Select(claim => claim.Volume)]);
+            await ReportAsync(claims.Key, [.. claims.Select(claim => claim.Volume).Where(LocalMounts.IsVolumeName)]);
         }
 
-        var target = new BackupTarget { Id = BackupTarget.RowId, Settings = new BackupSettings() };
+        var target = new BackupTarget { Id = BackupTarget.RowId, Settings = new BackupSettings { BindMounts = true } };
         _world.Commit(new StoreTransaction().Create(target).Create(new Manager { Id = "a" }));
         var state = new RecoveredState(_world.View, DateTimeOffset.UnixEpoch)
         {

@@ -1,0 +1,53 @@
+using System.Security.Cryptography;
+using System.Text;
+using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.OffsiteBackups.Binds;
+
+/// <summary>Prepares the backup of a bind mount's source.</summary>
+internal static class BindUpload
+{
+    private const int LineageLength = 24;
+    private const int MaxReportedMounts = 10;
+
+    private static ReadOnlySpan<byte> LineageAttribute => "user.swarmorleans.lineage\0"u8;
+
+    /// <summary>Checks the source, and gives the snapshot and the result its lineage.</summary>
+    /// <returns>The absolute paths below it that the snapshot leaves out.</returns>
+    public static List<string> Prepare(BindSite site, BackupItem item, BackupReply.Types.Item result)
+    {
+        using var source = site.Find() ?? throw BindSite.Missing(item.Volume);
+        var isDirectory = source.Status.Kind == FileKind.Directory;
+        if (item.Snapshot.Mode == BackupMode.Command && !isDirectory)
+        {
+            throw new BackupException($"a dump stands for a directory, and {item.Volume} is a file");
+        }
+
+        result.Lineage = isDirectory && !item.Bind.IsReadOnly ? LineageOf(source) : "";
+        item.Snapshot.Lineage = result.Lineage;
+        var others = item.Bind.ExcludedPaths;
+        var mounts = MountPoints.Within(item.Volume).FindAll(point => point != item.Volume && !others.Contains(point));
+        if (item.Snapshot.Mode != BackupMode.Command)
+        {
+            result.SkippedMounts.AddRange(mounts.Take(MaxReportedMounts));
+        }
+
+        return [.. mounts, .. others, .. others.Select(BindSite.SidePathOf)];
+    }
+
+    // An attribute is restored with the directory, and is gone from one that was deleted and created again.
+    private static string LineageOf(Entry directory)
+    {
+        var value = new byte[LineageLength];
+        var length = Syscalls.GetAttribute(directory.Path, LineageAttribute, value, value.Length);
+        if (length == LineageLength && value.All(letter => char.IsAsciiHexDigitLower((char)letter)))
+        {
+            return Encoding.ASCII.GetString(value);
+        }
+
+        var lineage = RandomNumberGenerator.GetHexString(LineageLength, lowercase: true);
+        value = Encoding.ASCII.GetBytes(lineage);
+        return Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, 0) == 0 ? lineage : "";
+    }
+}
