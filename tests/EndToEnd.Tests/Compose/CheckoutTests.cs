@@ -30,7 +30,7 @@ public sealed class CheckoutTests : LabTest
     {
         await StartAsync("services: {web: {build: ., init: true, restart: always}}");
         var first = await CommitAsync(@"printf 'FROM tiny\nCOPY version /\n' > Dockerfile; echo 1 > version");
-        await RunAsync(Server, "swarmctl compose up -d");
+        await RunAsync(Server, "swarmctl compose up -d; swarmctl grant adopt shop");
         var second = await CommitAsync("echo 2 > version");
         await RunAsync(Client, "swarmctl compose up -d --build");
 
@@ -80,7 +80,7 @@ public sealed class CheckoutTests : LabTest
         await RunAsync(Server, $"{Run} -v data:/data -v ./out:/out tool cp /data/made /out; test -e out/made");
 
         Assert.Contains("grant", await RunAsync(Client, $"! {Run} -v foreign:/data tool true"));
-        Assert.Contains("grant", await RunAsync(Client, $"! {Run} -v {Lab.Directory}/other:/data tool true"));
+        Assert.Contains("use bind mounts", await RunAsync(Client, $"! {Run} -v {Lab.Directory}/other:/data tool true"));
 
         const string Labels = "-l com.docker.compose.project=shop -l com.docker.compose.service=tool";
         await RunAsync(Server, $"docker run -d --name rival {Labels} -v shop_data:/data tiny sleep 999");

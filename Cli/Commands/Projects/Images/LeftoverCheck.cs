@@ -11,19 +11,23 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
 /// <param name="commits">Knows where local images come from.</param>
-/// <param name="deployed">The deployed specs of the services that the command is about.</param>
+/// <param name="deployed">The specs whose image it would replace.</param>
 internal sealed class LeftoverCheck(
     GlobalOptions globals, ParseResult result, BuildCommits commits, IReadOnlyList<ServiceSpec> deployed)
 {
+    /// <summary>The deployed specs of an image's users. A new name in the file asks for that very image.</summary>
+    public static List<ServiceSpec> ReplacedBy(IEnumerable<ServiceSpec> users, IEnumerable<ServiceSpec> services)
+    {
+        return [.. services.IntersectBy(users.Select(KeyOf), KeyOf)];
+
+        static (string Service, string? Image) KeyOf(ServiceSpec spec) =>
+            (spec.Annotations.Name, spec.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel));
+    }
+
     /// <summary>Whether the image must be rebuilt. If so, it says why.</summary>
     public async Task<bool> IsLeftoverAsync(ImageBuild build, string id, CancellationToken cancellationToken)
     {
-        // Another name in the file asks for that very image.
-        var running = deployed
-            .Where(spec => spec.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel) == build.Image)
-            .Select(spec => SwarmImage.Of(spec.Task.Container.Image))
-            .Distinct()
-            .ToList();
+        var running = deployed.Select(spec => SwarmImage.Of(spec.Task.Container.Image)).Distinct().ToList();
         if (running.Count == 0)
         {
             return false;

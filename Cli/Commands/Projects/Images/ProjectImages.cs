@@ -38,14 +38,14 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
         await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
         var platform = needed.Count > 0 ? await DefaultPlatformAsync(cancellationToken) : null;
-        var replaced = deployed.IntersectBy(specs.Select(spec => spec.Annotations.Name), state => state.Name);
-        var leftovers = new LeftoverCheck(globals, result, _commits, [.. replaced.Select(state => state.Service.Spec)]);
         request.Note ??= new ReleaseNote();
         foreach (var given in needed)
         {
             var commit = "";
             if (await AdjustAsync(BuildPlatform.WithDefault(given, platform), cancellationToken) is { } build)
             {
+                var replaced = LeftoverCheck.ReplacedBy(users[build.Image], deployed.Select(s => s.Service.Spec));
+                var leftovers = new LeftoverCheck(globals, result, _commits, replaced);
                 (var reference, commit) = await ProvideAsync(build, leftovers, request.DryRun, cancellationToken);
                 Pin(users[build.Image], reference);
             }
