@@ -71,9 +71,9 @@ public static class DeployerRequests
         RemoveImageRequest r => DeployerImages.WriteDenial(scope.Stacks, ImageCatalog.NameIn(r.Reference)),
         ListSeededFilesRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         ReseedVolumeRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
-        DeployStackRequest r => scope.WriteStack(r.Name),
-        RemoveStackRequest r => scope.WriteStack(r.Name),
-        RollBackStackRequest r => scope.WriteStack(r.Name),
+        DeployStackRequest r => scope.WriteStack(r.Name, item => IsAffected(scope, r, item)),
+        RemoveStackRequest r => scope.WriteStack(r.Name, _ => true),
+        RollBackStackRequest r => scope.WriteStack(r.Name, item => item is not (Secret or Config)),
         ListReleasesRequest r => scope.ReadStack(r.Stack),
         GetReleaseRequest r => scope.View.Find<Release>(r.ReleaseId) is { } found ? scope.ReadStack(found.Stack) : null,
         LocalVolumeRequest r when action == "RemoveLocalVolume" => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
@@ -97,10 +97,21 @@ public static class DeployerRequests
     private static UseCaseException? ReadStack(this DeployerScope scope, string stack) =>
         scope.Stacks.Contains(stack) ? null : scope.NotOwned($"stack {stack}");
 
+    // A deployment compares its secrets and configs with those of the same name, and reads no other.
+    private static bool IsAffected(DeployerScope scope, DeployStackRequest request, IStoreObject item) => item switch
+    {
+        Secret secret => request.Secrets.Any(
+            spec => StackPayloads.Family<Secret>(scope.View, spec.Annotations?.Name ?? "").Contains(secret)),
+        Config config => request.Configs.Any(
+            spec => StackPayloads.Family<Config>(scope.View, spec.Annotations?.Name ?? "").Contains(config)),
+        _ => true,
+    };
+
     // Even a plan shows the specs of the objects with the stack's label.
-    private static UseCaseException? WriteStack(this DeployerScope scope, string stack) =>
+    private static UseCaseException? WriteStack(
+        this DeployerScope scope, string stack, Predicate<IStoreObject> isAffected) =>
         !scope.Stacks.Contains(stack) ? scope.NotOwned($"stack {stack}")
-        : scope.View.LabelledWith(stack).FirstOrDefault(item => !scope.Owns(item)) is { } foreign
+        : scope.View.LabelledWith(stack).FirstOrDefault(item => !scope.Owns(item) && isAffected(item)) is { } foreign
             ? UseCaseException.Denied($"stack {stack} does not own {foreign.KindAndName()}; an administrator can run \"swarmctl grant adopt {stack}\"")
             : null;
 }

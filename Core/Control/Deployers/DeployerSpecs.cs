@@ -21,6 +21,17 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
         }
     }
 
+    /// <summary>An administrator's deployment keeps it, or the deployer could no longer start the service.</summary>
+    public static void KeepConstraint(Service stored, TaskSpec task)
+    {
+        var hasIt = stored.Owner.Length > 0 && stored.Spec.Task.Placement?.Constraints.Contains(ContainersOnly) == true;
+        if (hasIt && task.Placement?.Constraints.Contains(ContainersOnly) != true)
+        {
+            task.Placement ??= new Placement();
+            task.Placement.Constraints.Add(ContainersOnly);
+        }
+    }
+
     public static void Check(NetworkSpec spec)
     {
         DeployerFields.Require(spec);

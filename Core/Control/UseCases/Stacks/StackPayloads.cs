@@ -39,7 +39,19 @@ internal static class StackPayloads
         }
 
         var same = family.FirstOrDefault(item => StackLabels.IsManagedBy(stack, contentOf(item).Annotations) && contentOf(item).IsSame(content));
-        return same is not null ? (same, false) : (create(plain is null ? name : Marked(name, content, plain.Id)), true);
+        if (same is not null)
+        {
+            return (same, false);
+        }
+
+        // New content keeps the owner, so that an administrator's change does not lock out the deployer.
+        var created = create(plain is null ? name : Marked(name, content, plain.Id));
+        if (family.Exists(item => view.OwnerOf(item) == stack))
+        {
+            Ownership.Assign(created, stack);
+        }
+
+        return (created, true);
     }
 
     /// <summary>All objects that the name stands for or has stood for, the one with the plain name first.</summary>
