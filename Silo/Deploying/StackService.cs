@@ -20,12 +20,13 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             ? new DeployedStack(await planner.PlanAsync(stacks, request, context.CancellationToken), Release: null)
             : await stacks.ReleaseAsync(request, context.CancellationToken);
         var changes = deployed.Changes;
+        var dangers = DataWarnings.Of(before, request.Name, changes, rollbackTo: null);
         return new DeployStackResponse
         {
             Changes = { changes },
             Release = deployed.Release,
             StartedServices = { deployed.Started },
-            Warnings = { VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
+            Warnings = { dangers, VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
             OneOffService = stacks.OneOffServiceOf(request),
         };
     });

@@ -66,7 +66,7 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
     private static IEnumerable<StoreTransaction> Sweep(StoreView view) =>
         ReleaseHistory.Abandoned(view).Select(release => ReleaseHistory.Remove(new StoreTransaction(), [release]));
 
-    private List<StoreTransaction> Decide(StoreView view)
+    internal List<StoreTransaction> Decide(StoreView view)
     {
         var transactions = new List<StoreTransaction>();
         foreach (var release in view.RunningReleases().OrderBy(release => release.Id, StringComparer.Ordinal))

@@ -47,6 +47,7 @@ public sealed class ReleaseService(StackReleases releases, StackDeployments stac
             RollbackTo = rollback.Target.Number,
             Warnings = { VolumeWarnings.OfStack(rollback.View, result.Changes), stacks.WarningsOf(result.Changes) },
         };
+        response.Warnings.AddRange(DataWarnings.Of(rollback.View, request.Name, result.Changes, rollback.Target));
         if (rollback.Target.Outcome != Release.Types.Outcome.Succeeded)
         {
             response.Warnings.Add($"release {rollback.Target.Number} has not succeeded");

@@ -70,6 +70,10 @@ internal static class ReleaseTexts
         return entry.Change == Change.Removed ? $"{name} (removed)" : name;
     }
 
-    private static string MessageOf(Release release) =>
-        release.RollbackTo == 0 ? release.Message : $"(rollback to {release.RollbackTo}) {release.Message}".TrimEnd();
+    private static string MessageOf(Release release) => release switch
+    {
+        { RollbackTo: > 0 } => $"(rollback to {release.RollbackTo}) {release.Message}".TrimEnd(),
+        { IsForRun: true } => "(dependencies of a run)",
+        _ => release.Message,
+    };
 }

@@ -25,7 +25,7 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
 
     public Command Create()
     {
-        var description = $"Roll a {_stack.Noun} back to an earlier release; migrations and volumes are left alone";
+        var description = $"Roll a {_stack.Noun} back to an earlier release; no migration is run or undone";
         var command = new Command("rollback", description) { _dryRun, _showValues, _note };
         _stack.AddTo(command);
         command.Add(_number);
@@ -42,6 +42,10 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
         var released = response.Release?.Services.Select(entry => entry.ServiceId).ToList() ?? [];
         var services = StackDeployment.ServicesOf(response);
         services.RemoveAll(change => IsLeftAlone(change) && !released.Contains(change.Id));
+
+        // The rollback does not start these.
+        var settled = response.Release?.Services.Where(entry => entry.Outcome == Release.Types.Outcome.Succeeded) ?? [];
+        services.RemoveAll(change => settled.Any(entry => entry.ServiceId == change.Id));
         return services;
 
         bool IsLeftAlone(StackChange change) =>

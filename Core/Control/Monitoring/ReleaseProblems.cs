@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -26,9 +27,13 @@ public static class ReleaseProblems
         var severity = Severity.Warning;
         var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
         var target = RollbackChoice.Default(view, stack)?.Number;
+        var tasks = release.Services.Select(entry => view.Find<SwarmTask>(entry.FailedTaskId)).OfType<SwarmTask>();
+        var isUpgrading = tasks.Any(task => SlowStarts.MayBeUpgrading(task) || IsLateOnData(task));
         Remedy[] remedies =
         [
+            Remedy.Manual("let the new task become ready, and deploy again").If(isUpgrading),
             Remedy.Run($"go back to release {target}", $"stack rollback {stack}")
+                .Losing(isUpgrading ? "access to the data, if the new task has begun to upgrade it" : "")
                 .If(target is not null && release.Outcome != Outcome.RolledBack),
             Remedy.Manual("deploy a fix"),
         ];
@@ -59,8 +64,7 @@ public static class ReleaseProblems
     /// <summary>The stack's last release with a verdict, if that has failed and one of its services is left.</summary>
     internal static Release? FailedRelease(StoreView view, string stack)
     {
-        var last = view.ReleasesOf(stack)
-            .LastOrDefault(release => release.Outcome is not (Outcome.Running or Outcome.Superseded));
+        var last = ReleaseHistory.LastDecided(view.ReleasesOf(stack));
         if (last is null || last.Outcome == Outcome.Succeeded)
         {
             return null;
@@ -69,4 +73,7 @@ public static class ReleaseProblems
         var remains = last.Services.Any(s => view.Find<Service>(s.ServiceId) is { PendingDelete: false });
         return remains ? last : null;
     }
+
+    private static bool IsLateOnData(SwarmTask task) =>
+        task.IsServing() && task.FailureCount() == 0 && SlowStarts.HasData(task.Spec);
 }

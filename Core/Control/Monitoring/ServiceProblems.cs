@@ -28,6 +28,11 @@ public static class ServiceProblems
             return assessment;
         }
 
+        if (SkippedRuns.CountsAsCompleted(service))
+        {
+            return assessment;
+        }
+
         var slots = view.Assess(service, now).Slots.ToList();
         if (service.IsJob())
         {

@@ -22,6 +22,8 @@ public static class ReleaseDecisions
             FindNode = view.Find<Node>,
             AllNodes = view.All<Node>,
             FindNetwork = view.Find<Network>,
+            FindDependency = name => view.FindByName<Service>(name) is { } other ? InputOf(other.Id) : null,
+            FindRelease = () => release,
             Now = now,
             Ids = ids,
         };

@@ -18,6 +18,29 @@ public static class ReleaseHistory
         return history.SkipLast(Limit - 1).Where(release => release.Id != lastSucceeded?.Id);
     }
 
+    /// <summary>
+    /// The history up to the release that stands for the stack. One that has deployed only the dependencies of a
+    /// one-off task, or no service, says nothing about the release before it, unless it has failed.
+    /// </summary>
+    internal static List<Release> WithoutTrailingRuns(IEnumerable<Release> history)
+    {
+        var releases = history.ToList();
+        while (releases is [_, .., { Outcome: not (Outcome.Failed or Outcome.RolledBack) } last]
+            && last is { IsForRun: true } or { Services.Count: 0, RollbackTo: 0 })
+        {
+            releases.RemoveAt(releases.Count - 1);
+        }
+
+        return releases;
+    }
+
+    /// <summary>The last of those that has succeeded or failed; null for none.</summary>
+    internal static Release? LastDecided(IEnumerable<Release> history)
+    {
+        var decided = history.Where(release => release.Outcome is not (Outcome.Running or Outcome.Superseded));
+        return WithoutTrailingRuns(decided).LastOrDefault();
+    }
+
     /// <summary>The ended releases of stacks whose services were removed one by one.</summary>
     public static IEnumerable<Release> Abandoned(StoreView view)
     {

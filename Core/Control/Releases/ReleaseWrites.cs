@@ -35,8 +35,10 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     public Release? Add(StoreTransaction transaction, string id, IReadOnlyList<Service> written, bool hasChanges)
     {
         var last = _history.Count > 0 ? _history[^1] : null;
-        var entries = EntriesOf(written, last);
-        var isRetry = entries.Count > 0 && plan.RollbackTo == 0 && request.OneOffService is null;
+        var entries = EntriesOf(written);
+        var isForRun = request.OneOffService is not null;
+        var isRetry = entries.Count > 0 && plan.RollbackTo == 0 && !isForRun;
+        hasChanges = written.Count > 0 || (hasChanges && !isForRun);
 
         // A failure is final within its release, so only a new one can find that the service has recovered.
         var failed = last?.Services.Where(entry => entry.Outcome == Outcome.Failed) ?? [];
@@ -46,12 +48,14 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             return plan.RollbackTo == 0 || plan.RollbackTo == last.RollbackTo ? last : null;
         }
 
-        if (!hasChanges && !isRetry)
+        var endsFailure = plan.RollbackTo > 0 && ReleaseHistory.LastDecided(_history)?.Outcome == Outcome.Failed;
+        if (!hasChanges && !isRetry && !endsFailure)
         {
             return null;
         }
 
         AwaitStarts(entries);
+        var specs = SpecsOf(id, written, entries);
         var release = new Release
         {
             Id = id,
@@ -63,18 +67,13 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             GitCommit = request.Note?.GitCommit ?? "",
             RollbackTo = plan.RollbackTo,
             Services = { entries.Values },
+            Roles = ReleaseJudge.RolesOf(specs),
+            IsForRun = isForRun,
         };
         transaction.RequireKeyFree(ObjectKind.Release, StoreKeys.ReleaseNumber(release.Stack, release.Number));
-        var specs = SpecsOf(id, written, entries);
         ImageCommits.Record(view, release, specs, request.Note);
         transaction.Create(release).Create(specs);
-        if (last?.Outcome == Outcome.Running)
-        {
-            var reason = FormattableString.Invariant($"release {release.Number} has taken its place");
-            transaction.Update(ReleaseJudge.Supersede(last, reason, now.ToDateTimeOffset()));
-        }
-
-        ReleaseHistory.Remove(transaction, ReleaseHistory.ToDrop(_history));
+        UpdateHistory(transaction, release);
         return release;
     }
 
@@ -87,26 +86,70 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         }
     }
 
-    private static ReleasedService EntryOf(Service service, Change change) =>
-        new() { Name = service.Spec.Annotations.Name, ServiceId = service.Id, Change = change };
+    private static bool IsLeaving(Service service) => service.SkippedRun is { RemovesService: true };
 
-    private SortedDictionary<string, ReleasedService> EntriesOf(IReadOnlyList<Service> written, Release? last)
+    // A service may complete after its release has ended. That is recorded before its tasks are replaced.
+    private void UpdateHistory(StoreTransaction transaction, Release added)
+    {
+        var time = now.ToDateTimeOffset();
+        var replaced = plan.Services.Select(planned => planned.Stored).OfType<Service>().Concat(plan.Removed);
+        var completed = replaced.Where(service => ReleaseJudge.HasRunToItsEnd(view.Assess(service, time))).ToList();
+        var dropped = ReleaseHistory.ToDrop(_history).ToList();
+        foreach (var release in _history.Except(dropped))
+        {
+            var next = ReleaseRoles.WithCompleted(view, release, completed);
+            if (release.Outcome == Outcome.Running)
+            {
+                var reason = FormattableString.Invariant($"release {added.Number} has taken its place");
+                next = ReleaseJudge.Supersede(next, reason, time);
+            }
+
+            if (!next.Equals(release))
+            {
+                transaction.Update(next);
+            }
+        }
+
+        ReleaseHistory.Remove(transaction, dropped);
+    }
+
+    private ReleasedService EntryOf(Service service, Change change)
+    {
+        var name = service.Spec.Annotations.Name;
+        var hasDefaultAction = plan.RollbackTo > 0
+            ? service.Spec.Rollback is null
+            : request.UpdateDefaults.GetValueOrDefault(name)?.FailureAction == true;
+        var entry = new ReleasedService
+        {
+            Name = name,
+            ServiceId = service.Id,
+            Change = change,
+            CommandSequence = service.Command?.Sequence ?? 0,
+            ExcusesExits = hasDefaultAction && ManagerCapabilities.AllSupport(view, NodeCapabilities.SafeRollbacks),
+        };
+        if (plan.RollbackTo > 0 && service.IsStopped() && change != Change.Removed)
+        {
+            entry.Outcome = Outcome.Succeeded;
+            entry.Warning = service.PendingStart is null ? "it stays stopped" : "its start is still pending";
+        }
+
+        return entry;
+    }
+
+    private SortedDictionary<string, ReleasedService> EntriesOf(IReadOnlyList<Service> written)
     {
         var entries = new SortedDictionary<string, ReleasedService>(StringComparer.Ordinal);
-        foreach (var entry in LeftOverFrom(last))
+        var recent = ReleaseHistory.WithoutTrailingRuns(_history).TakeLast(1).Union(_history.TakeLast(1));
+        foreach (var entry in recent.SelectMany(LeftOverFrom))
         {
             entries[entry.Name] = entry;
         }
 
         foreach (var service in written)
         {
-            var entry = EntryOf(service, view.Find<Service>(service.Id) is null ? Change.Created : Change.Updated);
-            if (plan.RollbackTo > 0 && service.IsStopped())
-            {
-                entry.Outcome = Outcome.Succeeded;
-                entry.Warning = "it stays stopped";
-            }
-            else if (plan.Services.Any(planned => planned.Cancelled?.Id == service.Id))
+            var change = view.Find<Service>(service.Id) is null ? Change.Created : Change.Updated;
+            var entry = EntryOf(service, IsLeaving(service) ? Change.Removed : change);
+            if (plan.Services.Any(planned => planned.WithoutRun?.Id == service.Id))
             {
                 entry.Outcome = Outcome.Succeeded;
             }
@@ -125,25 +168,32 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     }
 
     // A release does not succeed on top of a rollout that has failed or is still under way.
-    private IEnumerable<ReleasedService> LeftOverFrom(Release? last)
+    private IEnumerable<ReleasedService> LeftOverFrom(Release last)
     {
-        if (last is null || view.Find<ReleaseSpecs>(last.Id) is not { } specs)
+        if (view.Find<ReleaseSpecs>(last.Id) is not { } specs)
         {
             yield break;
         }
 
         var released = specs.Services.ToDictionary(spec => spec.ServiceId, StringComparer.Ordinal);
         var requested = request.Services.Select(spec => spec.Annotations.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var entry in last.Services.Where(entry => entry.Outcome != Outcome.Succeeded))
+
+        // A rollback does not answer for a migration that it lets finish.
+        var spared = plan.RollbackTo > 0 ? ReleaseRoles.OneShotsOf(view, last) : [];
+        foreach (var entry in last.Services.Where(e => e.Outcome != Outcome.Succeeded && !spared.Contains(e.Name)))
         {
             var isUndecided = entry.Outcome is Outcome.Running or Outcome.Superseded;
-            var isConcerned = requested.Contains(entry.Name) || (isUndecided && plan.RollbackTo == 0);
+            var isStopped = view.Find<Service>(entry.ServiceId) is { PendingStart: null } found && found.IsStopped();
+            var isConcerned = requested.Contains(entry.Name) || (isUndecided && !isStopped && plan.RollbackTo == 0);
+            var mayBeRepaired = entry.Outcome == Outcome.Failed && _history[^1].IsForRun;
             if (isConcerned
                 && view.Find<Service>(entry.ServiceId) is { PendingDelete: false } service
-                && RolloutRules.HaveSameTasks(service.Spec, released[entry.ServiceId].Spec))
+                && (mayBeRepaired || RolloutRules.HaveSameTasks(service.Spec, released[entry.ServiceId].Spec)))
             {
                 var isRolling = service.UpdateStatus?.State == UpdateState.Updating;
-                yield return EntryOf(service, isUndecided && isRolling ? Change.Updated : Change.None);
+                var next = EntryOf(service, isUndecided && isRolling ? Change.Updated : Change.None);
+                next.ExcusesExits |= entry.ExcusesExits;
+                yield return next;
             }
         }
     }
@@ -171,7 +221,8 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     {
         var staying = view.All<Service>().Where(service => IsOfStack(service) && !IsRemoved(service));
         var specs = new ReleaseSpecs { Id = id };
-        foreach (var service in written.UnionBy(staying, s => s.Id).OrderBy(s => s.Id, StringComparer.Ordinal))
+        var services = written.UnionBy(staying, service => service.Id).Where(service => !IsLeaving(service));
+        foreach (var service in services.OrderBy(s => s.Id, StringComparer.Ordinal))
         {
             var earlier = entries.ContainsKey(service.Spec.Annotations.Name) ? null : LastThatWorked(service);
             specs.Services.Add(new ReleasedSpec

@@ -33,7 +33,7 @@ internal static class RollbackChoice
     /// <summary>The last release that succeeded, other than the deployed one; null if there is none.</summary>
     public static Release? Default(StoreView view, string stack)
     {
-        var history = view.ReleasesOf(stack);
+        var history = ReleaseHistory.WithoutTrailingRuns(view.ReleasesOf(stack));
         var succeeded = history.Where(r => r.Outcome == Outcome.Succeeded && !HasRejectedCanary(view, r)).ToList();
         if (succeeded is [.., var last] && last.Id == history[^1].Id && IsDeployed(view, last))
         {

@@ -3,36 +3,28 @@ using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
+using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
 
 namespace SwarmOrleans.Control.Releases;
 
 /// <summary>Decides what a rollback to a release changes (REL-5).</summary>
-internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpecs specs)
+internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpecs specs, DateTimeOffset now)
 {
     private const string MigrationNote = "a rollback does not run it again";
     private const string CancellationNote = "its run has not begun, and is cancelled";
-    private const string RunningNote = "it is still running or retrying, and a rollback does not interrupt it";
+    private const string RunningNote = "it is still running, and a rollback neither interrupts it nor runs it again";
+    private const string LeavingNote = "it is still running, and is removed once it has ended";
+    private const string OlderManagerNote = "a rollback leaves it as it is until every manager is upgraded";
 
+    private readonly HashSet<string> _oneShots = ReleaseRoles.OneShotsOf(view, target);
+    private readonly bool _canSkip = ManagerCapabilities.AllSupport(view, NodeCapabilities.SafeRollbacks);
     private readonly List<StackChange> _changes = [];
     private readonly List<PlannedService> _services = [];
     private readonly List<Service> _removed = [];
 
-    /// <summary>The names of the jobs and migrations, which a rollback leaves alone.</summary>
-    public static HashSet<string> MigrationsOf(StoreView view, Release target, ReleaseSpecs specs)
-    {
-        var released = specs.Services.Select(service => service.Spec).ToList();
-        var names = ReleaseJudge.MigrationsAmong(released.Concat(DeployedOf(view, target).Select(s => s.Spec)));
-        names.UnionWith(target.CompletedServices);
-        names.UnionWith(specs.Services.Where(service => HasCompleted(view, service)).Select(s => NameOf(s.Spec)));
-        names.UnionWith(released.Where(Services.IsJob).Select(NameOf));
-        names.ExceptWith(released.Where(spec => spec.Schedule is not null).Select(NameOf));
-        return names;
-    }
-
     /// <exception cref="UseCaseException">A service cannot have its spec again.</exception>
     public StackPlan Plan()
     {
-        var migrations = MigrationsOf(view, target, specs);
         foreach (var released in specs.Services.OrderBy(service => NameOf(service.Spec), StringComparer.Ordinal))
         {
             var stored = view.FindByName<Service>(NameOf(released.Spec));
@@ -41,34 +33,63 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
                 StackPlanner.RequireChangeable(target.Stack, stored);
             }
 
-            if (!migrations.Contains(NameOf(released.Spec)))
-            {
-                StackObjects.Check("service", released.Spec.Annotations, () => Restore(released, stored, migrations));
-            }
-            else if (stored is { DependencyWait: not null, Spec.Schedule: null })
-            {
-                Cancel(stored);
-            }
-            else if (stored is not null)
-            {
-                var change = Record(Action.Keep, stored.Id, stored.Spec, stored.Spec);
-                var note = RolloutRules.HaveSameTasks(stored.Spec, released.Spec) ? "" : MigrationNote;
-                change.Note = IsRunning(stored) ? RunningNote : note;
-            }
+            StackObjects.Check("service", released.Spec.Annotations, () => Plan(released, stored));
         }
 
-        var names = specs.Services.Select(service => NameOf(service.Spec)).ToHashSet(StringComparer.Ordinal);
-        var added = DeployedOf(view, target).Where(service => !names.Contains(NameOf(service.Spec)));
+        PlanRemovals();
+        return new StackPlan([], [], _services, _removed, _changes) { RollbackTo = target.Number };
+    }
+
+    private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
+
+    private bool IsRunning(Service service) => view.Tasks.OfService(service.Id).Any(SkippedRuns.IsRunning);
+
+    private void Plan(ReleasedSpec released, Service? stored)
+    {
+        // A service that comes back has its id again, and so its anonymous volumes.
+        var id = stored?.Id ?? released.ServiceId;
+        if (!_oneShots.Contains(NameOf(released.Spec)))
+        {
+            Restore(id, stored, SpecFor(released, stored));
+        }
+        else if (_canSkip)
+        {
+            Skip(id, stored, SpecFor(released, stored));
+        }
+        else if (stored is { DependencyWait: not null, Spec.Schedule: null })
+        {
+            Cancel(stored);
+        }
+        else if (stored is not null)
+        {
+            Record(Action.Keep, id, stored.Spec, stored.Spec).Note = OlderManagerNote;
+        }
+    }
+
+    private void PlanRemovals()
+    {
+        var isOneShot = ReleaseRoles.OneShotTest(view, target.Stack);
+        var added = view.All<Service>()
+            .Where(service => !service.PendingDelete && StackLabels.BelongsTo(target.Stack, service.Spec.Annotations))
+            .ExceptBy(specs.Services.Select(released => NameOf(released.Spec)), service => NameOf(service.Spec));
         foreach (var service in added.OrderBy(service => NameOf(service.Spec), StringComparer.Ordinal))
         {
-            var isJob = service.IsJob() && service.Spec.Schedule is null;
-            if ((isJob || migrations.Contains(NameOf(service.Spec))) && IsRunning(service))
-            {
-                Record(Action.Keep, service.Id, service.Spec, service.Spec).Note = RunningNote;
-            }
-            else
+            if (!isOneShot(service) || !IsRunning(service))
             {
                 _removed.Add(service);
+                continue;
+            }
+
+            var change = Record(Action.Keep, service.Id, service.Spec, service.Spec);
+            change.Note = _canSkip ? LeavingNote : OlderManagerNote;
+            if (_canSkip && service.SkippedRun is not { RemovesService: true })
+            {
+                var leaving = ServiceChange.Skip(service.Id, service, service.Spec, target.Number);
+                leaving.SkippedRun.RemovesService = true;
+
+                // A deployment that brings it back does not interrupt it either.
+                leaving.Spec = service.Spec.Clone();
+                _services.Add(new PlannedService(service, leaving.Spec, service.Id) { WithoutRun = leaving });
             }
         }
 
@@ -76,24 +97,25 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         {
             Record(Action.Remove, service.Id, service.Spec, next: null);
         }
-
-        return new StackPlan([], [], _services, _removed, _changes) { RollbackTo = target.Number };
     }
 
-    private static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
+    private void Skip(string id, Service? stored, ServiceSpec spec)
+    {
+        var isRunning = stored is not null && IsRunning(stored);
+        var isSame = stored is { DependencyWait: null, SkippedRun: not { RemovesService: true } }
+            && spec.Equals(stored.Spec);
+        if (isSame && (isRunning || ReleaseJudge.HasRunToItsEnd(view.Assess(stored!, now))))
+        {
+            Record(Action.Keep, id, spec, spec).Note = isRunning ? RunningNote : "";
+            return;
+        }
 
-    private static IEnumerable<Service> DeployedOf(StoreView view, Release release) => view.All<Service>()
-        .Where(service => !service.PendingDelete && StackLabels.BelongsTo(release.Stack, service.Spec.Annotations));
-
-    // It may have outlasted its monitor period, and so have completed only after its release.
-    private static bool HasCompleted(StoreView view, ReleasedSpec released) =>
-        view.Tasks.OfService(released.ServiceId).Any(task => task.Observed() == TaskState.Complete
-            && task.HasEndedItself()
-            && !task.HasFailed()
-            && NormalSpec.Equal(task.Spec, released.Spec.Task));
-
-    private bool IsRunning(Service migration) =>
-        view.Tasks.OfService(migration.Id).Any(task => task.IsWanted() && !task.HasEnded());
+        var skipped = ServiceChange.Skip(id, stored, spec, target.Number);
+        _services.Add(new PlannedService(stored, skipped.Spec, id) { WithoutRun = skipped });
+        var change = Record(stored is null ? Action.Create : Action.Update, id, stored?.Spec, spec);
+        var note = stored?.DependencyWait is null ? MigrationNote : CancellationNote;
+        change.Note = isRunning ? RunningNote : note;
+    }
 
     // A migration that still waits for its dependencies would run as soon as the rollback has restored them.
     private void Cancel(Service migration)
@@ -106,14 +128,29 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         var runs = view.Tasks.OfService(migration.Id).Select(task => task.JobIteration?.Index ?? 0);
         var cancelled = ServiceChange.CancelHeld(migration, lastIteration: runs.DefaultIfEmpty().Max());
-        _services.Add(new PlannedService(migration, previous, migration.Id) { Cancelled = cancelled });
+        _services.Add(new PlannedService(migration, previous, migration.Id) { WithoutRun = cancelled });
         Record(Action.Update, migration.Id, migration.Spec, previous).Note = CancellationNote;
     }
 
-    private void Restore(ReleasedSpec released, Service? stored, HashSet<string> migrations)
+    private void Restore(string id, Service? stored, ServiceSpec spec)
+    {
+        // A paused rollout may have left tasks of another spec.
+        if (stored is not null && spec.Equals(stored.Spec) && !Holds.Of(stored).Exists(IsOnRollout))
+        {
+            Record(Action.Keep, id, spec, spec);
+            return;
+        }
+
+        _services.Add(new PlannedService(stored, spec, id));
+        Record(stored is null ? Action.Create : Action.Update, id, stored?.Spec, spec);
+
+        static bool IsOnRollout(Hold hold) => hold.Kind is Kind.Dependency or Kind.UpdatePaused or Kind.SkippedRun;
+    }
+
+    private ServiceSpec SpecFor(ReleasedSpec released, Service? stored)
     {
         var spec = released.Spec.Clone();
-        foreach (var dependency in released.Spec.DependsOn.Where(dependency => migrations.Contains(dependency.Service)))
+        foreach (var dependency in released.Spec.DependsOn.Where(d => !_canSkip && _oneShots.Contains(d.Service)))
         {
             var migration = view.FindByName<Service>(dependency.Service);
             if (migration is null or { PendingDelete: true } or { DependencyWait: not null, PreviousSpec: null })
@@ -130,17 +167,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         DeployerSpecs.KeepOffProcessNodes(UserCall.Deployer, spec.Task);
         ManagerCapabilities.Require(view, stored?.Spec, spec);
-
-        // A service that comes back has its id again, and so its anonymous volumes.
-        var id = stored?.Id ?? released.ServiceId;
-        if (stored is { DependencyWait: null } && spec.Equals(stored.Spec))
-        {
-            Record(Action.Keep, id, spec, spec);
-            return;
-        }
-
-        _services.Add(new PlannedService(stored, spec, id));
-        Record(stored is null ? Action.Create : Action.Update, id, stored?.Spec, spec);
+        return spec;
     }
 
     // What a deployment carries over from the running service, a rollback does too.

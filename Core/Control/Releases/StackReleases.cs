@@ -41,12 +41,10 @@ public sealed class StackReleases(
         ManagerCapabilities.Require(view, NodeCapabilities.Releases);
         var target = RollbackChoice.Of(view, request.Name, request.Number);
         var specs = view.Find<ReleaseSpecs>(target.Id)!;
-        var migrations = RollbackPlanner.MigrationsOf(view, target, specs);
-        var restored = specs.Services.Select(s => s.Spec).Where(spec => !migrations.Contains(spec.Annotations.Name));
         var deployment = new DeployStackRequest
         {
             Name = request.Name,
-            Services = { restored },
+            Services = { specs.Services.Select(released => released.Spec) },
             Prune = true,
 
             // The commit says what runs, and that is the one of the restored release.
@@ -80,7 +78,7 @@ public sealed class StackReleases(
     {
         var run = new StackRun(target, rollback.Request, new StackIds(ids), time, requireSupported)
         {
-            Planner = view => new RollbackPlanner(view, rollback.Target, rollback.Specs).Plan(),
+            Planner = view => new RollbackPlanner(view, rollback.Target, rollback.Specs, time.GetUtcNow()).Plan(),
         };
         try
         {

@@ -81,6 +81,36 @@ internal static class ServiceChange
         return next;
     }
 
+    /// <summary>A migration or job with the spec that it had in a release. It does not run (REL-11).</summary>
+    /// <param name="id">Of the service.</param>
+    /// <param name="stored">Null if it was removed since.</param>
+    /// <param name="spec">The spec.</param>
+    /// <param name="release">The number of the release.</param>
+    public static Service Skip(string id, Service? stored, ServiceSpec spec, ulong release)
+    {
+        var next = stored?.Clone() ?? new Service { Id = id };
+        next.Spec = spec.Clone();
+        next.SpecVersion = stored?.Meta.Version.Clone() ?? new ObjectVersion();
+        next.PreviousSpec = null;
+        next.PreviousSpecVersion = null;
+        next.UpdateStatus = null;
+        next.DependencyWait = null;
+        next.PendingStart = null;
+        next.Canary = null;
+        next.ScheduleStatus = null;
+        next.JobStatus ??= next.IsJob() ? new JobStatus { JobIteration = new ObjectVersion() } : null;
+
+        // If the spec that is given up is deployed again, its old task must not pass for the new run.
+        next.Spec.Task.ForceUpdate = (stored?.Spec ?? spec).Task.ForceUpdate + 1;
+        next.SkippedRun = new SkippedRun
+        {
+            Release = release,
+            SpecVersion = next.SpecVersion.Index,
+            CommandSequence = next.Command?.Sequence ?? 0,
+        };
+        return next;
+    }
+
     /// <summary>A service whose rollout waits for dependencies, as it was before that update. Nothing runs.</summary>
     public static Service CancelHeld(Service stored, ulong lastIteration)
     {
@@ -111,18 +141,14 @@ internal static class ServiceChange
     public static Service MarkForRemoval(Service stored)
     {
         var leaving = stored.Clone();
-        leaving.PendingDelete = true;
-        leaving.DependencyWait = null;
-        leaving.PendingStart = null;
-        leaving.Canary = null;
-        leaving.Spec?.Task?.Container?.Secrets.Clear();
-        leaving.Spec?.Task?.Container?.Configs.Clear();
+        RemovalStep.Mark(leaving);
         return leaving;
     }
 
     /// <summary>A spec that was set waits for its dependencies. A job then runs from its beginning (JOB-2), unless it has a schedule.</summary>
     public static void Begin(Service? stored, Service service, bool isRollback, Timestamp now)
     {
+        SkippedRuns.Carry(stored, service, isRollback);
         DependencyGate.Apply(stored, service, isRollback);
         CanaryGate.Apply(stored, service, isRollback, now);
         CanaryValidator.ValidateChange(stored, service);

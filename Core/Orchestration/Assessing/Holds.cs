@@ -38,6 +38,12 @@ public static class Holds
         }
 
         holds.AddRange(OfRollout(service));
+        if (SkippedRuns.IsHeld(service))
+        {
+            var effect = service.SkippedRun.RemovesService ? "removes it once it has ended" : "does not run it again";
+            holds.Add(OnEverything(Kind.SkippedRun, $"the rollback to release {service.SkippedRun.Release} {effect}"));
+        }
+
         return holds;
     }
 

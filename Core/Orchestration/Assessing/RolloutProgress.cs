@@ -15,7 +15,7 @@ public sealed class RolloutProgress
         var wanted = hasCanary ? Service.CanaryReplicas() : assessment.Desired - skipped;
         Slots = own;
         Current = own.FindAll(slot => !slot.IsOutdated);
-        Wanted = wanted == 0 && Service.IsPerNode() ? null : wanted;
+        Wanted = wanted == 0 && Service.IsPerNode() && !SkippedRuns.CountsAsCompleted(Service) ? null : wanted;
         Done = (ulong)own.Count(IsDone);
     }
 

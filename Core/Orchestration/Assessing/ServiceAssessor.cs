@@ -36,6 +36,7 @@ public static class ServiceAssessor
         assessment.Desired = open is null
             ? service.Spec.Replicated?.Replicas ?? service.Spec.ReplicatedJob?.TotalCompletions ?? 0
             : (ulong)(open.Count + frozen);
+        SkippedRuns.Apply(assessment);
         assessment.Holds.AddRange(Holds.Of(service));
         assessment.Holds.AddRange(Holds.OfVolumes(assessment.Slots));
         CountLeavingTasks(work, assessment);

@@ -19,6 +19,12 @@ public static class CanaryAnalysis
         }
 
         var own = tasks.Where(t => t.CanaryId() >= canary.SpecVersion).ToList();
+        var isDefault = !policy.HasMaxErrorPercent && SlowStarts.HasDefaultRollback(service);
+        if (isDefault && own.Exists(task => SlowStarts.MayBeUpgrading(task) && task.FailureCount() == 0))
+        {
+            return null;
+        }
+
         if ((policy.HasMaxErrorPercent || update.FailureAction == UpdateConfig.Types.FailureAction.Rollback) && own.Find(t => t.FailsRollout()) is { } failed)
         {
             var cause = failed.Status.Err.Length > 0 ? failed.Status.Err : failed.Lifecycle()?.LastExit?.Describe();

@@ -103,7 +103,7 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
         var unmet = slots.FindAll(slot => !Meets(service, slot));
         var met = (ulong)(slots.Count - unmet.Count);
         var desired = assessment.Desired - (ulong)unmet.RemoveAll(slot => slot.IsFrozen);
-        if (met >= desired && (met > 0 || !service.IsPerNode()))
+        if (met >= desired && (met > 0 || !service.IsPerNode() || SkippedRuns.CountsAsCompleted(service)))
         {
             return null;
         }

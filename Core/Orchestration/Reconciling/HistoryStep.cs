@@ -14,6 +14,7 @@ internal static class HistoryStep
         RemoveRetired(work);
         Trim(work);
         RestartStep.ForgetEmptySlots(work);
+        ExcusedExits.ForgetRemovedTasks(work);
     }
 
     /// <summary>Deletes the tasks of slots that were given up, once they have stopped.</summary>

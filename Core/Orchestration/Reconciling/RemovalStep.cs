@@ -8,6 +8,17 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class RemovalStep
 {
+    /// <summary>Begins the removal of a service that is not frozen.</summary>
+    public static void Mark(Service service)
+    {
+        service.PendingDelete = true;
+        service.DependencyWait = null;
+        service.PendingStart = null;
+        service.Canary = null;
+        service.Spec?.Task?.Container?.Secrets.Clear();
+        service.Spec?.Task?.Container?.Configs.Clear();
+    }
+
     public static ServiceDecision Run(Workspace work, Service? service)
     {
         var (left, unheard) = (0, 0);

@@ -38,8 +38,11 @@ public sealed class ServiceInput
     /// <summary>The network with that ID, or null. Called only for services with one task per node.</summary>
     public Func<string, Network?> FindNetwork { get; init; } = _ => null;
 
-    /// <summary>The input of the service with that name, or null. Called only while a rollout waits for dependencies.</summary>
+    /// <summary>The input of the service with that name, or null. Called only for a wait or a failed task.</summary>
     public Func<string, ServiceInput?> FindDependency { get; init; } = _ => null;
+
+    /// <summary>The running release that it is a part of, or null. Called only for a failed task.</summary>
+    public Func<Release?> FindRelease { get; init; } = () => null;
 
     /// <summary>Whether an operation has locked one of a task's local volumes; null while nothing is locked.</summary>
     public Func<SwarmTask, bool>? UsesLockedVolume { get; init; }

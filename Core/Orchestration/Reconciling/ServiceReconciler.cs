@@ -26,6 +26,7 @@ public static class ServiceReconciler
             DependencyStep.Run(work, input.FindDependency);
             LostTaskStep.Run(work);
             PendingStartStep.Run(work, input.FindDependency);
+            SkippedRuns.Run(work);
         }
 
         CommandStep.Stop(work);
@@ -37,6 +38,7 @@ public static class ServiceReconciler
             return work.Finish();
         }
 
+        ExcusedExits.Record(work);
         CommandStep.Start(work);
         ImageVolumeStep.Replace(work);
         switch (input.Service.Spec.ModeCase)

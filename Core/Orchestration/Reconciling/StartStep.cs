@@ -40,6 +40,15 @@ internal static class StartStep
         return task;
     }
 
+    /// <summary>How long a task may take to stop.</summary>
+    public static TimeSpan GraceOf(SwarmTask task)
+    {
+        var grace = (task.StopTimeout ?? task.Spec?.Container?.StopGracePeriod).Or(TaskFacts.DefaultStopGrace);
+
+        // A routed task gets that long for its requests, and again after its stop signal.
+        return task.IsRouted() ? 2 * grace : grace;
+    }
+
     private static void Consider(Workspace work, SwarmTask task)
     {
         var start = work.Starts.Find(task.Id) ?? Repair(work, task);
@@ -99,10 +108,7 @@ internal static class StartStep
         var timeout = MinTimeout;
         foreach (var task in Stopping(work, key))
         {
-            var grace = (task.StopTimeout ?? task.Spec?.Container?.StopGracePeriod).Or(TaskFacts.DefaultStopGrace);
-
-            // A routed task gets that long for its requests, and again after its stop signal.
-            var promised = (task.IsRouted() ? 2 * grace : grace) + BeyondGrace;
+            var promised = GraceOf(task) + BeyondGrace;
             timeout = promised > timeout ? promised : timeout;
         }
 

@@ -47,7 +47,7 @@ internal static class UpdateFailure
 
         var task = work.Find(failed.TaskId);
         var cause = task is null ? "a new task has failed" : TaskFailures.Describe(task);
-        if (failed.Overdue)
+        if (failed.Overdue && task?.LivePhase() != ContainerLifecycle.Types.Phase.Restarting)
         {
             var deadline = RolloutRules.ConfigOf(work.Service).ProgressDeadline.Or(TimeSpan.Zero);
             cause = TaskFailures.DescribeOverdue(task, deadline);
@@ -63,6 +63,12 @@ internal static class UpdateFailure
     // Null when it goes back, else why not.
     private static string? TryRollBack(Workspace work, string cause)
     {
+        if (SlowStarts.HasDefaultRollback(work.Service) && SlowStarts.FindUpgrading(work) is not null)
+        {
+            var name = work.Service.Spec.Annotations.Name;
+            return $"; {SlowStarts.DescribeChoices("resume the update", $"service rollback {name}")}";
+        }
+
         if (RollbackTarget.Of(work.Service, work.Progress) is not { } target)
         {
             return "; there is no previous spec to roll back to";

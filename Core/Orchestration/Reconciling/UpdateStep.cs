@@ -58,6 +58,7 @@ internal sealed class UpdateStep
         if (isPaused)
         {
             UpdateWatch.Observe(work, step._slots, step._config, isPaused: true);
+            RevisionMarks.FinishLateStart(work);
         }
         else if (!run.Done || step.Reopens(dirty))
         {

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using Slot = SwarmOrleans.Contracts.UpdateRun.Types.Slot;
 
@@ -7,6 +8,9 @@ namespace SwarmOrleans.Orchestration;
 internal static class UpdateWatch
 {
     private static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
+
+    // No event tells a service that another one of its release has become ready.
+    private static readonly TimeSpan PeerRecheck = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// How long a task must run to count as successful (UPD-5): the monitor period, but at least the update delay, because a failure between the two would
@@ -25,12 +29,20 @@ internal static class UpdateWatch
         foreach (var slot in slots.All)
         {
             var task = work.Find(slot.TaskId);
+            if (!isPaused && IsResumedWhileUpgrading(work, slot, task))
+            {
+                slot.Created = true;
+                slot.Overdue = false;
+                slot.StartedAt = null;
+                slot.SettledAt = null;
+            }
+
             if (slot.SettledAt is null)
             {
                 slot.StartedAt ??= work.Timestamp;
                 Settle(work, slot, task, isPaused ? TimeSpan.Zero : config.ProgressDeadline.Or(TimeSpan.Zero));
             }
-            else if (slot.Created && !slot.Failed && task is not null && task.FailsRollout()
+            else if (slot.Created && !slot.Failed && task is not null && HasFailed(work, task)
                 && (countsUntilEnd || task.StateTime() - slot.SettledAt.ToDateTimeOffset() <= Monitor(config)))
             {
                 slot.Failed = true;
@@ -59,17 +71,43 @@ internal static class UpdateWatch
         return failed.Count > 0 && failed.Count / (float)run.Total > config.MaxFailureRatio ? failed[^1] : null;
     }
 
+    private static bool HasFailed(Workspace work, SwarmTask task)
+    {
+        if (ExcusedExits.HasCrashed(work, task))
+        {
+            return true;
+        }
+
+        if (task.IsUnhealthy() && SlowStarts.IsTolerated(work, task))
+        {
+            work.Wake(work.Now + PeerRecheck);
+            return false;
+        }
+
+        return task.IsUnhealthy();
+    }
+
+    // It gets another deadline, so that the update neither completes nor stops the next replica meanwhile.
+    private static bool IsResumedWhileUpgrading(Workspace work, Slot slot, SwarmTask? task) =>
+        slot is { Overdue: true, Failed: false }
+        && task is not null
+        && SlowStarts.MayBeUpgrading(task)
+        && SlowStarts.HasDefaultRollback(work.Service);
+
     // With start-first, even exit status 0 is a failure if it leaves the outdated task running.
     private static bool EndedBeforeItsPredecessor(Workspace work, SwarmTask task)
     {
-        return task.HasEndedItself() && Array.Exists(
+        return task.HasEndedItself() && !IsReplacedWithExcuse(work, task) && Array.Exists(
             work.InSlot(work.KeyOf(task)),
             other => other.IsWanted() && other.Observed() == TaskState.Running && work.IsDirty(other));
     }
 
+    private static bool IsReplacedWithExcuse(Workspace work, SwarmTask task) =>
+        task.HasFailed() && ExcusedExits.Cover(work, task);
+
     private static void Settle(Workspace work, Slot slot, SwarmTask? task, TimeSpan deadline)
     {
-        var hasFailed = task is not null && (task.FailsRollout() || EndedBeforeItsPredecessor(work, task));
+        var hasFailed = task is not null && (HasFailed(work, task) || EndedBeforeItsPredecessor(work, task));
         if (task is null || (!task.IsWanted() && !hasFailed))
         {
             // The task lost its node or was deleted: follow its replacement, if any.
@@ -77,14 +115,19 @@ internal static class UpdateWatch
             slot.TaskId = successor?.Id ?? slot.TaskId;
             slot.SettledAt = successor is null ? work.Timestamp : null;
         }
-        else if (task.HasEnded() || task.IsServing() || (hasFailed && slot.Created))
+        else if ((task.HasEnded() && !IsReplacedWithExcuse(work, task)) || task.IsServing() || (hasFailed && slot.Created))
         {
             slot.SettledAt = work.Timestamp;
             slot.Failed = slot.Created && hasFailed;
         }
         else if (deadline > TimeSpan.Zero)
         {
-            var due = slot.StartedAt.ToDateTimeOffset() + deadline;
+            var old = new Predecessors(work, (work.Progress.Update.StartedAt ?? slot.StartedAt).ToDateTimeOffset());
+            var since = old.VacatedAt(task, slot.StartedAt.ToDateTimeOffset());
+
+            // Stored, because the history may drop the old task.
+            slot.StartedAt = since.ToTimestamp();
+            var due = since + old.GraceBefore(task) + deadline;
             if (due > work.Now)
             {
                 work.Wake(due);

@@ -90,6 +90,8 @@ internal sealed class Workspace
         }
     }
 
+    public ReleasePeers Peers => field ??= new ReleasePeers(_input);
+
     public IEnumerable<Node> Nodes => _input.AllNodes();
 
     public Func<string, IEnumerable<SwarmTask>> TasksOnNode => _input.TasksOnNode;

@@ -80,6 +80,37 @@ public static class ReleaseJudge
         return awaited.Select(dependency => dependency.Service).ToHashSet(StringComparer.OrdinalIgnoreCase);
     }
 
+    /// <summary>The roles that a release with these specs records.</summary>
+    public static ServiceRoles RolesOf(ReleaseSpecs released)
+    {
+        var specs = released.Services.Select(service => service.Spec).ToList();
+        var awaited = MigrationsAmong(specs);
+        var roles = new ServiceRoles();
+        foreach (var spec in specs.Where(s => s.Schedule is null).OrderBy(NameOf, StringComparer.Ordinal))
+        {
+            var isJob = spec.ReplicatedJob is not null || spec.GlobalJob is not null;
+            var canExit = isJob || spec.Task.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
+            if (canExit && awaited.Contains(NameOf(spec)))
+            {
+                roles.Migrations.Add(NameOf(spec));
+            }
+
+            if (isJob)
+            {
+                roles.Jobs.Add(NameOf(spec));
+            }
+        }
+
+        return roles;
+
+        static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
+    }
+
+    /// <summary>All its tasks have exited with 0, or a rollback has skipped its run.</summary>
+    internal static bool HasRunToItsEnd(ServiceAssessment assessment) =>
+        SkippedRuns.CountsAsCompleted(assessment.Service)
+        || (assessment.Slots.Count > 0 && assessment.Slots.All(slot => slot.Phase == SlotPhase.Completed));
+
     /// <summary>The service's progress deadline has passed since the release began.</summary>
     internal static bool IsOverdue(Release release, Service service, DateTimeOffset now)
     {
@@ -91,7 +122,7 @@ public static class ReleaseJudge
         Release release, ReleaseSpecs specs, Func<string, ServiceInput> inputOf, DateTimeOffset now)
     {
         var released = specs.Services.ToDictionary(spec => spec.ServiceId, StringComparer.Ordinal);
-        var migrations = MigrationsAmong(specs.Services.Select(spec => spec.Spec));
+        var migrations = (release.Roles ?? RolesOf(specs)).Migrations;
         var verdicts = new Dictionary<string, ServiceVerdict>(StringComparer.OrdinalIgnoreCase);
         foreach (var entry in release.Services)
         {
@@ -113,10 +144,9 @@ public static class ReleaseJudge
             }
 
             var spec = released[entry.ServiceId];
-            var canExit = spec.Spec.Task.Restart is { Condition: not RestartPolicy.Types.RestartCondition.Any };
             var judge = new ServiceJudge(release, entry, spec, input)
             {
-                IsMigration = canExit && migrations.Contains(entry.Name),
+                IsMigration = migrations.Contains(entry.Name),
             };
             verdicts[entry.Name] = judge.Decide();
         }
@@ -168,8 +198,7 @@ public static class ReleaseJudge
         foreach (var released in specs.Services)
         {
             var input = inputOf(released.ServiceId);
-            var slots = input.Service is null ? [] : ServiceAssessor.Assess(input).Slots;
-            if (slots.Count > 0 && slots.All(slot => slot.Phase == SlotPhase.Completed))
+            if (input.Service is not null && HasRunToItsEnd(ServiceAssessor.Assess(input)))
             {
                 yield return released.Spec.Annotations.Name;
             }

@@ -44,6 +44,19 @@ internal static class RevisionMarks
             (task.IsServing() || task.Observed() == TaskState.Complete) && !work.IsDirty(task);
     }
 
+    /// <summary>
+    /// The task that has paused the update serves after all. It may have upgraded its data, so a later rollback must
+    /// not skip its spec.
+    /// </summary>
+    public static void FinishLateStart(Workspace work)
+    {
+        var task = work.Find(work.Service.Rollout?.FailedTaskId ?? "");
+        if (task?.IsServing() == true && SlowStarts.HasData(task.Spec) && !ExcusedExits.HasCrashed(work, task))
+        {
+            Finish(work);
+        }
+    }
+
     /// <summary>The index of the revision that a full history drops: never the last one that has run.</summary>
     public static int IndexToDrop(IList<Revision> revisions)
     {

@@ -38,10 +38,10 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         return isInterrupted ? new ServiceVerdict(Outcome.Superseded, "another command has stopped it") : verdict;
     }
 
-    // A stopped service gets no tasks, so one that is newer than the release shows that the stop came later.
     private bool WasStoppedMeanwhile(Service service) => service.IsStopped()
         && service.PendingStart is null
-        && input.Tasks.Any(task => task.Meta?.CreatedAt is { } created && created >= release.StartedAt);
+        && service.Command.Sequence > entry.CommandSequence
+        && service.Command.Sequence >= entry.AwaitedCommand;
 
     private ServiceVerdict Decide(Service service, bool isHeld)
     {
@@ -69,12 +69,26 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
 
         var work = new Workspace(input);
         var isPaused = state is State.Paused or State.RollbackPaused;
+
+        // The reconciler may not have seen the last exit yet.
+        ExcusedExits.Record(work);
         if (isPaused && (entry.Change == Change.Updated || work.Tasks.Any(t => t.IsWanted() && work.IsDirty(t))))
         {
-            return OfPause(service);
+            return WithChoices(work, OfPause(service));
         }
 
         return OfTasks(work);
+    }
+
+    private ServiceVerdict WithChoices(Workspace work, ServiceVerdict failure)
+    {
+        if (work.Service.UpdateStatus.State != State.Paused || SlowStarts.FindUpgrading(work) is null)
+        {
+            return failure;
+        }
+
+        var choices = SlowStarts.DescribeChoices("deploy again", $"stack rollback {release.Stack}");
+        return failure with { Reason = $"{failure.Reason}; {choices}" };
     }
 
     private static ServiceVerdict OfReplacedSpec(Service service, bool isHeld)
@@ -117,7 +131,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return decided;
         }
 
-        var slots = new SlotJudge(ServiceAssessor.Assess(work), entry, release.StartedAt.ToDateTimeOffset())
+        var slots = new SlotJudge(work, entry, release.StartedAt.ToDateTimeOffset())
         {
             MustComplete = IsMigration || service.IsJob(),
             Monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config),
@@ -147,7 +161,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
     {
         var isTolerant = config.MaxFailureRatio > 0 || !RolloutRules.CountsUntilEnd(work.Service, config);
         var own = work.Tasks.Where(task => task.SpecVersion?.Index >= released.SpecVersion?.Index).ToList();
-        var failed = own.FindAll(task => task.FailsRollout());
+        var failed = own.FindAll(task => task.IsUnhealthy() || ExcusedExits.HasCrashed(work, task));
         if (failed.Count == 0)
         {
             return null;

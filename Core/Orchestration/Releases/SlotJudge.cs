@@ -7,14 +7,16 @@ namespace SwarmOrleans.Orchestration;
 /// The thresholds of a release for the slots of a service that no update is monitoring. A new service may fail for a
 /// minute, because many exit until their database is up (REL-2). Pure.
 /// </summary>
-internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService entry, DateTimeOffset releasedAt)
+internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeOffset releasedAt)
 {
     private const ulong MaxLateFailures = 3;
 
     private static readonly TimeSpan StartAllowance = TimeSpan.FromMinutes(1);
 
-    private readonly DateTimeOffset _now = assessment.Time.ToDateTimeOffset();
-    private readonly DateTimeOffset _since = (entry.UnblockedAt ?? assessment.Time).ToDateTimeOffset();
+    private readonly ServiceAssessment _assessment = ServiceAssessor.Assess(work);
+    private readonly Predecessors _predecessors = new(work, releasedAt);
+    private readonly DateTimeOffset _now = work.Now;
+    private readonly DateTimeOffset _since = (entry.UnblockedAt ?? work.Timestamp).ToDateTimeOffset();
 
     /// <summary>Its tasks must exit with 0, not just run.</summary>
     public required bool MustComplete { get; init; }
@@ -30,7 +32,7 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
 
     public ServiceVerdict Decide()
     {
-        var progress = new RolloutProgress(assessment);
+        var progress = new RolloutProgress(_assessment);
         var verdicts = progress.Slots.Select(Judge).ToList();
         if (verdicts.Find(verdict => verdict.Outcome == Outcome.Failed) is { } failure)
         {
@@ -48,7 +50,7 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
         }
 
         // The reconciler is about to create the missing tasks, unless it has no node for them or may not.
-        var cannotCreate = assessment.Holds.AgainstCreation() is not null || progress.Wanted is null;
+        var cannotCreate = _assessment.Holds.AgainstCreation() is not null || progress.Wanted is null;
         return cannotCreate ? UntilDeadline(_since, slot: null) : ServiceVerdict.Pending;
     }
 
@@ -68,11 +70,12 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
 
         if (slot.Phase == SlotPhase.Completed)
         {
-            var mustServe = !MustComplete && assessment.Service.Spec.IsRouted();
+            var mustServe = !MustComplete && _assessment.Service.Spec.IsRouted();
             return mustServe ? ServiceVerdict.Failed("its task has exited with 0", task) : ServiceVerdict.Succeeded;
         }
 
         var failures = slot.Failures.Where(failed => failed.StateTime() >= releasedAt).ToList();
+        failures.RemoveAll(failed => ExcusedExits.Cover(work, failed));
         if (FindFailure(slot, failures) is { } failure)
         {
             return failure;
@@ -101,13 +104,14 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
 
         // Its replacement will have a deadline of its own.
         var isLeaving = task.HasEnded() || !task.IsWanted() || slot.Obstacle == SlotObstacle.NodeDown;
-        if (isLeaving && !slot.IsFinal && assessment.Holds.AgainstCreation() is null)
+        if (isLeaving && !slot.IsFinal && _assessment.Holds.AgainstCreation() is null)
         {
             return ServiceVerdict.Pending;
         }
 
         var unreadySince = task.Observed() == TaskState.Running ? task.StateTime() : CreationOf(task);
-        return UntilDeadline(unreadySince < _since ? _since : unreadySince, slot);
+        var since = _predecessors.VacatedAt(task, unreadySince < _since ? _since : unreadySince);
+        return UntilDeadline(since + _predecessors.GraceBefore(task), slot);
     }
 
     private ServiceVerdict? FindFailure(SlotAssessment slot, List<SwarmTask> failures)
@@ -129,7 +133,8 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
         var allowanceEnd = _since + StartAllowance;
         var count = failures.Aggregate(task.FailureCount(), (sum, failed) => sum + Math.Max(1, failed.FailureCount()));
         var failsLate = slot.IsRestarting() ? _now > allowanceEnd : failures.Exists(t => t.StateTime() > allowanceEnd);
-        if (slot.FailsQuickly() || (failsLate && count >= MaxLateFailures))
+        var keepsFailing = slot.FailsQuickly() || (failsLate && count >= MaxLateFailures);
+        if (keepsFailing && !ExcusedExits.Cover(work, task))
         {
             return KeepsFailing(slot.IsRestarting() ? task : last);
         }
@@ -141,7 +146,7 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
     // An older client sends its start command after the deployment.
     private bool AwaitsStart(SlotAssessment slot)
     {
-        var isUnsent = (assessment.Service.Command?.Sequence ?? 0) < entry.AwaitedCommand;
+        var isUnsent = (_assessment.Service.Command?.Sequence ?? 0) < entry.AwaitedCommand;
         return slot.Obstacle == SlotObstacle.StartCommand
             || (isUnsent && CreationOf(slot.Task) < releasedAt && slot.Phase != SlotPhase.Ready);
     }
@@ -154,7 +159,7 @@ internal sealed class SlotJudge(ServiceAssessment assessment, ReleasedService en
         }
 
         var task = slot?.Task;
-        var isStopped = assessment.Service.IsStopped() || slot?.IsStopped() == true;
+        var isStopped = _assessment.Service.IsStopped() || slot?.IsStopped() == true;
         return ServiceVerdict.Failed(isStopped ? "it is stopped" : TaskFailures.DescribeOverdue(task, Deadline), task);
     }
 }

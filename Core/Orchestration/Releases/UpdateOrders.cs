@@ -44,7 +44,7 @@ internal static class UpdateOrders
         return hasOwnHostname ? "a hostname" : null;
     }
 
-    private static bool IsWritableVolume(Mount mount) =>
+    public static bool IsWritableVolume(Mount mount) =>
         !mount.Readonly
         && (mount.Type is Mount.Types.Type.Volume or Mount.Types.Type.Cluster || LocalMounts.IsLocal(mount));
 }

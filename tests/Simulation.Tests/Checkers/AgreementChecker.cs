@@ -52,7 +52,7 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
         }
 
         var progress = new RolloutProgress(assessment);
-        var isReleased = IsReleased(assessment, now);
+        var isReleased = IsReleased(view, service, now);
         var isDone = progress.Done >= progress.Wanted && progress.Slots.All(progress.IsDone);
         if (isReleased != isDone)
         {
@@ -85,11 +85,12 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
         && view.Find<Node>(task.NodeId) is { Status.State: not NodeStatus.Types.State.Down };
 
     // Without its thresholds of time.
-    private static bool IsReleased(ServiceAssessment assessment, DateTimeOffset now)
+    private static bool IsReleased(StoreView view, Service service, DateTimeOffset now)
     {
-        var judge = new SlotJudge(assessment, new ReleasedService(), releasedAt: now.AddYears(1))
+        var work = new Workspace(ServiceAssessments.InputOf(view, service, now));
+        var judge = new SlotJudge(work, new ReleasedService(), releasedAt: now.AddYears(1))
         {
-            MustComplete = assessment.Service.IsJob(),
+            MustComplete = service.IsJob(),
             Monitor = TimeSpan.MinValue,
             Deadline = TimeSpan.Zero,
             RunLimit = TimeSpan.Zero,

@@ -5,6 +5,7 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Tables;
@@ -40,6 +41,9 @@ internal sealed class ReleaseWorld
     }
 
     public FakeTimeProvider Time { get; } = new();
+
+    /// <summary>If set, it runs the tasks, and they restart in place.</summary>
+    public LastingContainers? Containers { get; init; }
 
     public TrialStore Store { get; }
 
@@ -201,12 +205,9 @@ internal sealed class ReleaseWorld
             Obey(task);
         }
 
-        foreach (var release in View.RunningReleases())
+        foreach (var transaction in new ReleaseLoop(Store, _ids, Time).Decide(View))
         {
-            if (ReleaseDecisions.Next(View, release, _ids, Time.GetUtcNow()) is { } next)
-            {
-                Commit(new StoreTransaction().Update(next));
-            }
+            Commit(transaction);
         }
 
         if (Service("web") is not null)
@@ -221,6 +222,16 @@ internal sealed class ReleaseWorld
     {
         if (task.Observed() is < TaskState.Assigned or > TaskState.Running)
         {
+            return;
+        }
+
+        if (Containers is not null)
+        {
+            if (Containers.Step(task, Time.GetUtcNow()) is { } reported)
+            {
+                Commit(new StoreTransaction().Update(new SwarmTask(task) { Status = reported }));
+            }
+
             return;
         }
 

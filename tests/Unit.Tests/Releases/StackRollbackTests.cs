@@ -95,7 +95,10 @@ public sealed class StackRollbackTests
         task.Status.State = TaskState.Complete;
         _world.Commit(new StoreTransaction().Update(task));
         await _world.DeployAsync(Migrated("done:2", "")[0]);
-        Assert.Null((await _world.StartRollbackAsync()).Release);
+        var runs = TaskIdsOf("migrate");
+        await _world.RollBackAsync();
+        await _world.PassAsync(10);
+        Assert.Equal(runs, TaskIdsOf("migrate"));
     }
 
     [Theory]

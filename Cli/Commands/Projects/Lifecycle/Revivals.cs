@@ -27,7 +27,7 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
 
         // A container that is slow to turn healthy pauses its update, and must not be killed for that.
         var progress = state.Progress;
-        if (progress.HasAllContainers)
+        if (progress.HasAllContainers || progress.Current.Any(slot => SlowStarts.MayBeUpgrading(slot.Task)))
         {
             return false;
         }

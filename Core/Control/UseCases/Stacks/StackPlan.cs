@@ -24,6 +24,6 @@ internal sealed record StackPlan(
 /// <param name="Id">Of the service.</param>
 internal sealed record PlannedService(Service? Stored, ServiceSpec Spec, string Id)
 {
-    /// <summary>What is stored instead of an update, if a rollback cancels a migration that has not begun.</summary>
-    public Service? Cancelled { get; init; }
+    /// <summary>What is stored instead of an update, if a rollback changes a migration or job.</summary>
+    public Service? WithoutRun { get; init; }
 }

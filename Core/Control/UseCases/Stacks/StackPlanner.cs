@@ -165,6 +165,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ImagePins.Apply(view, spec, stored: null);
             ManagerCapabilities.Require(view, stored.Spec, spec);
             Keep(stored.Spec, spec);
+            DeployerSpecs.KeepConstraint(stored, spec.Task);
 
             // For a scheduled job, that would be a manual run.
             spec.Task.ForceUpdate += _recreated.Contains(name) && spec.Schedule is null ? 1u : 0;
@@ -172,7 +173,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ServiceChange.Check(stored.Spec, spec);
         });
         var order = SafeDefaults.Apply(spec, stored, UnsetSettingsOf(view, name));
-        var isSame = stored.Spec.Equals(spec);
+        var isSame = stored.Spec.Equals(spec) && stored.SkippedRun is not { RemovesService: true };
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
         _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
         _changes[^1].Note = isSame && stored.HasSafeDefaults ? "" : order;

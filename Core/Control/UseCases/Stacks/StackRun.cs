@@ -132,6 +132,11 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
         if (makesRelease)
         {
+            if (plan.RollbackTo == 0 && request.OneOffService is null)
+            {
+                PausedUpdates.Resume(transaction, view, request);
+            }
+
             var id = ids.Of(ObjectKind.Release, request.Name);
             Release = new ReleaseWrites(view, request, plan, now).Add(transaction, id, written, _changes.Count > 0);
         }
@@ -141,9 +146,9 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
     private static Service Write(PlannedService planned, ulong rollbackTo, Timestamp now)
     {
-        if (planned.Cancelled is { } cancelled)
+        if (planned.WithoutRun is { } skipped)
         {
-            return cancelled;
+            return skipped;
         }
 
         if (planned.Stored is { } stored)

@@ -49,6 +49,38 @@ public sealed class DeployerScopeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task HotFixOfAnAdministrator_DoesNotLockOutTheDeployer()
+    {
+        var file = Path.Combine(_world.StateDirectory, "compose.yaml");
+        var up = $"compose -f {file} -p shop up --no-wait";
+        await WriteAsync("key", "first");
+        await RunAsync(_world.Grpc, up);
+        await WriteAsync("key", "fixed");
+        await RunAsync(_world.Admin, up);
+        Assert.Matches("Nothing has changed", await RunAsync(_world.Grpc, up));
+
+        // A secret that the stack never owned stays the administrator's.
+        await WriteAsync("private", "theirs");
+        await RunAsync(_world.Admin, up);
+        Assert.Matches("grant adopt shop", await RunAsync(_world.Grpc, up, succeeds: false));
+        await WriteAsync("key", "next");
+        await RunAsync(_world.Grpc, up);
+        await RunAsync(_world.Grpc, "stack rollback shop 2 --detach");
+        Assert.Matches("not granted", await RunAsync(_world.Grpc, "stack rollback shop 3 --detach", succeeds: false));
+
+        async Task WriteAsync(string secret, string content)
+        {
+            await File.WriteAllTextAsync(Path.Combine(_world.StateDirectory, "content"), content, Stop);
+            await File.WriteAllTextAsync(file, $$"""
+                services:
+                  web: { image: web, restart: always, secrets: [{{secret}}] }
+                secrets:
+                  {{secret}}: { file: ./content }
+                """, Stop);
+        }
+    }
+
+    [Fact]
     public async Task NameAndLabel_GiveNoOwnership_UntilAnAdministratorAdopts()
     {
         await RunAsync(_world.Admin, "service create --detach --name shop_web --image web --label com.docker.stack.namespace=shop");

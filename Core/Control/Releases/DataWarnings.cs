@@ -1,0 +1,113 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
+
+namespace SwarmOrleans.Control.Releases;
+
+/// <summary>Names the dangers to data in a deployment, a rollback, or their dry runs (REL-12). Pure.</summary>
+public static class DataWarnings
+{
+    /// <param name="view">The state before the changes.</param>
+    /// <param name="stack">The stack's name.</param>
+    /// <param name="changes">The plan.</param>
+    /// <param name="rollbackTo">The release that it restores; null for a deployment.</param>
+    public static List<string> Of(StoreView view, string stack, IEnumerable<StackChange> changes, Release? rollbackTo)
+    {
+        var spared = rollbackTo is null ? [] : ReleaseRoles.OneShotsOf(view, rollbackTo);
+        var warnings = new List<string>();
+        var stopping = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var change in changes.Where(change => change.Action is Action.Update or Action.Remove))
+        {
+            if (view.Find<Service>(change.Id) is not { } service || spared.Contains(change.Name))
+            {
+                continue;
+            }
+
+            warnings.AddRange(OfMounts(service.ActiveSpec(), change.NewSpec));
+            var replaced = view.Tasks.OfService(service.Id).Where(task => IsReplaced(task, change.NewSpec)).ToList();
+            if (replaced.Count > 0)
+            {
+                stopping.Add(change.Name);
+            }
+
+            if (replaced.Exists(SlowStarts.MayBeUpgrading))
+            {
+                warnings.Add($"this interrupts {change.Name}, which is not ready yet and may be upgrading its data");
+            }
+        }
+
+        return stopping.Count == 0 ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
+    }
+
+    private static bool IsReplaced(SwarmTask task, ServiceSpec? next)
+    {
+        if (!SkippedRuns.IsRunning(task) || next?.Schedule is not null)
+        {
+            return false;
+        }
+
+        // Every update runs a job again. A plan has no registry credentials.
+        var running = new ServiceSpec { Task = task.Spec, Endpoint = task.Endpoint?.Spec };
+        return next is null
+            || Services.IsJob(next)
+            || !RolloutRules.HaveSameTasks(StackPlanner.WithoutRegistryAuth(running)!, next);
+    }
+
+    private static IEnumerable<string> OfMigrations(StoreView view, string stack, HashSet<string> stopping)
+    {
+        var isOneShot = ReleaseRoles.OneShotTest(view, stack);
+        var running = view.All<Service>()
+            .Where(service => StackLabels.BelongsTo(stack, service.Spec.Annotations) && isOneShot(service))
+            .Where(service => view.Tasks.OfService(service.Id).Any(SkippedRuns.IsRunning));
+        foreach (var service in running.OrderBy(service => service.Spec.Annotations.Name, StringComparer.Ordinal))
+        {
+            var name = service.Spec.Annotations.Name;
+            var title = $"the running {(service.IsJob() ? "job" : "migration")} {name}";
+            if (stopping.Contains(name))
+            {
+                yield return $"this interrupts {title}, which may leave its work half done";
+            }
+            else if (service.Spec.DependsOn.FirstOrDefault(other => stopping.Contains(other.Service)) is { } needed)
+            {
+                yield return $"this stops a task of {needed.Service}, and so may interrupt {title}";
+            }
+        }
+    }
+
+    private static IEnumerable<string> OfMounts(ServiceSpec old, ServiceSpec? next)
+    {
+        if (next?.Task.Container is not { } container)
+        {
+            yield break;
+        }
+
+        // A seeded directory that becomes read-only has a check of its own.
+        var shipped = container.Secrets.Select(ShippedArchive.Of).Where(archive => archive is { IsSeed: false });
+        var delivered = shipped.Select(archive => LocalMounts.Normalize(archive!.Destination));
+        var written = (old.Task.Container?.Mounts ?? []).Where(UpdateOrders.IsWritableVolume);
+        foreach (var mount in written.Where(mount => mount.Source.Length > 0).ExceptBy(delivered, PathOf))
+        {
+            var successor = container.Mounts.FirstOrDefault(other => PathOf(other) == PathOf(mount));
+            if (successor is null || DataOf(successor) != DataOf(mount))
+            {
+                var from = AnonymousVolumes.IsAnonymous(mount) ? "its anonymous volume" : TitleOf(mount);
+                yield return $"{mount.Target} in {old.Annotations.Name} changes from {from} to {TitleOf(successor)}; "
+                    + "the data is not copied";
+            }
+        }
+    }
+
+    private static string PathOf(Mount mount) => LocalMounts.Normalize(mount.Target);
+
+    private static (string Source, string Subpath) DataOf(Mount mount) =>
+        (LocalMounts.Normalize(mount.Source), mount.VolumeOptions?.Subpath ?? "");
+
+    private static string TitleOf(Mount? mount) => mount switch
+    {
+        null or { Type: Mount.Types.Type.Tmpfs } => "no volume",
+        _ when mount.Source.Length == 0 || AnonymousVolumes.IsAnonymous(mount) => "an anonymous volume",
+        { VolumeOptions.Subpath: { Length: > 0 } subpath } => $"{subpath} in {VolumeLocation.TitleOf(mount.Source)}",
+        _ => VolumeLocation.TitleOf(mount.Source),
+    };
+}

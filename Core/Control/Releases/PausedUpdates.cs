@@ -1,0 +1,38 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Releases;
+
+/// <summary>A repeated deployment resumes the updates that a slow start on data has paused (REL-9).</summary>
+internal static class PausedUpdates
+{
+    public static void Resume(StoreTransaction transaction, StoreView view, DeployStackRequest request)
+    {
+        if (!ManagerCapabilities.AllSupport(view, NodeCapabilities.SafeRollbacks))
+        {
+            return;
+        }
+
+        var written = transaction.Objects.Select(write => write.Item).OfType<Service>().Select(s => s.Id).ToHashSet();
+        var stored = request.Services.Select(spec => view.FindByName<Service>(spec.Annotations.Name)).OfType<Service>();
+        foreach (var service in stored.Where(service => !written.Contains(service.Id) && CanResume(view, service)))
+        {
+            transaction.Update(Rollouts.Resume(service)!);
+        }
+    }
+
+    private static bool CanResume(StoreView view, Service service)
+    {
+        if (service is not { UpdateStatus.State: UpdateStatus.Types.UpdateState.Paused, Rollout: { } rollout }
+            || view.Find<SwarmTask>(rollout.FailedTaskId) is not { } task
+            || ExcusedExits.HasCrashed(view.Find<ServiceProgress>(service.Id), task))
+        {
+            return false;
+        }
+
+        return task.IsServing()
+            ? SlowStarts.HasData(task.Spec)
+            : SlowStarts.MayBeUpgrading(task) && SlowStarts.HasDefaultRollback(service);
+    }
+}

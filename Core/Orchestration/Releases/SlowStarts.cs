@@ -1,0 +1,56 @@
+using SwarmOrleans.Contracts;
+using Phase = SwarmOrleans.Contracts.ContainerLifecycle.Types.Phase;
+using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>A container that runs and has not been ready yet may be upgrading data (REL-9). Pure.</summary>
+public static class SlowStarts
+{
+    /// <summary>Its container runs, has not been ready since it started, and has a writable volume.</summary>
+    public static bool MayBeUpgrading(SwarmTask task) => IsStarting(task) && HasData(task.Spec);
+
+    /// <summary>Whether the managers have chosen the failure action that applies now.</summary>
+    internal static bool HasDefaultRollback(Service service)
+    {
+        var isRollback = service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused;
+        return service.Spec.Update?.Defaults?.FailureAction == true && (!isRollback || service.Spec.Rollback is null);
+    }
+
+    /// <summary>Whether a task that fails its health check gets until the progress deadline.</summary>
+    internal static bool IsTolerated(Workspace work, SwarmTask task)
+    {
+        if (!IsStarting(task) || !HasDefaultRollback(work.Service))
+        {
+            return false;
+        }
+
+        return HasData(task.Spec)
+            || work.Peers.Dependencies.Any(dependency => HasData(dependency.Spec.Task))
+            || work.Peers.AreRestarting(task);
+    }
+
+    /// <summary>A new task that may be upgrading its data, and has not crashed; null for none.</summary>
+    internal static SwarmTask? FindUpgrading(Workspace work) => work.Tasks
+        .Where(task => MayBeUpgrading(task) && !work.IsDirty(task) && !ExcusedExits.HasCrashed(work, task))
+        .MinBy(task => task.Id, StringComparer.Ordinal);
+
+    /// <summary>What the user can do about such a task.</summary>
+    internal static string DescribeChoices(string onward, string back) =>
+        $"the new task keeps running, because it may be upgrading its data: let it finish and {onward}, "
+        + $"or interrupt it with \"swarmctl {back}\", which may leave data that the earlier version cannot read";
+
+    internal static bool HasData(TaskSpec? spec) => spec?.Container?.Mounts.Any(UpdateOrders.IsWritableVolume) == true;
+
+    private static bool IsStarting(SwarmTask task)
+    {
+        if (task.DesiredState >= TaskState.Shutdown)
+        {
+            return false;
+        }
+
+        return task.Lifecycle() is { } lifecycle
+            ? !lifecycle.WasHealthy && task.LivePhase() is Phase.Starting or Phase.Unhealthy or Phase.Paused
+            : task.Status is { State: TaskState.Starting, WaitsForVolume: false, Err: "" };
+    }
+}
