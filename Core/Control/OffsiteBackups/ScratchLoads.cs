@@ -38,7 +38,7 @@ public static class ScratchLoads
             throw UseCaseException.Precondition($"{owner} is not ready, and the scratch task is a copy of it");
         }
 
-        var command = BackupLabels.ValueOf(unit.Service?.Spec, BackupNames.RestoreCommandLabel);
+        var command = BackupCommands.RestoreCommandOf(view, task);
         if (command.Length == 0)
         {
             throw UseCaseException.Precondition($"{owner} does not have the label {BackupNames.RestoreCommandLabel}");
