@@ -1,3 +1,4 @@
+using System.Globalization;
 using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
@@ -42,12 +43,26 @@ internal sealed class S3Server(TestLab lab)
         await client.WriteAsync("probe", "stored");
         _process = await client.StartAsync(
             "weed", "weed", "server", $"-dir={DataDirectory}", $"-ip={client.Address}", "-s3", "-s3.config=s3.json",
-            "-volume.max=100", "-master.volumeSizeLimitMB=1024", "-master.raftHashicorp");
+            "-volume.max=100", "-master.volumeSizeLimitMB=1024", "-master.raftHashicorp", "-metricsPort=9327");
         var probe = $"http://{client.Address}:8888/probe";
         await client.UntilPrintsAsync(
             $"curl -sS http://{client.Address}:8333/status; curl -fsS -F file=@probe {probe}; curl -fsS {probe}",
             "stored");
     }
+
+    /// <summary>The number of S3 requests so far.</summary>
+    public async Task<long> CountRequestsAsync()
+    {
+        var metrics = await lab.Client.GetAsync($"http://{lab.Client.Address}:9327/metrics");
+        return metrics.Lines()
+            .Where(line => line.StartsWith("SeaweedFS_s3_request_total{", StringComparison.Ordinal))
+            .Sum(line => long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>It still accepts connections, and answers nothing.</summary>
+    public Task FreezeAsync() => _process!.FreezeAsync();
+
+    public Task ThawAsync() => _process!.ThawAsync();
 
     public Task KillAsync() => _process!.KillAsync();
 }
