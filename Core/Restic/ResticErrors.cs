@@ -16,6 +16,7 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
     private const int MaxPartLength = 500;
     private const int MaxFaultyPacks = 10_000;
     private const int MaxRetryDelaySeconds = 15;
+    private const string NoConfig = "unable to open config file";
     private const string NoSuchFile = "no such file or directory";
     private const string NoSuchBucket = "specified bucket does not exist";
 
@@ -117,7 +118,9 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
             message = $"exit status {status}";
         }
 
-        return new ResticException(ErrorOf(status, cause ?? ""), $"restic: {message}");
+        var error = ErrorOf(status, cause ?? "");
+        var isOpened = error != ResticError.Unreachable && !Has(cause ?? "", NoConfig);
+        return new ResticException(error, $"restic: {message}") { IsAboutRepository = isOpened };
     }
 
     private ResticError ErrorOf(int status, string cause)
@@ -133,7 +136,7 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
         }
 
         // restic asks "Is there a repository at the following location?" whatever has kept it from the config file.
-        var isAboutConfig = Has(cause, "unable to open config file") && !Has(cause, "dial ");
+        var isAboutConfig = Has(cause, NoConfig) && !Has(cause, "dial ");
         var isMissing = Has(cause, NoSuchBucket) || (isAboutConfig && HasAny(cause, MissingAnswers));
         if (isMissing || status == NoRepositoryStatus)
         {

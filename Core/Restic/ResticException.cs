@@ -29,5 +29,5 @@ public sealed class ResticException(ResticError error, string message) : IOExcep
     public ResticError Error { get; } = error;
 
     /// <summary>Whether restic has got as far as the repository, so that the failure counts against it.</summary>
-    public bool IsAboutRepository => Error is not (ResticError.NotInstalled or ResticError.Unreachable);
+    public bool IsAboutRepository { get; init; } = error is not (ResticError.NotInstalled or ResticError.Unreachable);
 }

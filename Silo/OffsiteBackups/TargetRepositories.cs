@@ -119,7 +119,10 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
             throw new ResticException(
                 ResticError.Other,
                 $"this manager finds no backups at {target.Access.Url}; mount it, "
-                + "or begin again with \"swarmctl backup enable\"");
+                + "or begin again with \"swarmctl backup enable\"")
+            {
+                IsAboutRepository = false,
+            };
         }
     }
 }

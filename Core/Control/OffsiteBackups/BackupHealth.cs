@@ -62,15 +62,16 @@ public static class BackupHealth
         var due =
             from unit in idle
             let record = view.Find<BackupRecord>(unit.Id)
-            where record is not null && (record.CheckRequest is not null || IsDue(record, settings, now))
+            where record is not null && (record.CheckRequest is not null || IsDue(view, record, settings, now))
             orderby record.CheckRequest is null, record.Health?.CheckedAt?.Seconds
             select unit.Repository;
         return due.FirstOrDefault();
     }
 
-    private static bool IsDue(BackupRecord record, BackupSettings settings, DateTimeOffset now)
+    private static bool IsDue(StoreView view, BackupRecord record, BackupSettings settings, DateTimeOffset now)
     {
-        if (record.LastGood is null)
+        // After a recovery, the restores and a new backup come first.
+        if (record.LastGood?.Snapshot.Series != OwnSeries(view))
         {
             return false;
         }

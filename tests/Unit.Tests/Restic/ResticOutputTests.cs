@@ -88,6 +88,12 @@ public sealed class ResticOutputTests
     }
 
     [Theory]
+    [InlineData("Fatal: unable to open config file: Stat: Access Denied.", false)]
+    [InlineData("Fatal: cannot dump file: ciphertext verification failed", true)]
+    public void RefusedCredentials_DoNotCountAgainstABackup(string line, bool counts) =>
+        Assert.Equal(counts, ErrorsOf(line).ToException(1).IsAboutRepository);
+
+    [Theory]
     [InlineData("552.330144ms", false)]
     [InlineData("8.1s", false)]
     [InlineData("17.5s", true)]
