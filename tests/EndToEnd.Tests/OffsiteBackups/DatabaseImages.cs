@@ -46,7 +46,7 @@ internal static class DatabaseImages
                   printf '%s\n' "create database $MARIADB_DATABASE;" \
                     "alter user root@localhost identified by '$(cat "$MARIADB_ROOT_PASSWORD_FILE")';" > /tmp/init.sql
                 fi
-                exec mariadbd "$@" --user=root --init-file=/tmp/init.sql
+                exec "$BASE/sbin/mariadbd" "$@" --user=root --init-file=/tmp/init.sql
                 """,
         },
     };
