@@ -106,7 +106,8 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
 
             if (time.GetElapsedTime(began) >= ScratchParameters.StartLimit)
             {
-                throw new TaskException($"it is not healthy after {ScratchParameters.StartLimit.TotalMinutes}m; {Hint}");
+                throw new TaskException(
+                    $"it is not healthy after {ScratchParameters.StartLimit.TotalMinutes}m; {Hint}");
             }
 
             await time.DelayAsync(PollInterval, cancellationToken);

@@ -24,7 +24,9 @@ public static class BackupLimits
     public static TimeSpan? CommandTimeoutOf(BackupUnit unit, Node? node)
     {
         ArgumentNullException.ThrowIfNull(unit);
-        var timeout = unit.Mode == BackupMode.Command ? Read(unit.Service?.Spec, BackupNames.CommandTimeoutLabel) : null;
+        var timeout = unit.Mode == BackupMode.Command
+            ? Read(unit.Service?.Spec, BackupNames.CommandTimeoutLabel)
+            : null;
         if (timeout is not null && !NodeCapabilities.BackupChecks.IsSupportedBy(node))
         {
             throw UseCaseException.Precondition(

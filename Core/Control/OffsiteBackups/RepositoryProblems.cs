@@ -35,7 +35,8 @@ internal static class RepositoryProblems
         {
             var again = Remedy.Run("remove the cause, and check them again", check);
             var failed = Damage(Severity.Warning, $"cannot be checked and pruned: {health.CheckError}", again);
-            return failed with { Kind = ProblemKinds.BackupFailed, Id = $"{ProblemKinds.BackupFailed}/check/{unit.Id}" };
+            var id = $"{ProblemKinds.BackupFailed}/check/{unit.Id}";
+            return failed with { Kind = ProblemKinds.BackupFailed, Id = id };
         }
 
         if (health.UnreadableIds.Count > 0)

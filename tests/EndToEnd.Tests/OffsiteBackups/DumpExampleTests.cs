@@ -50,7 +50,8 @@ public sealed class DumpExampleTests : BackupLabTest
         await BackUpAndRestoreAsync($"{MariaDb} -e 'drop database app; drop database books; drop user ada'");
 
         Assert.Equal(
-            "tea\t10000\n", await InsideAsync("mariadb -N -uada -psecret app -e 'select t, books.total() from orders'"));
+            "tea\t10000\n",
+            await InsideAsync("mariadb -N -uada -psecret app -e 'select t, books.total() from orders'"));
         await AssertDoesNotLoadAsync($"""
             {MariaDb} app -e 'create table bad (n int check (n > 1));
               set check_constraint_checks = 0; insert into bad values (1)'
