@@ -258,6 +258,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 [SeedChecksums.Protocol] = docker.ServeSeededVolumeAsync,
                 [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
                 [BackupNames.Protocol] = docker.ServeBackupsAsync,
+                [BackupNames.RestoreProtocol] = docker.ServeRestoresAsync,
             },
             Security = security,
             Random = random,

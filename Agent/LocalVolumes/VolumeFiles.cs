@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Pipes;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.LocalVolumes;
@@ -48,6 +49,43 @@ internal static partial class VolumeFiles
         Directory.CreateDirectory(staged);
         var parent = Path.GetDirectoryName(directory)!;
         Array.ForEach([parent, Path.GetDirectoryName(parent)!, Path.GetDirectoryName(staged)!], DurableFile.FlushDirectory);
+    }
+
+    /// <summary>Exchanges two files or directories atomically and durably. One of them may be missing.</summary>
+    public static void Exchange(string first, string second)
+    {
+        if (InodeOf(first) is null)
+        {
+            (first, second) = (second, first);
+        }
+
+        var flags = InodeOf(second) is null ? 0 : RenameExchange;
+        Check(RenameAt2(AtFdCwd, first, AtFdCwd, second, flags), $"replace {second}");
+        DurableFile.FlushDirectory(Path.GetDirectoryName(first)!);
+        DurableFile.FlushDirectory(Path.GetDirectoryName(second)!);
+    }
+
+    /// <summary>Null if the path does not exist. A symbolic link is not followed.</summary>
+    public static ulong? InodeOf(string path)
+    {
+        if (!Directory.Exists(Path.GetDirectoryName(path)))
+        {
+            return null;
+        }
+
+        using var parent = Entry.OpenRoot(Path.GetDirectoryName(path)!);
+        using var entry = parent.Find(Entry.NameOf(Path.GetFileName(path)));
+        return entry?.Status.Inode;
+    }
+
+    /// <summary>Removes a file or a directory with its content, if it exists.</summary>
+    public static async Task RemoveAsync(string path, CancellationToken cancellationToken)
+    {
+        await ToolProcess.OutputOfAsync("rm", ["-rf", "--", path], cancellationToken);
+        if (Path.Exists(path))
+        {
+            throw new IOException($"cannot remove {path}");
+        }
     }
 
     /// <summary>A path without symbolic links; null if it does not exist.</summary>

@@ -138,7 +138,7 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
     }
 
     // Syncing meanwhile keeps the disk busy, so that little is left for the final sync.
-    private async Task<ArchiveSummary> ExtractAsync(
+    public async Task<ArchiveSummary> ExtractAsync(
         string staged, long neededBytes, NodeStream stream, CancellationToken cancellationToken)
     {
         using var claim = await disks.ClaimAsync(staged, DiskUse.Move, neededBytes, cancellationToken);

@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Agent.OffsiteBackups.Scratch;
+using SwarmOrleans.Agent.Restoring;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Restic;
 using Verb = SwarmOrleans.Contracts.BackupCommand.Types.Verb;
@@ -17,6 +18,7 @@ public sealed class BackupAgent : IAsyncDisposable
     private readonly TaskCommands _commands;
     private readonly VolumeUploader _uploader;
     private readonly VolumeDownloader _downloader;
+    private readonly RestoreAgent _restores;
     private readonly ScratchLoader _scratch;
 
     internal BackupAgent(
@@ -34,6 +36,7 @@ public sealed class BackupAgent : IAsyncDisposable
         var pausedCopy = new PausedCopy(volumes.Engine, volumes.Disks, containers, pauser, time);
         _uploader = new VolumeUploader(volumes, repositories, pausedCopy, _commands, time);
         _downloader = new VolumeDownloader(volumes);
+        _restores = new RestoreAgent(volumes, _downloader, _commands, repositories);
         _scratch = new ScratchLoader(volumes, scratch, _commands);
     }
 
@@ -59,6 +62,10 @@ public sealed class BackupAgent : IAsyncDisposable
             await AnswerAsync(stream, reply, stop => RunAsync(command, reply, null, stop), cancellationToken);
         }
     }
+
+    /// <summary>The handler of <see cref="BackupNames.RestoreProtocol"/>.</summary>
+    public Task ServeRestoreAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        _restores.ServeAsync(stream, cancellationToken);
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => _pauser.DisposeAsync();

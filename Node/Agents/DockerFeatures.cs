@@ -135,6 +135,10 @@ internal sealed class DockerFeatures(
         return _backups.ServeAsync(stream, cancellationToken);
     }
 
+    public Task ServeRestoresAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        _backups?.ServeRestoreAsync(stream, cancellationToken)
+        ?? throw new NodeStreamException("restores need a Docker engine on a unix socket");
+
     /// <summary>For a node whose tasks stop with it.</summary>
     public async Task RemoveOverlayAsync()
     {

@@ -13,19 +13,13 @@ public sealed class LocalVolumeLoop(
 {
     private const int RetainedOperations = 100;
 
+    private readonly AsyncSignal _changed = new();
+
     /// <inheritdoc />
-    public async Task RunAsync(long term, CancellationToken cancellationToken)
+    public Task RunAsync(long term, CancellationToken cancellationToken)
     {
-        var (runner, running, failure) = (new OperationRunner(store, agents, time, term, journal), new Dictionary<string, Task>(), new TaskCompletionSource<Task>());
         var arbiter = new CopyArbiter(store, new VolumeOperations(store, agents, ids), time, term, journal);
-        try
-        {
-            await LoopGroup.RunAsync(cancellationToken, FollowAsync, RethrowAsync, arbiter.RunAsync);
-        }
-        finally
-        {
-            await Task.WhenAll(running.Values);
-        }
+        return LoopGroup.RunAsync(cancellationToken, FollowAsync, stop => OperateAsync(term, stop), arbiter.RunAsync);
 
         Task FollowAsync(CancellationToken stop) => store.FollowAsync(
             view => HandleAsync(view, view.All<VolumeCopy>().Where(c => view.Find<Node>(c.NodeId) is null), stop),
@@ -36,29 +30,31 @@ public sealed class LocalVolumeLoop(
 
         async Task HandleAsync(StoreView view, IEnumerable<IStoreObject> orphans, CancellationToken stop)
         {
-            running.Where(r => r.Value.IsCompleted).ToList().ForEach(r => running.Remove(r.Key));
-            foreach (var operation in view.LocalVolumes.ActiveOperations.Where(o => !running.ContainsKey(o.Id)))
-            {
-                running.Add(operation.Id, WatchAsync(runner.RunAsync(operation.Id, stop)));
-            }
-
+            _changed.Set();
             var expired = view.All<VolumeOperation>().Where(o => o.Phase == VolumeOperation.Types.Phase.Done).OrderByDescending(o => o.Meta.Version.Index).Skip(RetainedOperations);
             await store.CommitAllAsync([.. orphans.Concat(expired).Select(row => new StoreTransaction().UnderTerm(term).Remove(row))], stop);
         }
+    }
 
-        // An unexpected error restarts the loop, which resumes every operation.
-        async Task WatchAsync(Task run)
+    // An unexpected error restarts the loop, which resumes every operation.
+    private async Task OperateAsync(long term, CancellationToken cancellationToken)
+    {
+        var runner = new OperationRunner(store, agents, time, term, journal);
+        await using var running = new RunningJobs<string>(_changed);
+        while (true)
         {
-            if (await Task.WhenAny(run) is { IsCompletedSuccessfully: false })
-            {
-                failure.TrySetResult(run);
-            }
+            await running.SweepAsync(_ => false);
+            StartNew();
+            await _changed.WaitAsync(cancellationToken);
         }
 
-        async Task RethrowAsync(CancellationToken stop)
+        void StartNew()
         {
-            await failure.Task.OrCancelledAsync(stop);
-            await await failure.Task;
+            var own = store.Current.LocalVolumes.ActiveOperations.Where(operation => operation.RestoreId.Length == 0);
+            foreach (var id in own.Select(operation => operation.Id).Except(running.Jobs))
+            {
+                running.Start(id, stop => runner.RunAsync(id, stop));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.History;
 
@@ -17,6 +18,10 @@ internal static class LocalVolumeServices
         services.AddSingleton<IVolumeAgents>(s => s.Get<VolumeAgents>());
         services.AddSingleton<LocalVolumeCatalog>();
         services.AddSingleton<VolumeOperations>();
+        services.AddSingleton<RestoreAgents>();
+        services.AddSingleton<IRestoreAgents>(s => s.Get<RestoreAgents>());
+        services.AddSingleton<RestoreWrites>();
+        services.AddSingleton<ArchiveRestores>();
         services.AddSingleton<VolumeArchives>();
         services.AddSingleton<VolumeAdmissions>();
         services.AddRpc<LocalVolumeService>(LargestReport);

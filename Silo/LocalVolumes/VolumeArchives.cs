@@ -1,13 +1,15 @@
 using Google.Protobuf.Collections;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 
 namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Backups and restores, on the manager that the client is connected to. If that manager dies, the leader restarts the users when the lease expires.</summary>
-internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operations, VolumeAgents agents, TimeProvider time)
+internal sealed class VolumeArchives(
+    ISwarmStore store, VolumeOperations operations, VolumeAgents agents, ArchiveRestores restores, TimeProvider time)
 {
     public async Task BackupAsync(NodeStream client, CancellationToken cancellationToken)
     {
@@ -39,6 +41,14 @@ internal sealed class VolumeArchives(ISwarmStore store, VolumeOperations operati
         var request = await client.ReceiveAsync<LocalVolumeRequest>(cancellationToken);
         await UserCall.RecordStartAsync($"volume {request.Volume}");
         var restore = await operations.CheckAsync(Type.Restore, request, cancellationToken);
+        if (RestoreFacts.IsReversibleOn(store.Current, restore.TargetNodeId))
+        {
+            var begun = await restores.BeginAsync(restore, request, client, cancellationToken);
+            await client.SendAsync(begun, cancellationToken);
+            return;
+        }
+
+        // An earlier release takes part, which sets nothing aside.
         var volume = new NodeVolume { Name = request.Volume, Labels = { LabelsOf(restore) } };
         using var staged = await agents.ImportAsync(restore.TargetNodeId, volume, request.Force, client, _ => { }, cancellationToken);
         var isInstalling = false;

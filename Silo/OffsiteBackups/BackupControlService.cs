@@ -13,8 +13,7 @@ internal sealed class BackupControlService(
     BackupWrites writes,
     TargetRepositories repositories,
     BackupVerifier verifier,
-    VolumeOperations operations,
-    IIdSource ids,
+    RestorePlanner restores,
     TimeProvider time) : BackupControl.BackupControlBase
 {
     private const int StrongPasswordLength = 16;
@@ -48,12 +47,12 @@ internal sealed class BackupControlService(
 
     public override Task<VolumeRestore> RestoreFromBackup(
         RestoreFromBackupRequest request, ServerCallContext context) =>
-        AnswerAsync(() => RestoreAsync(request, context.CancellationToken));
+        AnswerAsync(() => restores.StartAsync(request, context.CancellationToken));
 
     public override Task<VolumeRestore> GetVolumeRestore(GetVolumeRestoreRequest request, ServerCallContext context) =>
         AnswerAsync(() => FindRestoreAsync(request.Id, context.CancellationToken));
 
-    private static Task<T> AnswerAsync<T>(Func<Task<T>> call) => UseCaseErrors.AnswerAsync(async () =>
+    internal static Task<T> AnswerAsync<T>(Func<Task<T>> call) => UseCaseErrors.AnswerAsync(async () =>
     {
         try
         {
@@ -99,26 +98,6 @@ internal sealed class BackupControlService(
         var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
         var list = await repositories.ReadAsync(target, repository, cancellationToken);
         return new ListSnapshotsResponse { Snapshots = { list.Complete }, UnreadableIds = { list.UnreadableIds } };
-    }
-
-    private async Task<VolumeRestore> RestoreAsync(
-        RestoreFromBackupRequest request, CancellationToken cancellationToken)
-    {
-        var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
-        var volume = new LocalVolumeRequest
-        {
-            Volume = request.Volume,
-            NodeId = request.NodeId,
-            FromNodeId = request.FromNodeId,
-            Force = request.Force,
-        };
-        var operation = await operations.CheckAsync(VolumeOperation.Types.Type.Restore, volume, cancellationToken);
-        var restore = VolumeRestores.For(store.Current, operation, ids.NewId());
-        var snapshots = await repositories.ListAsync(
-            target, BackupNames.RepositoryOf(request.Volume), cancellationToken);
-        restore.Snapshot = VolumeRestores.ChoiceOf(store.Current, restore).From(snapshots, request.Snapshot);
-        await writes.BeginRestoreAsync(restore, cancellationToken);
-        return await FindRestoreAsync(restore.Id, cancellationToken);
     }
 
     private async Task<VolumeRestore> FindRestoreAsync(string id, CancellationToken cancellationToken)

@@ -18,10 +18,13 @@ internal static class OffsiteBackupServices
         services.AddSingleton<RepositoryChecker>();
         services.AddSingleton<StoppedBackups>();
         services.AddSingleton<IBackupRunner, BackupRunner>();
-        services.AddSingleton<RestoreRunner>();
+        services.AddSingleton<RestorePlanner>();
+        services.AddSingleton<RestoreJobs>();
+        services.AddSingleton<LegacyRestoreRunner>();
         services.AddSingleton<BackupVerifier>();
         services.AddSingleton<BackupWrites>();
         services.AddRpc<BackupControlService>();
+        services.AddRpc<RestoreService>();
         services.AddBackground((s, stop) => s.Get<BackupVerifier>().CleanUpAsync(stop));
         services.AddLeaderLoop((store, s) => new OffsiteBackupLoop(
             store,
@@ -31,6 +34,6 @@ internal static class OffsiteBackupServices
             s.Time(),
             s.Logger<OffsiteBackupLoop>()));
         services.AddLeaderLoop((store, s) => new RestoreLoop(
-            store, s.Get<RestoreRunner>(), s.Time(), s.Logger<RestoreLoop>()));
+            store, s.Get<RestoreJobs>(), s.Time(), s.Logger<RestoreLoop>()));
     }
 }

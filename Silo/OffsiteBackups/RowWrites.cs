@@ -10,14 +10,17 @@ internal sealed class RowWrites(ISwarmStore store, TimeProvider time, long term)
 
     /// <summary>Stores what <paramref name="change"/> makes of a row, and tries until the leadership ends.</summary>
     /// <returns>False if the row is gone, or <paramref name="change"/> returns null.</returns>
-    public async Task<bool> UpdateAsync<T>(string id, Func<T, T?> change, CancellationToken cancellationToken)
-        where T : class, IStoreObject, new()
+    public Task<bool> UpdateAsync<T>(string id, Func<T, T?> change, CancellationToken cancellationToken)
+        where T : class, IStoreObject, new() => CommitAsync(
+        view => view.Find<T>(id) is { } row && change(row) is { } next ? new StoreTransaction().Update(next) : null,
+        cancellationToken);
+
+    /// <summary>The same for a transaction, which is decided again after a conflict.</summary>
+    public async Task<bool> CommitAsync(Func<StoreView, StoreTransaction?> decide, CancellationToken cancellationToken)
     {
-        while (store.Current.Find<T>(id) is { } row && change(row) is { } next)
+        while (decide(store.Current) is { } transaction)
         {
-            var result = await store.CommitAsync(
-                new StoreTransaction().UnderTerm(term).Update(next), cancellationToken);
-            if (result.IsCommitted)
+            if (await TryAsync(transaction, cancellationToken))
             {
                 return true;
             }
@@ -27,4 +30,8 @@ internal sealed class RowWrites(ISwarmStore store, TimeProvider time, long term)
 
         return false;
     }
+
+    /// <summary>One attempt.</summary>
+    public async Task<bool> TryAsync(StoreTransaction transaction, CancellationToken cancellationToken) =>
+        (await store.CommitAsync(transaction.UnderTerm(term), cancellationToken)).IsCommitted;
 }

@@ -13,6 +13,16 @@ internal static class BindUpload
 
     private static ReadOnlySpan<byte> LineageAttribute => "user.swarmorleans.lineage\0"u8;
 
+    /// <summary>
+    /// Lets the directory that a dump is loaded into continue the dump's lineage, where that is possible.
+    /// </summary>
+    public static void SetLineage(string path, string lineage)
+    {
+        using var directory = Entry.OpenRoot(path);
+        var value = Encoding.ASCII.GetBytes(lineage);
+        _ = Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, 0);
+    }
+
     /// <summary>Checks the source, and gives the snapshot and the result its lineage.</summary>
     /// <returns>The absolute paths below it that the snapshot leaves out.</returns>
     public static List<string> Prepare(BindSite site, BackupItem item, BackupReply.Types.Item result)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Restoring;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.LocalVolumes;
@@ -50,20 +51,19 @@ internal static class ArchiveCommands
             Description = "tar archive, plain or gzip-compressed, or - for standard input",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var backup = new Option<string?>("--from-backup")
-        {
-            Description = "restore an off-site backup instead: latest, or an ID from \"swarmctl backup ls VOLUME\"",
-        };
+        var backup = new FromBackupFlags(globals);
+        var discard = SetAsideCommands.DiscardOption();
         var (node, from) = (LocalVolumeClient.NodeOption("node to restore on; the volume's claims and tasks move there"), LocalVolumeClient.FromOption());
         var force = new Option<bool>("--force", "-f") { Description = "replace the data of a volume that is not empty" };
         var command = new Command("restore", "Replace a local volume's content with an archive or a backup, and restart its tasks")
         {
-            new Argument<string>("VOLUME"), file, backup, node, from, force,
+            new Argument<string>("VOLUME"), file, node, from, force, discard,
         };
+        backup.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
-            var snapshot = result.GetValue(backup);
-            if ((snapshot is null) == (result.GetValue(file) is null))
+            var isFromBackup = backup.AreGiven(result);
+            if (isFromBackup == (result.GetValue(file) is not null))
             {
                 throw new CommandException("specify either FILE or --from-backup");
             }
@@ -71,9 +71,10 @@ internal static class ArchiveCommands
             var (path, client) = (result.GetValue(file)!, await globals.LocalVolumesAsync(result, cancellationToken));
             var request = await ClaimCommands.RequestAsync(globals, result, node, from, cancellationToken);
             request.Force = result.GetValue(force);
-            if (snapshot is not null)
+            request.DiscardsFormer = result.GetValue(discard);
+            if (isFromBackup)
             {
-                await new OffsiteBackups.RestoreWait(globals, result).RunAsync(request, snapshot, cancellationToken);
+                await backup.RestoreAsync(result, request, cancellationToken);
                 return;
             }
 
@@ -84,6 +85,13 @@ internal static class ArchiveCommands
                 await stream.SendAsync(request, cancellationToken);
                 return await stream.RequestAsync<VolumeOperation>(async stop => await stream.SendAsync(await stream.SendArchiveAsync(archive, stop), stop), cancellationToken);
             });
+            if (restore.RestoreId.Length > 0)
+            {
+                await new RestoreWait(globals, result).FinishAsync(restore, cancellationToken);
+                return;
+            }
+
+            await globals.Error.WriteLineAsync(RestoreWait.NoWayBack);
             await new OperationWait(globals, result).FinishAsync(restore, cancellationToken);
         });
         return command;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Restoring;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -69,6 +70,12 @@ internal static class ClaimCommands
         {
             var client = await globals.LocalVolumesAsync(result, cancellationToken);
             var ended = await client.CancelVolumeOperationAsync(await RequestAsync(globals, result, node, null, cancellationToken), cancellationToken: cancellationToken);
+            if (ended.RestoreId.Length > 0)
+            {
+                await new RestoreWait(globals, result).FinishCancelledAsync(ended, cancellationToken);
+                return;
+            }
+
             globals.WriteResult(result, ended, ended.Error.Length > 0 ? $"Rolled back the {ended.Title}." : $"The {ended.Title} has already taken effect, and was not rolled back.");
         });
         return command;

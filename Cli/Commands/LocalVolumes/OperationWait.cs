@@ -9,14 +9,10 @@ namespace SwarmOrleans.Cli.Commands.LocalVolumes;
 /// <summary>Follows a volume operation, with its progress on standard error.</summary>
 internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ManagerTimeout = TimeSpan.FromMinutes(1);
-
     // Longer than the managers wait for a task that they have placed.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(6);
 
     private readonly TimeProvider _time = TimeProvider.System;
-    private string _shown = "";
 
     /// <summary>Waits, and prints the result.</summary>
     public async Task FinishAsync(VolumeOperation operation, CancellationToken cancellationToken)
@@ -30,38 +26,35 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
     /// <exception cref="CommandException">It was rolled back, a user did not start, or the wait was interrupted.</exception>
     public async Task<VolumeOperation> RunAsync(VolumeOperation operation, CancellationToken cancellationToken)
     {
-        var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
+        var wait = new BackgroundWait(globals, result);
         long? starting = null;
-        for (var answered = _time.GetTimestamp(); operation.Phase != Phase.Done;)
+        if (operation.Phase != Phase.Done)
         {
-            Show(Describe(operation));
-            if (operation.Phase == Phase.Starting && _time.GetElapsedTime(starting ??= _time.GetTimestamp()) > StartTimeout)
-            {
-                operation.Note = $"it is still {operation.Note}; see \"swarmctl task explain\", or let the task start without its data with \"swarmctl volume cancel {operation.Volumes[0]}\"";
-                break;
-            }
-
-            try
-            {
-                await Task.Delay(PollInterval, _time, cancellationToken);
-                operation = await client.GetVolumeOperationAsync(new GetVolumeOperationRequest { Id = operation.Id }, cancellationToken: cancellationToken);
-                answered = _time.GetTimestamp();
-            }
-            catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.Internal && _time.GetElapsedTime(answered) < ManagerTimeout)
-            {
-                // An election, or a restart of this manager.
-            }
-            catch (Exception e) when (e is RpcException or OperationCanceledException)
-            {
-                throw new CommandException(
-                    $"{(cancellationToken.IsCancellationRequested ? "interrupted" : "the manager is unavailable")}; the {operation.Title} continues in the background. "
-                    + $"Check it with \"swarmctl volume ls --local\", or run \"swarmctl volume cancel {operation.Volumes[0]}\"");
-            }
+            var advice = $"the {operation.Title} continues in the background. "
+                + $"Check it with \"swarmctl volume ls --local\", "
+                + $"or run \"swarmctl volume cancel {operation.Volumes[0]}\"";
+            await wait.RunAsync(HasEndedAsync, advice, cancellationToken);
         }
 
         return operation.Error.Length > 0 ? throw new CommandException($"the {operation.Title} was rolled back: {operation.Error}{(operation.Note.Length > 0 ? "; " : "")}{operation.Note}")
             : operation.Note.Length > 0 ? throw new CommandException($"the {operation.Title} is complete, but {operation.Note}")
             : operation;
+
+        async Task<bool> HasEndedAsync(CallInvoker manager)
+        {
+            wait.Show(Describe(operation));
+            if (operation.Phase == Phase.Starting
+                && _time.GetElapsedTime(starting ??= _time.GetTimestamp()) > StartTimeout)
+            {
+                operation.Note = $"it is still {operation.Note}; see \"swarmctl task explain\", "
+                    + $"or let the task start without its data with \"swarmctl volume cancel {operation.Volumes[0]}\"";
+                return true;
+            }
+
+            operation = await new LocalVolumeControl.LocalVolumeControlClient(manager).GetVolumeOperationAsync(
+                new GetVolumeOperationRequest { Id = operation.Id }, cancellationToken: cancellationToken);
+            return operation.Phase == Phase.Done;
+        }
     }
 
     private static string Describe(VolumeOperation operation) => operation switch
@@ -71,15 +64,4 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
             $"copying {string.Join(", ", operation.Volumes)}: {Text.Size(operation.CopiedBytes)} of about {Text.Size(operation.TotalBytes)}",
         _ => operation.Note,
     };
-
-    // A terminal shows the byte count on one line.
-    private void Show(string line)
-    {
-        if (line.Length > 0 && line != _shown)
-        {
-            var replaces = globals.Terminal.HasError && _shown.Length < globals.Terminal.Width && line.Split(':')[0] == _shown.Split(':')[0];
-            globals.Error.Raw.Write(replaces ? "\e[1A\e[J" : "");
-            globals.Error.WriteLine(_shown = line);
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Commands.Restoring;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
@@ -36,6 +37,7 @@ internal static class BackupListing
             WriteTable(output, list.Backups);
         }
 
+        RestoreReport.WriteSetAside(output, list.SetAside);
         var details = list.Backups.SelectMany(DetailsOf)
             .Concat(list.Restores.Select(restore => $"Restore of {restore.Volume}: {ProgressOf(restore)}"))
             .Concat(list.Notes.Select(note => $"Recovery: {note}"))
@@ -89,6 +91,11 @@ internal static class BackupListing
     /// <summary>Such as "downloading backup 1a2b3c4d of 2030-01-01T03:00:00Z on m2".</summary>
     public static string ProgressOf(VolumeRestore restore)
     {
+        if (restore.Progress is not null)
+        {
+            return RestoreReport.StateOf(restore);
+        }
+
         var backup = restore.Snapshot is { } snapshot
             ? $"backup {BackupNames.ShortId(snapshot)} of {Text.Time(snapshot.Time)}"
             : "a backup";

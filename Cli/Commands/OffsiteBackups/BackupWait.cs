@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.LocalVolumes;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
@@ -7,17 +8,8 @@ namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
 /// <summary>Follows requested backups, with their progress on standard error.</summary>
 internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
 {
-    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
-
     /// <summary>It also waits for the requested checks of their repositories.</summary>
     public bool AwaitsChecks { get; init; }
-
-    /// <summary>Whether a wait has ended because of the user, or of a long outage.</summary>
-    public static bool IsInterruption(Exception error) =>
-        error is OperationCanceledException || (error is RpcException call && OutageRetry.IsOutage(call));
-
-    public static string CauseOf(CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested ? "interrupted" : "the manager is unavailable";
 
     /// <summary>Waits until all have ended, and prints them.</summary>
     /// <returns>A line for each that has failed.</returns>
@@ -65,33 +57,24 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
     /// <summary>Waits until all have ended.</summary>
     public async Task<List<BackupInfo>> WaitAsync(HashSet<string> ids, CancellationToken cancellationToken)
     {
-        globals.OutlastsOutages = true;
-        var client = new BackupControl.BackupControlClient(globals.Connect(result));
         var announced = new HashSet<string>();
-        try
+        var backups = new List<BackupInfo>();
+        var advice = $"the {(AwaitsChecks ? "checks" : "backups")} continue in the background. "
+            + "Check them with \"swarmctl backup ls\"";
+        await new BackgroundWait(globals, result).RunAsync(HaveEndedAsync, advice, cancellationToken);
+        return backups;
+
+        async Task<bool> HaveEndedAsync(CallInvoker manager)
         {
-            while (true)
+            var client = new BackupControl.BackupControlClient(manager);
+            var list = await client.ListBackupsAsync(new ListBackupsRequest(), null, null, cancellationToken);
+            backups = [.. list.Backups.Where(backup => list.Url.Length > 0 && ids.Contains(backup.Id))];
+            foreach (var started in backups.Where(backup => backup.Status.IsRunning && announced.Add(backup.Id)))
             {
-                var list = await client.ListBackupsAsync(new ListBackupsRequest(), null, null, cancellationToken);
-                var backups = list.Backups.Where(backup => list.Url.Length > 0 && ids.Contains(backup.Id)).ToList();
-                if (!backups.Exists(IsPending))
-                {
-                    return backups;
-                }
-
-                foreach (var started in backups.Where(backup => backup.Status.IsRunning && announced.Add(backup.Id)))
-                {
-                    await globals.Error.WriteLineAsync($"backing up {BackupListing.TitleOf(started)}");
-                }
-
-                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
+                await globals.Error.WriteLineAsync($"backing up {BackupListing.TitleOf(started)}");
             }
-        }
-        catch (Exception e) when (IsInterruption(e))
-        {
-            throw new CommandException(
-                $"{CauseOf(cancellationToken)}; the {(AwaitsChecks ? "checks" : "backups")} continue "
-                + "in the background. Check them with \"swarmctl backup ls\"");
+
+            return !backups.Exists(IsPending);
         }
     }
 

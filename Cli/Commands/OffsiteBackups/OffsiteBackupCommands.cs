@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Restoring;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
@@ -13,6 +14,9 @@ internal static class OffsiteBackupCommands
             Disable(globals),
             List(globals),
             Run(globals),
+            new ProjectRestoreCommand(globals).Create(),
+            SetAsideCommands.Undo(globals),
+            SetAsideCommands.Discard(globals),
             CheckCommand.Create(globals),
             VerifyCommand.Create(globals),
         };

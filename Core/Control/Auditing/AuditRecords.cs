@@ -61,6 +61,9 @@ public static class AuditRecords
             AdoptStackRequest r => $"stack {r.Stack}",
             ReseedVolumeRequest r => $"volume {r.Volume}",
             LocalVolumeRequest r => $"volume {r.Volume}",
+            StartRestoreRequest r => (r.Project.Length > 0 ? $"stack {r.Project}" : $"node {r.LostNodeId}")
+                + (r.DryRun ? " (dry run)" : ""),
+            NamedRestoreRequest r => $"restore {r.Name}",
             RestoreFromBackupRequest r => $"volume {r.Volume}",
             EnableBackupsRequest or DisableBackupsRequest or RunBackupsRequest or VerifyBackupRequest => "backups",
             CheckBackupsRequest r => r.RemoveDamaged ? "damaged backups" : "backups",

@@ -28,6 +28,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Notifications", "ListChannels"),
         (Operation.Read, Ours + "Problems", "ListProblems"),
         (Operation.Read, Ours + "ReleaseControl", "ListReleases GetRelease"),
+        (Operation.Read, Ours + "RestoreControl", "GetRestore"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
 
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
@@ -45,6 +46,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
+        (Operation.Write, Ours + "RestoreControl", "StartRestore UndoRestore DiscardSetAside"),
         (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService StartServices RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
         (Operation.Write, Ours + "SeededVolumes", "ListSeededFiles ReseedVolume"),

@@ -7,6 +7,10 @@ namespace SwarmOrleans.Control.Lifecycle;
 /// <summary>Adds the starts of a deployment to its transaction, so that they do not need its client (DEP-5).</summary>
 internal sealed class DeploymentStarts(StoreView view, DeployStackRequest request, DateTimeOffset now)
 {
+    /// <summary>Whether a restore has left one of its services stopped for it.</summary>
+    public static bool EndsRestore(StoreView view, DeployStackRequest request) => request.OneOffService is null
+        && request.Services.Any(s => view.FindByName<Service>(s.Annotations.Name)?.Command?.AwaitsRelease == true);
+
     /// <param name="transaction">It writes the changed services. They are modified, so it is not committed yet.</param>
     /// <returns>The names of the services that are started.</returns>
     /// <exception cref="UseCaseException">A manager would ignore a pending start.</exception>
@@ -20,7 +24,8 @@ internal sealed class DeploymentStarts(StoreView view, DeployStackRequest reques
             .OfType<Service>()
             .ToList();
         var order = new StartOrder(services);
-        var started = services.FindAll(MustStart);
+        var started = services.FindAll(
+            s => (request.StartsServices || s.Command?.AwaitsRelease == true) && MustStart(s));
         foreach (var service in started)
         {
             var isWritten = written.ContainsKey(NameOf(service));

@@ -117,7 +117,7 @@ public static class LocalVolumeQueries
                 Users = { users[name].Select(NameOf).Distinct().Order(StringComparer.Ordinal) },
                 Note = operation is not null ? $"{operation.Title}: {operation.Phase.ToString().ToLowerInvariant()}{(operation.Note.Length > 0 ? $" ({operation.Note})" : "")}"
                     : fault is not null ? fault.Problem
-                    : state == State.Stale ? copy.Reason
+                    : state == State.Stale || (state == State.Unclaimed && copy?.Reason.Length > 0) ? copy.Reason
                     : node is null ? "the node is not in the swarm"
                     : copy?.Warning ?? "",
             };

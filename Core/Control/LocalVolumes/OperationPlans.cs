@@ -111,7 +111,9 @@ internal static class OperationPlans
 
     public static void RequireUnlocked(StoreView view, string nodeId, string volume)
     {
-        if (view.LocalVolumes.ActiveOperations.FirstOrDefault(o => o.IsLocking && o.Volumes.Contains(volume) && o.NodeIds.Contains(nodeId)) is { } operation)
+        // A restore locks its volumes again if its load fails.
+        var locks = view.LocalVolumes.ActiveOperations.Where(o => o.IsLocking || o.RestoreId.Length > 0);
+        if (locks.FirstOrDefault(o => o.Volumes.Contains(volume) && o.NodeIds.Contains(nodeId)) is { } operation)
         {
             throw UseCaseException.Precondition($"the {operation.Title} is in progress; wait, or run \"swarmctl volume cancel {volume}\"").Because(ErrorReason.InUse);
         }
@@ -218,7 +220,7 @@ internal static class OperationPlans
         && view.LocalVolumes.ClaimsOf(volume).All(c => c.Service == t.ServiceAnnotations.Name) && t.Spec.Placement?.ShareVolumes != true);
 
     // A claim outlives its mount. Those of a removed service are taken as they are.
-    private static bool IsMounted(StoreView view, VolumeClaim claim) => claim.Role != VolumeClaim.Types.Role.Unpinned && (view.FindByName<Service>(claim.Service) is { } service
+    public static bool IsMounted(StoreView view, VolumeClaim claim) => claim.Role != VolumeClaim.Types.Role.Unpinned && (view.FindByName<Service>(claim.Service) is { } service
         ? Array.Exists([service.Spec, service.ActiveSpec()], spec => LocalMounts.SourcesOf(
             new SwarmTask { Spec = spec?.Task, ServiceId = service.Id, ServiceAnnotations = spec?.Annotations, Slot = claim.Slot }, null).Contains(claim.Volume))
         : !LocalMounts.IsBind(claim.Volume));

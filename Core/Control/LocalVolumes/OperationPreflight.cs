@@ -40,7 +40,7 @@ internal static class OperationPreflight
         ProblemOf(operation, source, target, isLive: false) is not null
         && ProblemOf(operation, source, new NodeVolumes(target) { FreeBytes = long.MaxValue }, isLive: false) is null;
 
-    private static string? ProblemOn(string name, NodeVolumes? node, bool isLive) => node switch
+    public static string? ProblemOn(string name, NodeVolumes? node, bool isLive) => node switch
     {
         null => null,
         { Problem.Length: > 0 } => $"node {name} cannot copy volumes: {node.Problem}",

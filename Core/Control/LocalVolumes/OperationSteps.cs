@@ -12,8 +12,8 @@ public static class OperationSteps
     /// <summary>A backup or restore whose manager has not written its row for this long is rolled back.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(2);
+    internal static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>The operation's next state; equal to the current one while there is nothing to write.</summary>
     /// <param name="operation">The stored operation.</param>
@@ -52,7 +52,7 @@ public static class OperationSteps
     }
 
     // A routed task may drain for one grace period before it gets its signal.
-    private static TimeSpan StopTimeOf(SwarmTask task) =>
+    internal static TimeSpan StopTimeOf(SwarmTask task) =>
         task.Spec.Container.StopGracePeriod.Or(TaskFacts.DefaultStopGrace) * (task.IsRouted() ? 2 : 1);
 
     private static VolumeOperation AwaitStart(VolumeOperation operation, StoreView view, TimeSpan waited)

@@ -26,15 +26,28 @@ public static class OperationWrites
             return transaction;
         }
 
+        var isClaim = operation.Type == VolumeOperation.Types.Type.Claim;
+        var reason = $"superseded by the copy on {operation.TargetNodeName}";
+        return Switch(transaction, view, operation, InstalledOn, reason);
+
+        CopyIdentity? InstalledOn(string volume) =>
+            isClaim ? null : CopyIdentities.InstalledBy(view, operation, volume);
+    }
+
+    /// <summary>Chooses the target's copies, and marks those that they replace as stale for a reason.</summary>
+    internal static StoreTransaction Switch(
+        StoreTransaction transaction,
+        StoreView view,
+        VolumeOperation operation,
+        Func<string, CopyIdentity?> installed,
+        string reason)
+    {
         foreach (var volume in operation.Volumes)
         {
-            var isClaim = operation.Type == VolumeOperation.Types.Type.Claim;
-            var installed = isClaim ? null : CopyIdentities.InstalledBy(view, operation, volume);
-            transaction.SetMark(view, operation.TargetNodeId, volume, Mark.Chosen, installed: installed);
+            transaction.SetMark(view, operation.TargetNodeId, volume, Mark.Chosen, installed: installed(volume));
             foreach (var nodeId in SupersededNodes(view, operation, volume))
             {
-                transaction.SetMark(
-                    view, nodeId, volume, Mark.Stale, $"superseded by the copy on {operation.TargetNodeName}");
+                transaction.SetMark(view, nodeId, volume, Mark.Stale, reason);
             }
         }
 

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
@@ -64,8 +65,16 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
     }
 
     /// <summary>The operation with that id.</summary>
-    public async Task<VolumeOperation> GetAsync(string id, CancellationToken cancellationToken) =>
-        (await store.ViewAsync(cancellationToken)).Find<VolumeOperation>(id) ?? throw UseCaseException.NotFound("volume operation", id);
+    public async Task<VolumeOperation> GetAsync(string id, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        if (view.Find<VolumeRestore>(id) is { Progress: not null } restore)
+        {
+            return restore.AsOperation();
+        }
+
+        return view.Find<VolumeOperation>(id) ?? throw UseCaseException.NotFound("volume operation", id);
+    }
 
     /// <summary>Ends a volume's operation at once. Its tasks then follow their own policy.</summary>
     public async Task<VolumeOperation> CancelAsync(LocalVolumeRequest request, CancellationToken cancellationToken)
@@ -77,13 +86,20 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
         StoreTransaction Cancel(StoreView view)
         {
             var active = view.LocalVolumes.ActiveOperations.Where(o => o.Volumes.Contains(request.Volume) && (request.NodeId.Length == 0 || o.NodeIds.Contains(request.NodeId))).ToList();
-            if (active.Count(o => o.IsLocking) > 1)
+            if (active.Where(o => o.IsLocking).DistinctBy(o => o.RestoreId.Length > 0 ? o.RestoreId : o.Id).Count() > 1)
             {
                 throw UseCaseException.Invalid($"volume {request.Volume} has several operations in progress; choose one with --node");
             }
 
             var transaction = new StoreTransaction();
             var restore = VolumeRestores.Cancel(transaction, view, request);
+            if (restore?.IsInProgress() == true)
+            {
+                ended = restore.AsOperation();
+                return transaction;
+            }
+
+            active.RemoveAll(o => o.RestoreId.Length > 0);
             if (restore is not null && !active.Exists(o => o.IsLocking))
             {
                 ended = VolumeRestores.CancelledOperation(restore);

@@ -53,7 +53,8 @@ public static class NodeProblems
         // A drained node is in maintenance, and one without a description has never finished joining.
         var isExpected = node.IsDrained() || node.Description is null;
         var cause = node.Status.Message.Length > 0 ? $"it is down: {node.Status.Message}" : "it is down";
-        Remedy[] remedies = [NodeRemedies.Start(view, node), NodeRemedies.Remove(view, node)];
+        Remedy[] remedies =
+            [NodeRemedies.Start(view, node), NodeRemedies.Restore(view, node.Id), NodeRemedies.Remove(view, node)];
         var severity = isExpected ? Severity.Advice : Severity.Warning;
         return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedies)
         {

@@ -18,6 +18,7 @@ internal static class ProblemKinds
     public const string BackupOverdue = "backup-overdue";
     public const string NoBackup = "no-backup";
     public const string Restore = "restore";
+    public const string SetAside = "set-aside";
     public const string DataLimit = "data-limit";
     public const string RootCertificate = "root-certificate";
     public const string LoginExpiry = "login-expiry";

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.OffsiteBackups;
@@ -40,6 +41,7 @@ public static class BackupListing
             });
         }
 
+        response.SetAside.AddRange(RestoreFacts.SetAsideIn(view));
         response.Restores.AddRange(view.All<VolumeRestore>()
             .Where(r => r.Stage != VolumeRestore.Types.Stage.Done || (r.IsRecovery && response.IsRecovering))
             .OrderBy(restore => restore.Volume, StringComparer.Ordinal));

@@ -1,9 +1,8 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
-using SwarmOrleans.Control.Recovering;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
-using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Control.OffsiteBackups;
 
@@ -21,7 +20,7 @@ public static class BackupProblems
     public static List<Symptom> Of(StoreView view, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var symptoms = view.All<VolumeRestore>().Select(restore => Of(view, restore)).OfType<Symptom>().ToList();
+        var symptoms = RestoreProblems.Of(view, now);
         if (view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true })
         {
             return symptoms;
@@ -111,48 +110,6 @@ public static class BackupProblems
 
         Symptom Warning(string kind, string predicate, Remedy remedy) =>
             SymptomOf(unit, kind, Severity.Warning, $"the backup of {unit.Title} {predicate}", remedy);
-    }
-
-    private static Symptom? Of(StoreView view, VolumeRestore restore)
-    {
-        var volume = restore.Volume;
-        var subject = new ProblemObject { Type = ProblemObject.Types.Type.Volume, Id = volume, Name = volume };
-        var id = $"{ProblemKinds.Restore}/{restore.Id}";
-        if (restore.Stage != Stage.Done && restore.Error.Length > 0)
-        {
-            var backup = restore.Snapshot is null ? "latest" : BackupNames.ShortId(restore.Snapshot);
-            var target = CommandWords.OfNode(view, restore.TargetNodeId);
-            var again = $"volume restore {volume} --from-backup {backup} --node {target} --force";
-            var isUp = view.IsConnected(restore.TargetNodeId);
-            Remedy[] remedies =
-            [
-                Remedy.Run("remove the cause, and restore it again", again).If(isUp),
-                Remedy.Manual("restore it on a node that is READY").If(!isUp),
-                Remedy.Run("give up", $"volume cancel {volume}").Losing("what has not been restored"),
-            ];
-            var cause = $"its restore has failed: {restore.Error}";
-            return new Symptom(ProblemKinds.Restore, Severity.Critical, subject, cause, remedies) { Id = id };
-        }
-
-        if (SurvivingCopies.LateOne(view, restore) is not { } late)
-        {
-            return null;
-        }
-
-        var node = CommandWords.OfNode(view, late.NodeId);
-        var time = restore.Snapshot.Time.ToDateTimeOffset();
-        return new Symptom(
-            ProblemKinds.Restore,
-            Severity.Warning,
-            subject,
-            $"it was restored from the backup of {time:u}, and {node} has since returned with what was written later",
-            Remedy.Run("use that copy", $"volume claim {volume} --node {node}")
-                .Losing("what was written since the restore"),
-            Remedy.Run("delete it", $"volume rm {volume} --node {node}")
-                .Losing($"what was written on {node} since {time:u}"))
-        {
-            Id = id,
-        };
     }
 
     internal static Symptom SymptomOf(

@@ -115,10 +115,6 @@ public sealed class BackupWrites(ISwarmStore store)
         }
     }
 
-    /// <summary>Stores a restore for the leader to carry out.</summary>
-    public Task BeginRestoreAsync(VolumeRestore restore, CancellationToken cancellationToken) =>
-        store.DecideAsync(store.Current, view => VolumeRestores.Begin(view, restore), cancellationToken);
-
     /// <summary>Changes all records of a repository, each with its health, unless the target is another now.</summary>
     public async Task UpdateAsync(
         BackupTarget target, string repository, Action<BackupRecord> change, CancellationToken cancellationToken)

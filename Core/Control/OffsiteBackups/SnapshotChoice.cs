@@ -16,6 +16,21 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     /// <summary>Nobody has asked for this volume by name, so the data of another lineage or slot will not do.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>A restore has put that lineage in place, so it is wanted even if the volume once had another.</summary>
+    public bool IsChosen { get; init; }
+
+    /// <summary>The snapshots whose own file cannot be read, so that any of them may be the latest.</summary>
+    public IReadOnlyList<string> UnreadableIds { get; init; } = [];
+
+    /// <summary>The ID of the snapshot that the swarm knows to be the latest; empty if it knows none.</summary>
+    public string LastGoodId { get; init; } = "";
+
+    /// <summary>The latest intact snapshot will do.</summary>
+    public bool SkipsUnreadable { get; init; }
+
+    /// <summary>How the user names a snapshot.</summary>
+    public string Hint { get; init; } = $"\"swarmctl volume restore {Volume} --from-backup ID\"";
+
     /// <param name="snapshots">The complete ones, oldest first.</param>
     /// <param name="wanted"><see cref="Latest"/>, or the start of an ID.</param>
     /// <exception cref="UseCaseException">None fits, or several do.</exception>
@@ -24,7 +39,8 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         ArgumentNullException.ThrowIfNull(snapshots);
         if (snapshots.Count == 0)
         {
-            throw new UseCaseException(UseCaseError.NotFound, $"volume {Volume} has no backup");
+            var kind = UnreadableIds.Count > 0 ? "readable " : "";
+            throw new UseCaseException(UseCaseError.NotFound, $"volume {Volume} has no {kind}backup");
         }
 
         if (!Latest.Equals(wanted, StringComparison.OrdinalIgnoreCase))
@@ -32,6 +48,76 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             return ById(snapshots, wanted);
         }
 
+        var own = snapshots.Where(snapshot => !snapshot.IsForeign).ToList();
+        var newest = own.Count > 0
+            ? NewestOf(own)
+            : throw Refusal("only backups of another swarm", snapshots.Reverse());
+        if (!IsStrict && EarlierCopies(own, newest) is { Count: > 0 } earlier)
+        {
+            throw Refusal("backups of an earlier copy, and has since started again empty", earlier.Prepend(newest));
+        }
+
+        var intact = own.FindLast(snapshot => IsOfSameCopy(snapshot, newest) && !snapshot.IsDamaged)
+            ?? throw UseCaseException.Precondition($"every backup of volume {Volume} is damaged");
+        if (!IsStrict && !SkipsUnreadable && DamageAfter(own, intact) is { } damage)
+        {
+            throw UseCaseException.Precondition(
+                $"{damage}; --skip-unreadable takes the latest intact one: {Describe(intact)}");
+        }
+
+        return intact;
+    }
+
+    /// <summary>Why what was taken for <see cref="Latest"/> may not be what the user expects.</summary>
+    public IEnumerable<string> DoubtsAbout(IReadOnlyList<BackupSnapshot> snapshots, BackupSnapshot latest)
+    {
+        var own = snapshots.Where(snapshot => !snapshot.IsForeign).ToList();
+        if (DamageAfter(own, latest) is { } damage)
+        {
+            yield return $"{damage}; the latest intact one is {Describe(latest)}";
+        }
+
+        if (EarlierCopies(own, latest) is [var earlier, ..])
+        {
+            yield return $"volume {Volume} had started again empty; its last backup before that is {Describe(earlier)}";
+        }
+    }
+
+    private static bool IsOfSameCopy(BackupSnapshot first, BackupSnapshot second) =>
+        first.Owner == second.Owner && first.Lineage == second.Lineage;
+
+    private static string Describe(BackupSnapshot snapshot) =>
+        $"{BackupNames.ShortId(snapshot)} ({snapshot.Owner}, {snapshot.Time.ToDateTimeOffset():u}, "
+        + $"{snapshot.SizeBytes} bytes)";
+
+    // The last snapshot of each lineage that its slot had before this one, newest first.
+    private List<BackupSnapshot> EarlierCopies(List<BackupSnapshot> snapshots, BackupSnapshot latest)
+    {
+        if (IsChosen && latest.Lineage == Lineage)
+        {
+            return [];
+        }
+
+        var earlier = snapshots
+            .TakeWhile(snapshot => snapshot.Lineage != latest.Lineage)
+            .Where(s => s.Lineage.Length > 0 && (s.Owner == latest.Owner || Owners.Contains(s.Owner)));
+        return [.. earlier.Reverse().DistinctBy(snapshot => snapshot.Lineage)];
+    }
+
+    private string? DamageAfter(List<BackupSnapshot> snapshots, BackupSnapshot intact)
+    {
+        if (snapshots.FindLast(snapshot => IsOfSameCopy(snapshot, intact)) is { IsDamaged: true } damaged)
+        {
+            return $"backup {BackupNames.ShortId(damaged)} of volume {Volume} is damaged";
+        }
+
+        return UnreadableIds.Count > 0 && intact.Id != LastGoodId
+            ? $"volume {Volume} has a backup that cannot be read, and may be its latest"
+            : null;
+    }
+
+    private BackupSnapshot NewestOf(IReadOnlyList<BackupSnapshot> snapshots)
+    {
         var related = snapshots.Where(snapshot => Lineage.Length > 0 && snapshot.Lineage == Lineage).ToList();
         if (related.Count > 0)
         {
@@ -41,7 +127,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         var own = snapshots.Where(snapshot => Owners.Contains(snapshot.Owner)).ToList();
         var newest = (own.Count > 0 ? own : snapshots)
             .Reverse()
-            .DistinctBy(snapshot => (snapshot.Owner, snapshot.Lineage))
+            .DistinctBy(snapshot => (own.Count > 0 ? "" : snapshot.Owner, snapshot.Lineage))
             .ToList();
         var isOtherData = IsStrict && (own.Count == 0 || (Lineage.Length > 0 && newest[0].Lineage.Length > 0));
         if (newest.Count == 1 && !isOtherData)
@@ -49,12 +135,13 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             return newest[0];
         }
 
-        var choices = newest.Take(MaxListed).Select(
-            s => $"{BackupNames.ShortId(s)} ({s.Owner}, {s.Time.ToDateTimeOffset():u}, {s.SizeBytes} bytes)");
-        throw UseCaseException.Precondition(
-            $"volume {Volume} has backups of other copies, as after a start on an empty volume; choose one with "
-            + $"\"swarmctl volume restore {Volume} --from-backup ID\": {string.Join(", ", choices)}");
+        throw Refusal("backups of other copies, as after a start on an empty volume", newest);
     }
+
+    private UseCaseException Refusal(string finding, IEnumerable<BackupSnapshot> choices) =>
+        UseCaseException.Precondition(
+            $"volume {Volume} has {finding}; choose one with {Hint}: "
+            + string.Join(", ", choices.Take(MaxListed).Select(Describe)));
 
     private BackupSnapshot ById(IReadOnlyList<BackupSnapshot> snapshots, string prefix)
     {

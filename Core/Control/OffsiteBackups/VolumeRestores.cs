@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
@@ -7,9 +8,6 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>The decisions about restores from the backup target (BAK-5, BAK-6). Pure.</summary>
 public static class VolumeRestores
 {
-    /// <summary>How the error begins if a recovery finds no snapshot of a volume.</summary>
-    public const string NoBackup = "it has no backup";
-
     /// <summary>Whether the leader still has work to do for it.</summary>
     public static bool IsActive(VolumeRestore restore) => restore is { Stage: < Stage.Failed };
 
@@ -41,55 +39,83 @@ public static class VolumeRestores
     }
 
     /// <summary>What "latest" means for a restore.</summary>
-    public static SnapshotChoice ChoiceOf(StoreView view, VolumeRestore restore)
+    /// <param name="view">The cluster state.</param>
+    /// <param name="restore">Its row.</param>
+    /// <param name="lostNodeId">The node whose data the user has asked for; may be empty.</param>
+    public static SnapshotChoice ChoiceOf(StoreView view, VolumeRestore restore, string lostNodeId = "")
     {
+        var volume = restore.Progress?.BackupOf ?? restore.Volume;
         var claims = ClaimsOf(view, restore);
-        var owners = claims.ConvertAll(BackupUnits.OwnerOf);
+        var owners = BindUnits.OwnersOf(restore);
         if (restore.IsRecovery)
         {
-            return new SnapshotChoice(restore.Volume, owners, CopyIdentities.LineageOf(restore.Lost))
+            return new SnapshotChoice(volume, owners, CopyIdentities.LineageOf(restore.Lost))
             {
                 IsStrict = true,
+                IsChosen = restore.Lost?.Lineage.Length > 0,
             };
         }
 
+        if (volume != restore.Volume)
+        {
+            var others = view.LocalVolumes.ClaimsOf(volume);
+            claims = others.DistinctBy(claim => claim.NodeId).Count() == 1 ? [.. others] : [];
+            owners = claims.ConvertAll(BackupUnits.OwnerOf);
+        }
+
+        var last = owners
+            .Select(owner => view.Find<BackupRecord>($"{BackupNames.RepositoryOf(volume)}/{owner}")?.LastGood?.Snapshot)
+            .FirstOrDefault(snapshot => snapshot is not null);
+        var choice = new SnapshotChoice(volume, owners, last?.Lineage ?? "") { LastGoodId = last?.Id ?? "" };
+        if (LocalMounts.IsBind(volume))
+        {
+            var wasRestored = view.All<VolumeRestore>().Any(row => row.Volume == volume
+                && row is { Stage: Stage.Done, Error.Length: 0 }
+                && row.Snapshot?.Lineage == choice.Lineage);
+            return choice with { IsChosen = wasRestored || restore.IsReadOnly() };
+        }
+
         // After a start without its data, the volume's own backups may be those of an empty database.
-        var copy = claims.Count == 0 ? null : view.LocalVolumes.Copy(claims[0].NodeId, restore.Volume);
-        var startedEmpty = copy?.Warning.Length > 0 || claims.Exists(claim => claim.Warning.Length > 0);
-        return new SnapshotChoice(restore.Volume, owners, startedEmpty ? "" : CopyIdentities.LineageOf(copy?.Expected));
+        var copy = claims.Count == 0 ? null : view.LocalVolumes.Copy(claims[0].NodeId, volume);
+        if (claims.Find(claim => claim.Warning.Length > 0) is { } warned)
+        {
+            copy = warned.PreviousNodeId == lostNodeId ? view.LocalVolumes.Copy(lostNodeId, volume) : null;
+        }
+
+        var wanted = copy is { Warning.Length: 0 } ? copy.Expected : null;
+        return choice with { Lineage = CopyIdentities.LineageOf(wanted), IsChosen = wanted?.Lineage.Length > 0 };
     }
 
     /// <summary>
     /// Stores a user's restore. It takes the place of one that has failed, or that a recovery awaits.
     /// </summary>
-    /// <exception cref="UseCaseException">Another one is at work, or nothing could load its dump.</exception>
-    public static StoreTransaction Begin(StoreView view, VolumeRestore restore)
+    /// <exception cref="UseCaseException">Another operation is at work.</exception>
+    public static StoreTransaction Begin(StoreView view, IReadOnlyList<VolumeRestore> rows)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(restore);
-        RequireLoader(view, restore);
-        var transaction = new StoreTransaction().RequireUnchanged(BackupWrites.TargetIn(view));
-        var next = restore.Clone();
-        foreach (var other in view.All<VolumeRestore>().Where(r => r.Volume == restore.Volume && r.Stage != Stage.Done))
+        var transaction = new StoreTransaction();
+        if (rows.Any(row => row.Snapshot is not null))
         {
-            if (other.TargetNodeId != restore.TargetNodeId && !other.ClaimIds.Any(restore.ClaimIds.Contains))
-            {
-                continue;
-            }
-
-            if (other is not ({ Stage: Stage.Failed } or { Stage: Stage.Waiting, IsRecovery: true }))
-            {
-                throw UseCaseException.Precondition(
-                    $"volume {restore.Volume} is being restored; "
-                    + $"wait, or run \"swarmctl volume cancel {restore.Volume}\"");
-            }
-
-            // If the new one fails too, the volume must still not count as whole.
-            next.ReplacesUnfinished = true;
-            transaction.Remove(other);
+            transaction.RequireUnchanged(BackupWrites.TargetIn(view));
         }
 
-        return transaction.Create(next);
+        var unfinished = view.All<VolumeRestore>().Where(row => row.Stage != Stage.Done).ToList();
+        foreach (var row in rows)
+        {
+            var replaced = unfinished.FindAll(other => other.Volume == row.Volume
+                && (other.TargetNodeId == row.TargetNodeId || other.ClaimIds.Any(row.ClaimIds.Contains)));
+            foreach (var other in replaced)
+            {
+                Replace(transaction, other);
+                unfinished.Remove(other);
+            }
+
+            OperationPlans.RequireUnlocked(view, row.TargetNodeId, row.Volume);
+
+            // If the new one fails too, the volume must still not count as whole.
+            transaction.Create(new VolumeRestore(row) { ReplacesUnfinished = replaced.Count > 0 });
+        }
+
+        return transaction;
     }
 
     /// <exception cref="UseCaseException">The snapshot is a dump, and no service has a restore command.</exception>
@@ -196,6 +222,14 @@ public static class VolumeRestores
                 r => request.NodeId.Length == 0 || request.NodeId == r.SourceNodeId
                     || request.NodeId == r.TargetNodeId)
             .ToList();
+        if (restores.Find(RestoreFacts.IsInProgress) is { } active)
+        {
+            var draft = new RestoreDraft(view, active, active.Meta.UpdatedAt.ToDateTimeOffset(), transaction);
+            RestoreSteps.Cancel(draft);
+            draft.Finish();
+            return draft.Edit(active);
+        }
+
         foreach (var restore in restores)
         {
             transaction.Update(
@@ -205,6 +239,19 @@ public static class VolumeRestores
         return restores.FirstOrDefault();
     }
 
+    /// <exception cref="UseCaseException">A restore has, or is about to have, content in that volume.</exception>
+    internal static void RequireNoRestoreOf(StoreView view, string nodeId, string asideName)
+    {
+        var rows = view.All<VolumeRestore>().Where(row => row.IsInProgress() && row.TargetNodeId == nodeId);
+        if (rows.FirstOrDefault(row => row.Progress.AsideName == asideName) is { } active)
+        {
+            throw InProgress(active);
+        }
+    }
+
+    internal static UseCaseException InProgress(VolumeRestore row) => UseCaseException.Precondition(
+        $"{row.Title()} is being restored; wait, or run \"swarmctl volume cancel {row.Volume}\"");
+
     /// <summary>What a client is told of a cancelled restore. It has an error if the volume is as it was.</summary>
     internal static VolumeOperation CancelledOperation(VolumeRestore restore) => new()
     {
@@ -213,14 +260,33 @@ public static class VolumeRestores
         Volumes = { restore.Volume },
         TargetNodeId = restore.TargetNodeId,
         TargetNodeName = restore.TargetNodeName.Length > 0 ? restore.TargetNodeName : "no node",
-        Error = restore.Stage < Stage.Installing ? "it was cancelled" : "",
+        Error = restore.Stage < Stage.Installing || restore.Progress?.Content == RestoreContent.Former
+            ? "it was cancelled"
+            : "",
     };
 
     /// <summary>The claim whose service has a restore command; null if none has.</summary>
     internal static VolumeClaim? LoaderOf(StoreView view, VolumeRestore restore) =>
-        ClaimsOf(view, restore).Find(
-            claim => BackupUnits.MayChoose(view, claim) && RestoreCommandOf(view, claim).Length > 0);
+        ClaimsOf(view, restore).Find(c => RestoreCommandOf(view, c).Length > 0 && BackupUnits.MayChoose(view, c));
+
+    private static void Replace(StoreTransaction transaction, VolumeRestore other)
+    {
+        if (other is not ({ Stage: Stage.Failed } or { Stage: Stage.Waiting, IsRecovery: true }))
+        {
+            throw InProgress(other);
+        }
+
+        // Its row may be all that lists what it has set aside.
+        if (other is { Progress: not null, IsRecovery: false })
+        {
+            transaction.Update(new VolumeRestore(other) { Stage = Stage.Done });
+        }
+        else
+        {
+            transaction.Remove(other);
+        }
+    }
 
     private static string RestoreCommandOf(StoreView view, VolumeClaim claim) =>
-        BackupLabels.ValueOf(view.FindByName<Service>(claim.Service)?.Spec, BackupNames.RestoreCommandLabel);
+        BackupLabels.ValueOf(view.FindByName<Service>(claim.Service)?.ActiveSpec(), BackupNames.RestoreCommandLabel);
 }

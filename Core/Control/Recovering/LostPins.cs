@@ -25,10 +25,8 @@ internal static class LostPins
         foreach (var text in service.Spec.Task.Placement?.Constraints ?? [])
         {
             var constraint = PlacementConstraint.Parse(text);
-            var canPin = constraint.IsEqual
-                && PinningKeys.Any(key => constraint.Key.StartsWith(key, StringComparison.OrdinalIgnoreCase));
             var connected = state.View.All<Node>().Where(node => state.View.IsConnected(node.Id));
-            if (!canPin || connected.Any(constraint.Matches))
+            if (!CanPin(constraint) || connected.Any(constraint.Matches))
             {
                 continue;
             }
@@ -40,6 +38,10 @@ internal static class LostPins
             }
         }
     }
+
+    /// <summary>Whether it can name a single node.</summary>
+    public static bool CanPin(PlacementConstraint constraint) => constraint.IsEqual
+        && PinningKeys.Any(key => constraint.Key.StartsWith(key, StringComparison.OrdinalIgnoreCase));
 
     // A new node with a lost node's host name is its replacement.
     private static StoreTransaction? Inherit(RecoveryState state)

@@ -1,6 +1,5 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
-using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Control.Recovering;
 
@@ -19,19 +18,6 @@ internal static class SurvivingCopies
         return copies
             .Where(copy => copy.Identity is { SupersededVersion: 0 } identity && Continues(identity, lost))
             .MaxBy(copy => copy.Identity.Generation);
-    }
-
-    /// <summary>The lost copy itself, if it has appeared after its backup was restored elsewhere.</summary>
-    public static VolumeCopy? LateOne(StoreView view, VolumeRestore restore)
-    {
-        if (restore is not { IsRecovery: true, Stage: Stage.Done, Snapshot: not null, Error.Length: 0, Lost: { } lost })
-        {
-            return null;
-        }
-
-        var claimed = view.LocalVolumes.ClaimsOf(restore.Volume).Select(claim => claim.NodeId).ToHashSet();
-        return view.LocalVolumes.CopiesOf(restore.Volume).FirstOrDefault(
-            copy => copy.Identity?.Id == lost.Id && !claimed.Contains(copy.NodeId) && view.IsConnected(copy.NodeId));
     }
 
     private static bool Continues(CopyIdentity identity, CopyIdentity lost) =>

@@ -135,7 +135,8 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private void Restore(string id, Service? stored, ServiceSpec spec)
     {
         // A paused rollout may have left tasks of another spec.
-        if (stored is not null && spec.Equals(stored.Spec) && !Holds.Of(stored).Exists(IsOnRollout))
+        var isSame = stored is not null && spec.Equals(stored.Spec) && !Holds.Of(stored).Exists(IsOnRollout);
+        if (isSame && stored!.Command is not { AwaitsRelease: true })
         {
             Record(Action.Keep, id, spec, spec);
             return;

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -70,6 +71,7 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.BindBackups
             && view.All<BackupTarget>().Any(t => t.Settings?.BindMounts == true)
             ? "the swarm"
+        : capability == NodeCapabilities.Restores && RestoreFacts.AreInUse(view) ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.EncryptNetworks && view.Cluster?.Spec?.EncryptNetworks == true ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"

@@ -58,6 +58,11 @@ internal static class ServiceChange
             next.UpdateStatus = null;
         }
 
+        if (next.IsJob() || !RolloutRules.HaveSameTasks(stored.Spec, next.Spec))
+        {
+            next.UndoneMigration = null;
+        }
+
         Begin(stored, next, isRollback, now);
         return next;
     }
@@ -78,6 +83,11 @@ internal static class ServiceChange
             StartedAt = now,
         };
         Begin(stored, next, isRollback: true, now);
+        if (next.Command is { AwaitsRelease: true })
+        {
+            StartOrder.StartNow(next);
+        }
+
         return next;
     }
 
@@ -98,6 +108,7 @@ internal static class ServiceChange
         next.PendingStart = null;
         next.Canary = null;
         next.ScheduleStatus = null;
+        next.UndoneMigration?.IsHeld = false;
         next.JobStatus ??= next.IsJob() ? new JobStatus { JobIteration = new ObjectVersion() } : null;
 
         // If the spec that is given up is deployed again, its old task must not pass for the new run.

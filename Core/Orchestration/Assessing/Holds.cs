@@ -23,6 +23,15 @@ public static class Holds
             holds.Add(OnEverything(Kind.Recovery, $"held by the recovery: {service.RecoveryHold}"));
         }
 
+        if (service.RestoreHold.Length > 0)
+        {
+            holds.Add(OnEverything(Kind.Recovery, "held by a restore; see \"swarmctl backup ls\""));
+        }
+        else if (service.UndoneMigration is { IsHeld: true })
+        {
+            holds.Add(OnEverything(Kind.Stopped, "a restore has stopped this migration until it is deployed again"));
+        }
+
         if (service.PendingStart is { } start)
         {
             var text = $"its start is pending: {service.Wait()!.Message}";

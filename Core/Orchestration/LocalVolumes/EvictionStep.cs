@@ -13,6 +13,11 @@ internal static class EvictionStep
     /// <param name="hold">What forbids replacements; null if nothing does.</param>
     public static void Run(Workspace work, Func<SwarmTask, bool>? isLocked, Hold? hold)
     {
+        if (hold is null && !work.Service.IsJob())
+        {
+            ReplaceLost(work);
+        }
+
         if (isLocked is null)
         {
             return;
@@ -29,6 +34,21 @@ internal static class EvictionStep
             if (hold is null && !Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
             {
                 StartStep.Create(work, work.KeyOf(task));
+            }
+        }
+    }
+
+    // An operator has given the slot its data on another node, which no restart policy may keep it from.
+    private static void ReplaceLost(Workspace work)
+    {
+        foreach (var task in work.Tasks.Where(task => task is { Lost: true, DesiredState: TaskState.Shutdown }))
+        {
+            var key = work.KeyOf(task);
+            var slot = work.InSlot(key);
+            var isLast = !Array.Exists(slot, other => other.IsWanted()) && SlotView.Newest(slot)?.Id == task.Id;
+            if (isLast && !task.IsCanary() && work.HasLostItsClaim(task))
+            {
+                StartStep.Create(work, key);
             }
         }
     }

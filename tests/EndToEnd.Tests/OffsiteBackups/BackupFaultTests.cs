@@ -183,7 +183,8 @@ public sealed class BackupFaultTests : BackupLabTest
         Assert.InRange(snapshots.Count, 10, int.MaxValue);
         foreach (var snapshot in snapshots)
         {
-            await Client.ShellAsync($"cd {await RestoreAsync(Volume, snapshot)}; md5sum --check --quiet sums");
+            var data = await RestoreCopyAsync(Worker, Volume, snapshot);
+            await Worker.ShellAsync($"cd {data}; md5sum --check --quiet sums");
         }
     }
 

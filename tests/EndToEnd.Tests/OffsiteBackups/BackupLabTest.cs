@@ -165,6 +165,16 @@ public abstract class BackupLabTest : LabTest
         return Path.Combine(directory, "_data");
     }
 
+    /// <summary>
+    /// Restores a snapshot into the volume "restored", over the last one, and returns the files' path.
+    /// </summary>
+    protected async Task<string> RestoreCopyAsync(Host host, string volume, string snapshot)
+    {
+        var flags = $"--backup-of {volume} --from-backup {snapshot} --node {host.Name} --force --discard-former";
+        await CtlAsync($"volume restore restored {flags}");
+        return DataOf("restored");
+    }
+
     /// <summary>The IDs of a volume's complete snapshots, oldest first.</summary>
     protected async Task<List<string>> SnapshotsAsync(string volume, string? target = null)
     {

@@ -234,15 +234,15 @@ public sealed class DatabaseBackupTests : BackupLabTest
 
     private async Task CheckAsync(Round round)
     {
-        var data = await RestoreAsync("shop_data", round.Postgres.Snapshot.Id);
+        var data = await RestoreCopyAsync(Node, "shop_data", round.Postgres.Snapshot.Id);
         var run = $"docker run --rm --network none -v {data}:/var/lib/postgresql/data postgres";
         var report = await RunAsync(Node, $"{run} check {round.PostgresCommits}");
         Assert.Contains($"commits {round.PostgresCommits}\nbalances 1\n", report);
 
-        data = await RestoreAsync("shop_lite", round.Sqlite.Snapshot.Id);
+        data = await RestoreCopyAsync(Node, "shop_lite", round.Sqlite.Snapshot.Id);
         var count = $"select count(*) from commits where n <= {round.SqliteCommits}";
         report = await RunAsync(
-            Client, $"sqlite3 {data}/app.db 'pragma journal_mode; pragma integrity_check; {count}'");
+            Node, $"sqlite3 {data}/app.db 'pragma journal_mode; pragma integrity_check; {count}'");
         Assert.True(round.SqliteCommits > 0, "SQLite had no commit");
         Assert.Equal($"wal\nok\n{round.SqliteCommits}\n", report);
     }

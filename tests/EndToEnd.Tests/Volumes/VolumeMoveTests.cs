@@ -36,6 +36,14 @@ public sealed class VolumeMoveTests(SharedLab shared) : SharedLabTest(shared)
         Assert.Single(await Hosts[0].Engine.ContainersAsync("keeper"));
         Assert.Equal(before, await FingerprintAsync(Hosts[0]));
 
+        await Hosts[0].ShellAsync($"echo later > {Data}/later");
+        var later = await FingerprintAsync(Hosts[0]);
+        await CtlAsync("volume restore files files.tgz --force");
+        Assert.Equal(before, await FingerprintAsync(Hosts[0]));
+        await CtlAsync("backup undo files");
+        Assert.Equal(later, await FingerprintAsync(Hosts[0]));
+        await CtlAsync("backup discard files");
+
         Assert.Contains("in use by keeper.1", await Client.ShellFailsAsync("swarmctl volume rm files --node h0"));
         await CtlAsync("volume rm files --node h1");
         await CtlAsync("volume rm files --node h2");

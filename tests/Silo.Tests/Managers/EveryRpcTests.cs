@@ -119,6 +119,8 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("BackupControl", "ListBackups" or "GetVolumeRestore") => CallerRole.ReadOnly,
         ("BackupControl", "EnableBackups" or "DisableBackups") => CallerRole.Administrator,
         ("BackupControl", _) => CallerRole.Operator,
+        ("RestoreControl", "GetRestore") => CallerRole.ReadOnly,
+        ("RestoreControl", _) => CallerRole.Operator,
         ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>

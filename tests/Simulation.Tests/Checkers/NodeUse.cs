@@ -69,12 +69,15 @@ internal sealed class NodeUse
             : null;
     }
 
-    // Workloads use labels of the node and == or != alone.
+    // Workloads use the host name or labels of the node, and == or != alone.
     private static bool Satisfies(Node node, string constraint)
     {
         var isEqual = constraint.Contains("==", StringComparison.Ordinal);
         var parts = constraint.Split(isEqual ? "==" : "!=", StringSplitOptions.TrimEntries);
-        return (node.Spec.Annotations.Labels.GetValueOrDefault(parts[0]["node.labels.".Length..]) == parts[1]) == isEqual;
+        var value = parts[0] == "node.hostname"
+            ? node.Description.Hostname
+            : node.Spec.Annotations.Labels.GetValueOrDefault(parts[0]["node.labels.".Length..]);
+        return (value == parts[1]) == isEqual;
     }
 
     private static IEnumerable<uint> Ports(SwarmTask task) =>

@@ -44,4 +44,7 @@ public enum InjectedBug
 
     /// <summary>Copies of volumes have no identities.</summary>
     IgnoreIdentities,
+
+    /// <summary>A restore puts its content in place of the former one, and sets nothing aside.</summary>
+    OverwriteOnRestore,
 }

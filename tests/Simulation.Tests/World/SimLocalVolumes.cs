@@ -13,12 +13,14 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
 
     public Dictionary<(string Node, string Volume), CopyIdentity> Identities { get; } = [];
 
+    public long FreeBytes { get; set; } = 1L << 40;
+
     public HashSet<string> FullDisks { get; } = [];
 
     public async Task<NodeVolumes> InspectAsync(string nodeId, IEnumerable<string> volumes, bool measure, CancellationToken cancellationToken)
     {
         await TravelAsync(nodeId, 20, cancellationToken);
-        return new NodeVolumes { FreeBytes = 1L << 40, Volumes = { volumes.Where(v => Content.ContainsKey((nodeId, v))).Select(v => new NodeVolume { Name = v, HasData = true }) } };
+        return new NodeVolumes { FreeBytes = FreeBytes, Volumes = { volumes.Where(v => Content.ContainsKey((nodeId, v))).Select(v => new NodeVolume { Name = v, HasData = true }) } };
     }
 
     public async Task RemoveAsync(string nodeId, string volume, CancellationToken cancellationToken)
@@ -81,7 +83,7 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
             : throw new NodeStreamException("not empty");
     }
 
-    private async Task TravelAsync(string nodeId, int milliseconds, CancellationToken cancellationToken)
+    public async Task TravelAsync(string nodeId, int milliseconds, CancellationToken cancellationToken)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(world.Group.Random.Next(1, milliseconds)), world.Time, cancellationToken);
         if (world.Agents.GetValueOrDefault(nodeId) is null or { IsUp: false } or { IsIsolated: true })

@@ -9,7 +9,6 @@ using SwarmOrleans.Silo.Keys;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Managers;
 using SwarmOrleans.Silo.Networking;
-using SwarmOrleans.Silo.OffsiteBackups;
 
 namespace SwarmOrleans.Tests.Simulation.World;
 
@@ -26,8 +25,6 @@ internal static class SimLoops
         [typeof(CertificateSigningLoop)] = "simulated nodes request no certificates, and the cluster has no root CA",
         [typeof(RouteCertificateLoop)] = "it calls an ACME server and the nodes' proxies over the network",
         [typeof(RoleManagerLoop)] = "it changes the members of the real Raft log; the simulated group is fixed",
-        [typeof(OffsiteBackupLoop)] = "it runs restic, and simulated nodes have no files for it",
-        [typeof(RestoreLoop)] = "it runs restic too; RecoveryTests drives its decisions",
     };
 
     public static IReadOnlyList<LeaderLoopRegistration> Registered { get; } = ReadRegistrations();

@@ -3,12 +3,17 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Csi;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Membership;
+using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Silo.Reconciling;
+using SwarmOrleans.Silo.Streams;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Consensus;
 using SwarmOrleans.Tests.Simulation.Kernel;
@@ -32,6 +37,9 @@ internal sealed class SimManager(SimWorld world, string id) : IManagerReachabili
 
     /// <summary>The machine's clock, which goes on when the manager does not.</summary>
     public SimClock Clock { get; } = world.NewClock();
+
+    /// <summary>The services of the leader loops, and the use cases of volumes and backups.</summary>
+    public IServiceProvider Features { get; private set; } = null!;
 
     public bool IsUp { get; private set; }
 
@@ -61,9 +69,10 @@ internal sealed class SimManager(SimWorld world, string id) : IManagerReachabili
             (key, token) => key.IsNode ? nodes.ReconcileAsync(key.Id, token) : services.ReconcileAsync(key.Id, token),
             Clock,
             NullLogger<Waker>.Instance);
+        Features = LoopServices();
         var loops = new LeaderLoops(
             Store,
-            [.. SimLoops.Create(LoopServices()), new SimMembership(Store, world, IsReachable)],
+            [.. SimLoops.Create(Features), new SimMembership(Store, world, IsReachable)],
             Clock,
             NullLogger<LeaderLoops>.Instance);
         world.Watch(RunUnlessEndedAsync(EnterAsync));
@@ -83,8 +92,22 @@ internal sealed class SimManager(SimWorld world, string id) : IManagerReachabili
 
     public bool IsReachable(string address) => world.Managers[address] is { IsUp: true } other && world.Group.Connected(Log, other.Log);
 
+    private static ServiceCollection VolumeFeatures()
+    {
+        var services = new ServiceCollection();
+        services.AddLocalVolumes();
+        services.AddOffsiteBackups();
+        return services;
+    }
+
     // All that the leader loops get here. It owns none of it, and so needs no disposal.
-    private ServiceProvider LoopServices() => new ServiceCollection()
+    private ServiceProvider LoopServices() => VolumeFeatures()
+        .AddSingleton<ISwarmStore>(Store)
+        .AddSingleton<IRepositories>(world.Target)
+        .AddSingleton<IClusterUploads>(world.Target)
+        .AddSingleton<IBackupAgents>(world.Backups)
+        .AddSingleton<IRestoreAgents>(world.Backups)
+        .AddSingleton<INodeStreams>(world.Backups)
         .AddSingleton(new ManagerContext(Store, Store, Life))
         .AddSingleton<TimeProvider>(Clock)
         .AddSingleton<IIdSource>(world.Ids)

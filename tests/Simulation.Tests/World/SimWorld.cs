@@ -6,6 +6,7 @@ using SwarmOrleans.Tests.Simulation.Checkers;
 using SwarmOrleans.Tests.Simulation.ClusterVolumes;
 using SwarmOrleans.Tests.Simulation.Consensus;
 using SwarmOrleans.Tests.Simulation.Kernel;
+using SwarmOrleans.Tests.Simulation.Restores;
 using SwarmOrleans.Tests.Simulation.Sabotage;
 
 namespace SwarmOrleans.Tests.Simulation.World;
@@ -53,6 +54,10 @@ internal sealed class SimWorld
     public List<SimClock> Clocks { get; } = [];
 
     public SimStorage Storage => field ??= new SimStorage(this);
+
+    public SimTarget Target => field ??= new SimTarget(this);
+
+    public SimBackupAgents Backups => field ??= new SimBackupAgents(this);
 
     public SimLocalVolumes LocalVolumes { get; }
 

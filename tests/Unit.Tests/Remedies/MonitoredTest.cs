@@ -57,6 +57,9 @@ public abstract class MonitoredTest : IManagerHealth
 
     private protected Func<Task> EachSecond { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Further gRPC services of the manager.</summary>
+    private protected List<object> MoreServices { get; } = [];
+
     private protected ISwarmStore Store => WithVolumes?.Store ?? Swarm.Store;
 
     private protected StoreView View => Store.Current;
@@ -198,6 +201,7 @@ public abstract class MonitoredTest : IManagerHealth
         return
         [
             control,
+            .. MoreServices,
             new TestLogs(),
             new ExplainerService(explanations, planner),
             new AssessmentService(explanations),

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Tests.Unit.Remedies;
 public sealed class RemedyCoverageTests
 {
     // Their remedies run restic.
-    private static readonly string[] Exempt = ["BackupFailed", "BackupOverdue", "BackupsOff", "NoBackup", "Restore"];
+    private static readonly string[] Exempt = ["BackupFailed", "BackupOverdue", "BackupsOff", "NoBackup"];
 
     [Fact]
     public void EveryKindOfProblem_HasATestOfItsRemedy()

@@ -19,7 +19,9 @@ public sealed class VolumeRemedyTests : RemedyTest
         var request = new LocalVolumeRequest { Volume = "data", NodeId = "b", FromNodeId = "a" };
         world.Swarm.Answers["b"] = new NodeVolumes { FreeBytes = 1 << 30 };
         await world.Swarm.Operations.CheckAsync(VolumeOperation.Types.Type.Restore, request, Stop);
-        Assert.Matches("^CRITICAL node a, .*this affects service db\n  Remedy: .*\n  CRITICAL service db: ", Status());
+        Assert.Matches(
+            "^CRITICAL node a, .*this affects service db\n  Remedy: .*\n  Or: .*--lost-node a.*\n  CRITICAL service db",
+            Status());
         Assert.DoesNotMatch("volume move|node rm|NODE", Status() + world.Swarm.Explain("db"));
 
         var problem = await RemedyAsync("start or reconnect a", () => SetState("a", State.Ready));
@@ -28,8 +30,7 @@ public sealed class VolumeRemedyTests : RemedyTest
         Assert.Equal(
             ["", "what was written since 1970-01-01 01:00:00Z", "all data in data"],
             problem.Remedies.Select(remedy => remedy.DataLoss));
-        Assert.Equal(
-            ["swarmctl volume restore data --from-backup 01234567 --node b --from a"], problem.Remedies[1].Commands);
+        Assert.Equal(["swarmctl backup restore --lost-node a"], problem.Remedies[1].Commands);
     }
 
     [Theory]

@@ -58,7 +58,8 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
             yield break;
         }
 
-        foreach (var remedy in Restore(target).Concat(OtherCopies()))
+        var lostNode = NodeRemedies.Restore(view, _nodeId).If(claims.Any(claim => LastBackupOf(claim) is not null));
+        foreach (var remedy in (lostNode.IsPossible ? [lostNode] : Restore(target)).Concat(OtherCopies()))
         {
             yield return remedy;
         }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
@@ -166,6 +167,11 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ManagerCapabilities.Require(view, stored.Spec, spec);
             Keep(stored.Spec, spec);
             DeployerSpecs.KeepConstraint(stored, spec.Task);
+
+            if (request.OneOffService is null && UndoneMigrations.IsDue(view, stored))
+            {
+                _recreated.Add(name);
+            }
 
             // For a scheduled job, that would be a manual run.
             spec.Task.ForceUpdate += _recreated.Contains(name) && spec.Schedule is null ? 1u : 0;

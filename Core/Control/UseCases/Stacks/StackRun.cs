@@ -125,7 +125,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
         plan.Relabelled.ToList().ForEach(item => transaction.Update(item));
         removed.ForEach(s => transaction.Update(s));
-        if (request.StartsServices)
+        if (request.StartsServices || (plan.RollbackTo == 0 && DeploymentStarts.EndsRestore(view, request)))
         {
             Started = new DeploymentStarts(view, request, now.ToDateTimeOffset()).Add(transaction);
         }

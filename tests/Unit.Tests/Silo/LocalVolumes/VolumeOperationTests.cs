@@ -146,6 +146,20 @@ public sealed class VolumeOperationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TaskOfADeadNode_IsReplacedOnceItHasItsDataElsewhere()
+    {
+        await _world.ReportAsync("c", "data", "wal");
+        await _world.SetNodeAsync("a", NodeStatus.Types.State.Down);
+        foreach (var volume in (string[])["data", "wal"])
+        {
+            await StartAsync(Type.Claim, volume, "c");
+            await CompleteAsync();
+        }
+
+        Assert.Equal("c", _world.NodesOf("db"));
+    }
+
+    [Fact]
     public async Task RestoringVolumesOneByOne_StartsTheTaskAfterTheLast()
     {
         await StartAsync(Type.Restore, "data", "c");

@@ -1,6 +1,6 @@
 using SwarmOrleans.Contracts;
 
-namespace SwarmOrleans.Silo.OffsiteBackups;
+namespace SwarmOrleans.Silo.Loops;
 
 /// <summary>
 /// The concurrent work of a leader loop. Disposing it cancels that work. Not safe for concurrent use.
@@ -15,9 +15,21 @@ internal sealed class RunningJobs<T>(AsyncSignal ended) : IAsyncDisposable
     public void Start(T job, Func<CancellationToken, Task> work)
     {
         var stop = new CancellationTokenSource();
-        var running = Task.Run(() => work(stop.Token));
-        _ = running.ContinueWith(_ => ended.Set(), TaskScheduler.Default);
+        var running = RunAsync();
         _running.Add((job, stop, running));
+        _ = SignalAsync();
+
+        async Task RunAsync()
+        {
+            await Task.Yield();
+            await work(stop.Token);
+        }
+
+        async Task SignalAsync()
+        {
+            await Task.WhenAny(running);
+            ended.Set();
+        }
     }
 
     /// <summary>
@@ -36,14 +48,14 @@ internal sealed class RunningJobs<T>(AsyncSignal ended) : IAsyncDisposable
             }
             else if (isObsolete(entry.Job))
             {
-                await entry.Stop.CancelAsync();
+                entry.Stop.Cancel();
             }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_running.Select(entry => entry.Stop.CancelAsync()));
+        _running.ForEach(entry => entry.Stop.Cancel());
         await Task.WhenAny(Task.WhenAll(_running.Select(entry => entry.Work)));
         _running.ForEach(entry => entry.Stop.Dispose());
     }

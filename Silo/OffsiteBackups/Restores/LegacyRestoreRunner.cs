@@ -8,8 +8,11 @@ using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
-/// <summary>Takes a stored restore one step further, from whatever stage an earlier leader has left (BAK-6).</summary>
-internal sealed class RestoreRunner(
+/// <summary>
+/// Restores as release 53ae77b does, while a manager or the node still runs it. That replaces a volume's content for
+/// good. Takes a row one step further, from whatever stage an earlier leader has left.
+/// </summary>
+internal sealed class LegacyRestoreRunner(
     ISwarmStore store,
     TargetRepositories repositories,
     IBackupAgents agents,
@@ -103,8 +106,8 @@ internal sealed class RestoreRunner(
         Func<Func<VolumeRestore, VolumeRestore>, Task> update,
         CancellationToken cancellationToken)
     {
-        var snapshot = restore.Snapshot ?? await ChooseAsync(target, restore, cancellationToken);
-        VolumeRestores.RequireLoader(store.Current, new VolumeRestore(restore) { Snapshot = snapshot });
+        var snapshot = restore.Snapshot;
+        VolumeRestores.RequireLoader(store.Current, restore);
         BackupCommands.RequireAgent(store.Current, restore.TargetNodeId);
         var hasSource = restore.SourceNodeId != restore.TargetNodeId
             && store.Current.LocalVolumes.ClaimsOn(restore.SourceNodeId).Any(claim => claim.Volume == restore.Volume);
@@ -121,7 +124,7 @@ internal sealed class RestoreRunner(
             throw UseCaseException.Precondition($"the claims on volume {restore.Volume} have changed");
         }
 
-        await update(row => new VolumeRestore(row) { Stage = Stage.Downloading, Snapshot = snapshot, Note = "" });
+        await update(row => new VolumeRestore(row) { Stage = Stage.Downloading, Note = "" });
         var command = new BackupCommand
         {
             Verb = BackupCommand.Types.Verb.Restore,
@@ -145,22 +148,5 @@ internal sealed class RestoreRunner(
             identity?.Lineage = snapshot.Mode == BackupMode.Command ? operation.Id : snapshot.Lineage;
             await staged.InstallAsync(identity, stop);
         }
-    }
-
-    private async Task<BackupSnapshot> ChooseAsync(
-        BackupTarget target, VolumeRestore restore, CancellationToken cancellationToken)
-    {
-        var before = store.Current.Find<Recovery>(Recovery.RowId)?.Before?.ToDateTimeOffset()
-            ?? DateTimeOffset.MaxValue;
-        var snapshots = await repositories.ListAsync(
-            target, BackupNames.RepositoryOf(restore.Volume), cancellationToken);
-        var eligible = snapshots.Where(snapshot => snapshot.Time.ToDateTimeOffset() <= before).ToList();
-        if (eligible.Count == 0)
-        {
-            throw UseCaseException.Precondition(
-                $"{VolumeRestores.NoBackup}; to start empty, run \"swarmctl volume release {restore.Volume}\"");
-        }
-
-        return VolumeRestores.ChoiceOf(store.Current, restore).From(eligible, SnapshotChoice.Latest);
     }
 }

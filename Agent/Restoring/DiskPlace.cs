@@ -1,0 +1,84 @@
+using Google.Protobuf;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Restoring;
+
+/// <summary>
+/// A place on a disk. A directory on the same file system holds the other content, the journal and the download.
+/// </summary>
+internal abstract class DiskPlace(string content, string directory) : ISwapPlace
+{
+    protected const string DataName = "_data";
+
+    public abstract string Aside { get; }
+
+    public string DownloadDirectory => Path.Combine(directory, "download");
+
+    public ulong? ContentInode => VolumeFiles.InodeOf(content);
+
+    public ulong? AsideInode => VolumeFiles.InodeOf(AsideContent);
+
+    public bool HasAsideData => HasData(AsideContent);
+
+    public SwapJournal? Journal
+    {
+        get => File.Exists(JournalFile) ? SwapJournal.Parser.ParseFrom(File.ReadAllBytes(JournalFile)) : null;
+        set => DurableFile.Replace(JournalFile, value!.ToByteArray(), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
+
+    public abstract CopyIdentity? Identity { get; set; }
+
+    protected string Content => content;
+
+    protected string AsideDirectory => directory;
+
+    protected string AsideContent => Path.Combine(directory, DataName);
+
+    private string JournalFile => Path.Combine(directory, "swarmorleans-swap");
+
+    /// <summary>Creates the directory beside the content, if it is missing.</summary>
+    public abstract Task CreateAsideAsync(CancellationToken cancellationToken);
+
+    /// <summary>Moves a synced file or directory beside the content, in the place of an earlier attempt's.</summary>
+    public virtual async Task PutAsideAsync(string staged, CancellationToken cancellationToken)
+    {
+        await VolumeFiles.RemoveAsync(AsideContent, cancellationToken);
+        VolumeFiles.Exchange(staged, AsideContent);
+    }
+
+    /// <summary>Creates an empty directory that the tasks may write to as they do to the content.</summary>
+    public string CreateEmptyLike(string path)
+    {
+        Directory.CreateDirectory(path);
+        if (Directory.Exists(content))
+        {
+            using var model = Entry.OpenRoot(content);
+            using var empty = Entry.OpenRoot(path);
+            empty.SetOwner(model.Status.User, model.Status.Group);
+            Syscalls.Check(Syscalls.Chmod(empty.Path, model.Status.Permissions), $"set the mode of {path}");
+        }
+
+        return path;
+    }
+
+    public abstract Task RequireUnusedAsync(CancellationToken cancellationToken);
+
+    public abstract Task RequireReplaceableAsync(CancellationToken cancellationToken);
+
+    public virtual Task ExchangeAsync(CancellationToken cancellationToken)
+    {
+        VolumeFiles.Exchange(AsideContent, content);
+        return Task.CompletedTask;
+    }
+
+    public abstract Task ClearAsync(CancellationToken cancellationToken);
+
+    public abstract Task RemoveIfEmptyAsync(CancellationToken cancellationToken);
+
+    public abstract Task RemoveAsideAsync(CancellationToken cancellationToken);
+
+    protected static bool HasData(string path) =>
+        Directory.Exists(path) ? VolumeFiles.HasData(path) : File.Exists(path);
+}

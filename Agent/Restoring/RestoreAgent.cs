@@ -1,0 +1,176 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups;
+using SwarmOrleans.Agent.OffsiteBackups.Binds;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
+using SwarmOrleans.Restic;
+using Verb = SwarmOrleans.Contracts.RestoreCommand.Types.Verb;
+
+namespace SwarmOrleans.Agent.Restoring;
+
+/// <summary>The agent's side of the restore protocol. The commands of one restore run one at a time.</summary>
+internal sealed class RestoreAgent(
+    VolumeAccess volumes, VolumeDownloader downloader, TaskCommands commands, IRepositories repositories)
+{
+    private readonly KeyedGate _places = new();
+
+    public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        var command = await stream.ReceiveAsync<RestoreCommand>(cancellationToken);
+        try
+        {
+            RequireValid(command);
+            if (command.Verb == Verb.Import)
+            {
+                await volumes.StageAsync(command.AsideName, ImportAsync, cancellationToken);
+            }
+            else
+            {
+                await AnswerAsync(stream, command, imported: null, cancellationToken);
+            }
+        }
+        catch (BackupException e)
+        {
+            throw new NodeStreamException(e.Message);
+        }
+
+        // Until the manager has stored the restore, only a staging volume is sure to be cleaned up.
+        async Task ImportAsync(string staged, CancellationToken stop)
+        {
+            await stream.SendAsync(await volumes.Server.ExtractAsync(staged, 0, stream, stop), stop);
+            await stream.ReceiveAsync<Empty>(stop);
+            await AnswerAsync(stream, command, staged, stop);
+        }
+    }
+
+    private static void RequireValid(RestoreCommand command)
+    {
+        var hasPlace = (command.Bind is not null || LocalMounts.IsVolumeName(command.Volume))
+            && LocalMounts.IsVolumeName(command.AsideName)
+            && command.AsideName != command.Volume;
+        var hasInput = command.Verb switch
+        {
+            Verb.Download => command.Backup is { Access: not null, Items: [{ Snapshot: not null }] },
+            Verb.Load => command.Backup is not null,
+            _ => System.Enum.IsDefined(command.Verb),
+        };
+        if (!hasPlace || !hasInput || command.OperationId.Length == 0)
+        {
+            throw new BackupException($"invalid restore command {command.Verb}");
+        }
+    }
+
+    // The manager's last message is awaited from the start, so a stream that closes cancels the work.
+    private Task<Empty> AnswerAsync(
+        NodeStream stream, RestoreCommand command, string? imported, CancellationToken cancellationToken)
+    {
+        return stream.RequestAsync<Empty>(
+            stop => _places.RunAsync(command.AsideName, () => ReplyAsync(stop), stop), cancellationToken);
+
+        async Task ReplyAsync(CancellationToken stop) =>
+            await stream.SendAsync(await RunAsync(command, imported, stop), stop);
+    }
+
+    private async Task<RestoreReply> RunAsync(
+        RestoreCommand command, string? imported, CancellationToken cancellationToken)
+    {
+        using var site = command.Bind is null ? null : await volumes.Binds.OpenAsync(command.Volume, cancellationToken);
+        if (site is not null && command is { Verb: Verb.Download, Bind.IsReadOnly: true })
+        {
+            return await FillInAsync(site, command, cancellationToken);
+        }
+
+        DiskPlace place = site is null
+            ? new VolumePlace(volumes, (await volumes.Engine.DescribeAsync(cancellationToken)).Root, command)
+            : new BindPlace(volumes, site, command);
+        var swap = new ContentSwap(place, command);
+        switch (command.Verb)
+        {
+            case var _ when swap.IsOutdated:
+                break;
+            case Verb.Download or Verb.Import when !swap.IsStaged:
+                await place.RequireReplaceableAsync(cancellationToken);
+                await place.CreateAsideAsync(cancellationToken);
+                var staged = imported ?? await DownloadAsync(place, command, cancellationToken);
+                await place.PutAsideAsync(staged, cancellationToken);
+                swap.Stage();
+                break;
+            case Verb.Load:
+                await LoadAsync(place, swap, command, cancellationToken);
+                break;
+            case Verb.Revert or Verb.Finish:
+                await VolumeFiles.RemoveAsync(place.DownloadDirectory, cancellationToken);
+                break;
+        }
+
+        if (imported is not null)
+        {
+            // The engine expects it when it removes the staging volume.
+            Directory.CreateDirectory(imported);
+        }
+
+        return await swap.RunAsync(cancellationToken);
+    }
+
+    private async Task<RestoreReply> FillInAsync(
+        BindSite site, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        var isFilled = false;
+        if (!site.HasData(command.Bind))
+        {
+            if (command.Backup.Items[0].Snapshot.Mode == BackupMode.Command)
+            {
+                throw new BackupException($"{command.Volume} is missing, and its backup is the output of a command");
+            }
+
+            var staged = await DownloadAsync(new BindPlace(volumes, site, command), command, cancellationToken);
+            isFilled = site.FillIn(staged, command.Bind);
+        }
+
+        return new RestoreReply { Content = isFilled ? RestoreContent.Restored : RestoreContent.Former };
+    }
+
+    // Returns what is to be swapped in. A dump stays in the download directory.
+    private async Task<string> DownloadAsync(
+        DiskPlace place, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        var item = command.Backup.Items[0];
+        var repository = repositories.Open(command.Backup.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
+        var directory = Directory.CreateDirectory(place.DownloadDirectory).FullName;
+        using var disk = VolumeFiles.OpenDirectory(directory);
+        var staged = await downloader.WriteAsync(item, repository, directory, DiskUse.Restore, cancellationToken);
+        if (!Path.Exists(staged) || new FileInfo(staged).LinkTarget is not null)
+        {
+            throw new BackupException($"snapshot {BackupNames.ShortId(item.Snapshot)} holds no file or directory");
+        }
+
+        if (command.LoadsDump)
+        {
+            await volumes.Disks.MakeRoomAsync(directory, DiskUse.Restore, item.Snapshot.SizeBytes, cancellationToken);
+            volumes.Disks.Require(directory, DiskUse.Restore, item.Snapshot.SizeBytes);
+            staged = place.CreateEmptyLike(Path.Combine(directory, "empty"));
+            if (command.Bind is not null)
+            {
+                BindUpload.SetLineage(staged, item.Snapshot.Lineage);
+            }
+        }
+
+        await VolumeFiles.SyncAsync(disk);
+        return staged;
+    }
+
+    private async Task LoadAsync(
+        DiskPlace place, ContentSwap swap, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        if (swap.Content != RestoreContent.Restored)
+        {
+            throw new BackupException($"{place.Aside} has been deleted");
+        }
+
+        using var disk = VolumeFiles.OpenDirectory(place.DownloadDirectory);
+        await using var dump = File.OpenRead(Path.Combine(place.DownloadDirectory, BackupNames.DumpFile));
+        await commands.LoadAsync(command.Backup, (read, stop) => read(dump, stop), cancellationToken);
+        await VolumeFiles.SyncAsync(disk);
+    }
+}

@@ -1,0 +1,118 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Constraints;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Recovering;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using MovedPin = SwarmOrleans.Contracts.RestorePlan.Types.MovedPin;
+
+namespace SwarmOrleans.Control.Restoring;
+
+/// <summary>Moves the constraints that tie services to a dead node. Pure.</summary>
+internal static class RestorePins
+{
+    private const string IdKey = "node.id";
+
+    /// <summary>The changes that let a service follow a dead node's data.</summary>
+    public static IEnumerable<MovedPin> Of(StoreView view, Service service, string lostId, Node target)
+    {
+        var lost = view.Find<Node>(lostId);
+        var alive = view.All<Node>().Where(node => !TaskFacts.IsDown(node));
+
+        // Only the ID of a removed node is known.
+        var wasThere = view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).Any(claim => claim.NodeId == lostId)
+            || view.Tasks.OfService(service.Id).Any(task => task.NodeId == lostId);
+        foreach (var text in service.Spec.Task.Placement?.Constraints ?? [])
+        {
+            var constraint = PlacementConstraint.Parse(text);
+            var isById = constraint.Key.Equals(IdKey, StringComparison.OrdinalIgnoreCase);
+            var namesLost = lost is null && !isById ? wasThere : constraint.Matches(lost ?? new Node { Id = lostId });
+            if (LostPins.CanPin(constraint) && namesLost && !alive.Any(constraint.Matches))
+            {
+                var next = isById ? $"{IdKey}=={target.Id}" : $"node.hostname=={target.Description.Hostname}";
+                yield return new MovedPin { ServiceId = service.Id, Former = text, Next = next };
+            }
+        }
+    }
+
+    public static IEnumerable<MovedPin> Reversed(IEnumerable<MovedPin> pins) =>
+        pins.Select(pin => new MovedPin(pin) { Former = pin.Next, Next = pin.Former });
+
+    public static void Replace(TaskSpec? spec, MovedPin pin)
+    {
+        var constraints = spec?.Placement?.Constraints;
+        if (constraints?.IndexOf(pin.Former) is >= 0 and var index)
+        {
+            constraints[index] = pin.Next;
+        }
+    }
+
+    /// <summary>
+    /// The specs keep their versions: this is no update to roll out, and no reason to run a migration.
+    /// </summary>
+    public static void Move(RestoreDraft draft, IEnumerable<MovedPin> pins)
+    {
+        foreach (var pin in pins)
+        {
+            if (draft.View.Find<Service>(pin.ServiceId) is not { } stored)
+            {
+                continue;
+            }
+
+            var service = draft.Edit(stored);
+            Replace(service.Spec.Task, pin);
+            Replace(service.PreviousSpec?.Task, pin);
+            var tasks = draft.View.Tasks.OfService(service.Id);
+            foreach (var task in tasks.Where(task => task.Spec.Placement?.Constraints.Contains(pin.Former) == true))
+            {
+                if (task.HasEnded())
+                {
+                    Replace(draft.Edit(task).Spec, pin);
+                }
+                else if (task.NodeId.Length == 0)
+                {
+                    draft.Edit(task).DesiredState = TaskState.Remove;
+                }
+                else if (task.DesiredState < TaskState.Shutdown)
+                {
+                    draft.Edit(task).DesiredState = TaskState.Shutdown;
+                }
+            }
+        }
+    }
+
+    /// <summary>Keeps the next deployment, and any rollback, from returning to the former node.</summary>
+    public static void Keep(RestoreDraft draft)
+    {
+        var view = draft.View;
+        foreach (var pin in draft.Plan.Pins)
+        {
+            var releases = view.ReleasesOf(ProblemObjects.StackOf(view.Find<Service>(pin.ServiceId)));
+            var kept = releases.Select(release => view.Find<ReleaseSpecs>(release.Id)).OfType<ReleaseSpecs>();
+            var specs = kept.SelectMany(row => draft.Edit(row).Services)
+                .Where(released => released.ServiceId == pin.ServiceId)
+                .Select(released => released.Spec);
+            if (view.Find<ServiceProgress>(pin.ServiceId) is { } progress)
+            {
+                specs = specs.Concat(draft.Edit(progress).Revisions.Select(revision => revision.Spec));
+            }
+
+            foreach (var spec in specs)
+            {
+                Replace(spec?.Task, pin);
+            }
+        }
+
+        var prefix = $"{IdKey}==";
+        var moves =
+            from pin in draft.Plan.Pins
+            where pin.Former.StartsWith(prefix, StringComparison.Ordinal)
+            let project = ProblemObjects.StackOf(view.Find<Service>(pin.ServiceId))
+            select (Project: project, From: pin.Former[prefix.Length..], To: pin.Next[prefix.Length..]);
+        foreach (var move in moves.Where(move => move.Project.Length > 0).DistinctBy(m => (m.Project, m.From)))
+        {
+            ProjectPins.Move(draft.Writes, view, move.From, move.To, move.Project);
+        }
+    }
+}

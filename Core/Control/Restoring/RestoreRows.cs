@@ -1,0 +1,200 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+
+namespace SwarmOrleans.Control.Restoring;
+
+/// <summary>Makes the rows of a new restore. Refusals are <see cref="UseCaseException"/>s. Pure.</summary>
+public static class RestoreRows
+{
+    private const int MaxStemLength = 200;
+
+    /// <summary>A row that has its volume, nodes and claims, at its first step.</summary>
+    /// <param name="view">The cluster state.</param>
+    /// <param name="planned">It is not changed.</param>
+    /// <param name="operationId">A new ID.</param>
+    /// <param name="serviceIds">The users that have no claim.</param>
+    public static VolumeRestore Prepare(
+        StoreView view, VolumeRestore planned, string operationId, IEnumerable<string> serviceIds)
+    {
+        var users = planned.ClaimIds
+            .Select(id => view.FindByName<Service>(id.Split('/')[0]))
+            .Concat(serviceIds.Select(view.Find<Service>))
+            .OfType<Service>()
+            .DistinctBy(service => service.Id)
+            .ToList();
+        var stem = planned.Bind is null ? $"{planned.Volume[..Math.Min(MaxStemLength, planned.Volume.Length)]}-" : "";
+        return new VolumeRestore(planned)
+        {
+            Stage = Stage.Downloading,
+            OperationId = operationId,
+            Note = "",
+            Progress = new RestoreProgress
+            {
+                GroupId = planned.Id,
+                Sequence = view.Version,
+                Content = RestoreContent.Former,
+                BackupOf = planned.Volume,
+                AsideName = $"{stem}aside-{RestoreFacts.Shorten(operationId)}",
+                UserIds = { users.Select(service => service.Id) },
+                Projects = { users.Select(ProblemObjects.StackOf).Where(name => name.Length > 0).Distinct() },
+                SourceNodeName = planned.ChangesNode() ? view.NodeName(planned.SourceNodeId) : "",
+                IsSourceLost = planned.ChangesNode() && TaskFacts.IsDown(view.Find<Node>(planned.SourceNodeId)),
+            },
+        };
+    }
+
+    /// <summary>The row for what is backed up as one unit.</summary>
+    public static VolumeRestore Of(StoreView view, BackupUnit unit, string targetId, IIdSource ids)
+    {
+        RequireReversible(view, targetId);
+        var row = new VolumeRestore
+        {
+            Id = ids.NewId(),
+            Volume = unit.Volume,
+            Bind = BindUnits.SourceFor(view, unit, targetId),
+            SourceNodeId = unit.NodeId == targetId ? "" : unit.NodeId,
+            TargetNodeId = targetId,
+            TargetNodeName = view.NodeName(targetId),
+            ClaimIds = { unit.Claims.Select(claim => claim.Id).Order(StringComparer.Ordinal) },
+        };
+        return Prepare(view, row, ids.NewId(), unit.Services.Select(service => service.Id));
+    }
+
+    /// <summary>The row for a bind mount that a user has named.</summary>
+    public static VolumeRestore OfBind(StoreView view, RestoreFromBackupRequest request, IIdSource ids)
+    {
+        var unit = BindUnits.Find(
+            view, request.Volume, request.FromNodeId.Length > 0 ? request.FromNodeId : request.NodeId);
+        var row = Of(view, unit, request.NodeId.Length > 0 ? request.NodeId : unit.NodeId, ids);
+        row.Force = request.Force;
+        foreach (var service in unit.Services.Where(_ => row.ChangesNode()))
+        {
+            if (new PredictedEligibility(service, VolumeWarnings.InputOf(view)).ProblemOf(row.TargetNodeId) is { } why)
+            {
+                throw UseCaseException.Precondition(
+                    $"service {service.Spec.Annotations.Name} cannot run on {row.TargetNodeName}: {why}; "
+                    + "\"swarmctl backup restore\" also moves the constraints that name a dead node");
+            }
+        }
+
+        return row;
+    }
+
+    /// <summary>Lets a row take the backup of another volume or bind mount.</summary>
+    public static void SetOrigin(StoreView view, VolumeRestore row, string name)
+    {
+        if (!LocalMounts.IsVolumeName(name) && !LocalMounts.IsBind(name))
+        {
+            throw UseCaseException.Invalid($"--backup-of: \"{name}\" must be a volume's name or a bind mount's path");
+        }
+
+        if (row.Bind is not null)
+        {
+            throw UseCaseException.Invalid("--backup-of: only a named volume can take the backup of another");
+        }
+
+        RequireReversible(view, row.TargetNodeId);
+        row.Progress.BackupOf = LocalMounts.Normalize(name);
+    }
+
+    /// <summary>Gives a prepared row its snapshot.</summary>
+    public static void SetSnapshot(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
+    {
+        row.Snapshot = snapshot;
+        row.Progress.RestoredTime = snapshot.Time;
+        if (snapshot.Mode != BackupMode.Command || row.IsReadOnly())
+        {
+            return;
+        }
+
+        if (row.Progress.BackupOf != row.Volume && row.Progress.UserIds.Count == 0)
+        {
+            plan.Warnings.Add(
+                $"the backup is a command's output, so {row.Title()} gets the file {BackupNames.DumpFile}");
+            return;
+        }
+
+        VolumeRestores.RequireLoader(view, row);
+        row.Progress.LoadsDump = true;
+        if (RestoreFacts.LoaderOf(view, row) is { Spec.Replicated.Replicas: 0 } idle && !row.IsRecovery)
+        {
+            throw UseCaseException.Precondition(
+                $"service {idle.Spec.Annotations.Name} has no replica to load the dump of {row.Title()}; scale it up");
+        }
+    }
+
+    /// <summary>Makes prepared rows one restore, and adds to the plan what the user should know first.</summary>
+    public static void Group(StoreView view, List<VolumeRestore> rows, RestorePlan plan, DateTimeOffset now)
+    {
+        rows[0].Plan = plan;
+        foreach (var row in rows)
+        {
+            row.Progress.GroupId = rows[0].Id;
+            row.Progress.IsStepDone = row.Progress.Source == Source.None;
+        }
+
+        if (!rows[0].IsRecovery)
+        {
+            AddLeftBehind(view, rows, plan);
+        }
+
+        var services = RestoreScope.Of(view, rows, now);
+        foreach (var migration in services.Where(entry => entry.IsMigration))
+        {
+            if (migration.IsUndone && rows[0].Progress.Source != Source.Archive)
+            {
+                plan.Warnings.Add($"the data is older than the last run of migration {migration.Name}");
+            }
+
+            if (migration.IsHeld && UndoneMigrations.IsUnfinished(view, view.Find<Service>(migration.Id)!))
+            {
+                plan.Warnings.Add(
+                    $"migration {migration.Name} has not finished; it is stopped until the next deployment");
+            }
+        }
+
+        var stopped = services.FindAll(entry => entry is { StaysStopped: true, WasRunning: true });
+        if (stopped.Count > 0)
+        {
+            plan.Warnings.Add($"these services will stay stopped: {string.Join(", ", stopped.Select(s => s.Name))}");
+        }
+    }
+
+    /// <summary>Refuses a node that cannot set content aside.</summary>
+    public static void RequireReversible(StoreView view, string nodeId)
+    {
+        ManagerCapabilities.Require(view, NodeCapabilities.Restores);
+        OperationPlans.RequireAgent(view, nodeId);
+        if (!RestoreFacts.IsReversibleOn(view, nodeId))
+        {
+            throw UseCaseException.Precondition(
+                $"node {view.NodeName(nodeId)} does not support {NodeCapabilities.Restores.Feature}; "
+                + "upgrade its swarmd");
+        }
+    }
+
+    private static void AddLeftBehind(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    {
+        var moving = rows.SelectMany(row => row.ClaimIds).ToHashSet();
+        foreach (var row in rows)
+        {
+            foreach (var claim in RestoreClaims.LeftBehindBy(view, row).Where(claim => moving.Add(claim.Id)))
+            {
+                var need = $"{BackupUnits.OwnerOf(claim)} also needs {VolumeLocation.TitleOf(claim.Volume)}, "
+                    + $"which is on {view.NodeName(claim.NodeId)}";
+                if (RestoreFacts.LoaderOf(view, row) is { RecoveryHold.Length: 0 })
+                {
+                    throw UseCaseException.Precondition(
+                        $"the dump cannot be loaded: {need}; restore that first, or use \"swarmctl backup restore\"");
+                }
+
+                plan.NextSteps.Add($"{need}. It starts once that is on {row.TargetNodeName} too.");
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using AffectedService = SwarmOrleans.Contracts.RestorePlan.Types.AffectedService;
+
+namespace SwarmOrleans.Control.Restoring;
+
+/// <summary>Finds the services that a restore affects, and how. Pure.</summary>
+internal sealed class RestoreScope
+{
+    private readonly StoreView _view;
+    private readonly List<VolumeRestore> _written;
+    private readonly List<Service> _services;
+    private readonly ILookup<string, Service> _dependants;
+
+    private RestoreScope(StoreView view, List<VolumeRestore> rows)
+    {
+        _view = view;
+        _written = rows.FindAll(row => !row.IsReadOnly());
+        _services = [.. view.All<Service>().Where(s => !s.PendingDelete).OrderBy(NameOf, StringComparer.Ordinal)];
+        _dependants = _services
+            .SelectMany(service => service.Spec.DependsOn, (service, dependency) => (service, dependency.Service))
+            .ToLookup(edge => edge.Service, edge => edge.service, StringComparer.OrdinalIgnoreCase);
+    }
+
+    /// <summary>In the order of their names.</summary>
+    public static List<AffectedService> Of(StoreView view, List<VolumeRestore> rows, DateTimeOffset now) =>
+        new RestoreScope(view, rows).Find(rows, now);
+
+    /// <summary>The time of the oldest restored content that a migration works on; null if one is not known.</summary>
+    public static Timestamp? DataTimeOf(StoreView view, List<VolumeRestore> rows, Service migration) =>
+        OldestOf(new RestoreScope(view, rows).DataOf(migration));
+
+    private static string NameOf(Service service) => service.Spec.Annotations.Name;
+
+    private static Timestamp? OldestOf(List<VolumeRestore> rows) =>
+        rows.Select(row => row.Progress.RestoredTime).MinBy(time => time?.Seconds ?? long.MinValue);
+
+    private static HashSet<string> Reach(IEnumerable<Service> start, Func<Service, IEnumerable<Service>> next)
+    {
+        var reached = new HashSet<string>();
+        var queue = new Queue<Service>(start);
+        while (queue.TryDequeue(out var service))
+        {
+            foreach (var other in reached.Add(service.Id) ? next(service) : [])
+            {
+                queue.Enqueue(other);
+            }
+        }
+
+        return reached;
+    }
+
+    private List<AffectedService> Find(List<VolumeRestore> rows, DateTimeOffset now)
+    {
+        var plan = rows[0].Plan;
+        var names = ReleaseJudge.MigrationsAmong(_services.Select(service => service.Spec));
+        var migrations = _services.FindAll(service => names.Contains(NameOf(service)) && DataOf(service).Count > 0);
+        var undone = migrations.FindAll(service => UndoneMigrations.Lacks(_view, service, OldestOf(DataOf(service))));
+        var blocked = DependantsOf(plan.IsProject ? undone : []);
+        var loaders = WithDependencies(_written.Select(row => RestoreFacts.LoaderOf(_view, row)).OfType<Service>());
+        var held = HeldBy(plan.IsProject);
+        held.UnionWith(blocked);
+        var affected = rows.SelectMany(row => row.Progress.UserIds)
+            .Concat(plan.Pins.Select(pin => pin.ServiceId))
+            .Concat(migrations.Select(service => service.Id))
+            .Concat(held)
+            .ToHashSet();
+        return _services.FindAll(service => affected.Contains(service.Id)).ConvertAll(EntryOf);
+
+        AffectedService EntryOf(Service service)
+        {
+            // A recovery stops and starts its services itself.
+            var isOurs = !rows[0].IsRecovery && service.RecoveryHold.Length == 0;
+            var isMigration = names.Contains(NameOf(service));
+            var isLoader = loaders.Contains(service.Id) && !isMigration && !service.IsJob();
+            return new AffectedService
+            {
+                Id = service.Id,
+                Name = NameOf(service),
+                WasRunning = isOurs && !isMigration && !service.IsJob() && IsRunning(service, now),
+                IsHeld = isOurs && !isLoader && (isMigration || held.Contains(service.Id)),
+                IsLoader = isOurs && isLoader,
+                IsMigration = isMigration,
+                IsUndone = undone.Contains(service),
+                StaysStopped = blocked.Contains(service.Id),
+                CommandSequence = service.Command?.Sequence ?? 0,
+            };
+        }
+    }
+
+    // The lock of a volume stops only the tasks that use that copy, which is enough for its other users.
+    private HashSet<string> HeldBy(bool isProject)
+    {
+        var dumps = _written.FindAll(row => row.Progress.LoadsDump);
+        var users = _written.SelectMany(row => RestoreFacts.UsersOf(_view, row));
+        var held = DependantsOf(isProject || dumps.Count > 0 ? users : []);
+
+        // Nothing may write while a load can still fail, and no lock covers the readers of a bind mount.
+        held.UnionWith(
+            _written.Where(row => dumps.Count > 0 || row.Bind is not null).SelectMany(r => r.Progress.UserIds));
+
+        // An application that finds its database empty may create its tables, which the dump then collides with.
+        var projects = dumps.Where(_ => isProject).SelectMany(row => row.Progress.Projects).ToHashSet();
+        held.UnionWith(_services.Where(s => projects.Contains(ProblemObjects.StackOf(s))).Select(s => s.Id));
+        return held;
+    }
+
+    // A migration that names no dependency may work on any data of its project.
+    private List<VolumeRestore> DataOf(Service migration)
+    {
+        var reached = WithDependencies([migration]);
+        var project = migration.Spec.DependsOn.Count == 0 ? ProblemObjects.StackOf(migration) : "";
+        return _written.FindAll(
+            row => row.Progress.UserIds.Any(reached.Contains) || row.Progress.Projects.Contains(project));
+    }
+
+    private HashSet<string> DependantsOf(IEnumerable<Service> services) =>
+        Reach(services.SelectMany(service => _dependants[NameOf(service)]), service => _dependants[NameOf(service)]);
+
+    private HashSet<string> WithDependencies(IEnumerable<Service> services) => Reach(
+        services,
+        service => service.Spec.DependsOn.Select(d => _view.FindByName<Service>(d.Service)).OfType<Service>());
+
+    // A task that was lost with its node counts, whatever its restart policy.
+    private bool IsRunning(Service service, DateTimeOffset now)
+    {
+        if (service.IsStopped())
+        {
+            return service.PendingStart is not null || service.Command.AwaitsRelease;
+        }
+
+        var slots = ServiceAssessor.Assess(ServiceAssessments.InputOf(_view, service, now)).Slots;
+        return slots.Any(slot => !slot.IsStopped() && slot.Phase != SlotPhase.Completed
+            && !(slot.IsFinal && slot.Task.HasEndedItself()));
+    }
+}

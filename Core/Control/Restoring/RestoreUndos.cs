@@ -1,0 +1,116 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Store;
+using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
+
+namespace SwarmOrleans.Control.Restoring;
+
+/// <summary>Plans the way back from a restore. Refusals are <see cref="UseCaseException"/>s. Pure.</summary>
+internal static class RestoreUndos
+{
+    private const int MinIdLength = 4;
+
+    /// <summary>Whether the name is that of its project, its volume or its restore.</summary>
+    public static bool IsNamed(VolumeRestore row, string name) => row.Progress is { } progress
+        && (row.Volume == LocalMounts.Normalize(name)
+            || progress.Projects.Contains(name)
+            || (name.Length >= MinIdLength && progress.GroupId.StartsWith(name, StringComparison.Ordinal)));
+
+    /// <summary>A restore that undoes the last one with that name, with all its volumes.</summary>
+    public static List<VolumeRestore> Of(StoreView view, string name, IIdSource ids, DateTimeOffset now)
+    {
+        var named = view.All<VolumeRestore>().Where(row => IsNamed(row, name) && !row.IsRecovery).ToList();
+        if (named.Find(RestoreFacts.IsInProgress) is { } active)
+        {
+            throw VolumeRestores.InProgress(active);
+        }
+
+        var last = named.Where(HasChanged).MaxBy(row => row.Progress.Sequence) ?? throw new UseCaseException(
+            UseCaseError.NotFound, $"\"{name}\" names no restore that can be undone; see \"swarmctl backup ls\"");
+        var group = RestoreFacts.GroupOf(view, last);
+        var plan = new RestorePlan { IsProject = group[0].Plan?.IsProject == true };
+        plan.Pins.AddRange(RestorePins.Reversed(last.Progress.HasSwitched ? group[0].Plan?.Pins ?? [] : []));
+        var rows = new List<VolumeRestore>();
+        foreach (var row in group.Where(HasChanged))
+        {
+            if (row.ChangesNode() || RestoreFacts.HasSetAside(view, row))
+            {
+                rows.Add(Reverse(view, row, ids));
+            }
+            else
+            {
+                plan.Warnings.Add($"{row.Title()} stays as it is: it was empty, or its former content is gone");
+            }
+        }
+
+        if (rows.Count == 0)
+        {
+            throw UseCaseException.Precondition(
+                $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone: it has no former content set aside");
+        }
+
+        RestoreRows.Group(view, rows, plan, now);
+        return rows;
+    }
+
+    private static bool HasChanged(VolumeRestore row) =>
+        row.Progress.Content != RestoreContent.Former && !row.IsReadOnly();
+
+    private static VolumeRestore Reverse(StoreView view, VolumeRestore row, IIdSource ids)
+    {
+        var home = row.HomeNodeId();
+        RequireFormerContent(view, row);
+        var claims = view.LocalVolumes.ClaimsOn(row.TargetNodeId)
+            .Where(claim => claim.Volume == row.Volume || row.ClaimIds.Contains(claim.Id));
+        var planned = new VolumeRestore
+        {
+            Id = ids.NewId(),
+            Volume = row.Volume,
+            Bind = row.Bind,
+            Force = true,
+            SourceNodeId = row.ChangesNode() ? row.TargetNodeId : "",
+            TargetNodeId = home,
+            TargetNodeName = view.NodeName(home),
+            ClaimIds = { claims.Select(claim => claim.Id).Order(StringComparer.Ordinal) },
+        };
+        var undo = RestoreRows.Prepare(view, planned, ids.NewId(), row.Progress.UserIds);
+        undo.Progress.Source = row.ChangesNode() ? Source.None : Source.SetAside;
+        undo.Progress.UndoesId = row.Id;
+        undo.Progress.AsideName = row.Progress.AsideName;
+        undo.Progress.RestoredTime = row.Progress.FormerTime;
+        return undo;
+    }
+
+    private static void RequireFormerContent(StoreView view, VolumeRestore row)
+    {
+        var home = row.HomeNodeId();
+        var name = view.NodeName(home);
+        if (!view.IsConnected(home))
+        {
+            throw UseCaseException.Precondition(
+                $"the former content of {row.Title()} is on {name}, which is not READY");
+        }
+
+        if (VolumeRestores.ClaimsOf(view, row).Find(claim => claim.NodeId != row.TargetNodeId) is { } moved)
+        {
+            throw UseCaseException.Precondition(
+                $"{row.Title()} has moved to {view.NodeName(moved.NodeId)} since; "
+                + $"move it back to {row.TargetNodeName} first");
+        }
+
+        if (!row.ChangesNode())
+        {
+            RestoreRows.RequireReversible(view, home);
+            if (!row.Progress.IsStepDone)
+            {
+                throw UseCaseException.Precondition(
+                    $"{name} is still finishing the restore of {row.Title()}; try again");
+            }
+        }
+        else if (!LocalMounts.IsBind(row.Volume)
+            && view.LocalVolumes.Copy(home, row.Volume) is not { IsMissing: false })
+        {
+            throw UseCaseException.Precondition($"{name} no longer has the former content of {row.Title()}");
+        }
+    }
+}

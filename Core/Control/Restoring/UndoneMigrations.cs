@@ -1,0 +1,134 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using AffectedService = SwarmOrleans.Contracts.RestorePlan.Types.AffectedService;
+
+namespace SwarmOrleans.Control.Restoring;
+
+/// <summary>Keeps track of the migrations whose work restored data lacks. Pure.</summary>
+internal static class UndoneMigrations
+{
+    /// <summary>Whether the next deployment has to run it again, although its spec is unchanged.</summary>
+    public static bool IsDue(StoreView view, Service migration) =>
+        MarkOf(view, migration) is { } mark && (mark.IsHeld || RanAfter(view, migration, mark.DataTime));
+
+    /// <summary>Whether data of that time lacks its work. Data of an unknown time may.</summary>
+    public static bool Lacks(StoreView view, Service migration, Timestamp? dataTime) =>
+        RanAfter(view, migration, dataTime)
+        || (IsDue(view, migration)
+            && dataTime?.ToDateTimeOffset() > migration.UndoneMigration.RestoredAt.ToDateTimeOffset());
+
+    /// <summary>It runs, or would as soon as its node or its database is back.</summary>
+    public static bool IsUnfinished(StoreView view, Service migration) =>
+        migration.Wait() is not null
+        || view.Tasks.OfService(migration.Id).Any(task => task.DesiredState < TaskState.Shutdown && !task.HasEnded());
+
+    /// <summary>The time that the content in place is from, as far as migrations are concerned.</summary>
+    public static Timestamp? DataTimeOf(RestoreDraft draft) => MigrationsOf(draft)
+        .Where(pair => IsDue(draft.View, pair.Service))
+        .Select(pair => pair.Service.UndoneMigration.DataTime)
+        .Append(draft.Now.ToTimestamp())
+        .MinBy(time => time?.Seconds ?? long.MinValue);
+
+    /// <summary>Marks those that a successful restore has undone, and unmarks those that it has brought back.</summary>
+    public static void Mark(RestoreDraft draft)
+    {
+        foreach (var (entry, stored) in MigrationsOf(draft))
+        {
+            var dataTime = RestoreScope.DataTimeOf(draft.View, draft.Rows, stored);
+            var earlier = MarkOf(draft.View, stored);
+            if (entry.IsUndone)
+            {
+                dataTime = RanAfter(draft.View, stored, dataTime) ? dataTime : earlier?.DataTime;
+                draft.Edit(stored).UndoneMigration = new UndoneMigration
+                {
+                    DataTime = dataTime,
+                    RestoredAt = draft.Now.ToTimestamp(),
+                    IsHeld = earlier?.IsHeld == true,
+                };
+                draft.Plan.NextSteps.Add(ChoicesOf(draft, stored, dataTime));
+            }
+            else if (earlier is { IsHeld: false } && dataTime is not null && !draft.Rows[0].IsRecovery)
+            {
+                draft.Edit(stored).UndoneMigration = null;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The command that returns a project to the release that its data is from; null if none is kept.
+    /// </summary>
+    public static string? RollbackOf(StoreView view, Service migration, Timestamp? dataTime)
+    {
+        var project = ProblemObjects.StackOf(migration);
+        var release = view.ReleasesOf(project).LastOrDefault(
+            release => release.Outcome == Release.Types.Outcome.Succeeded
+                && release.StartedAt.Seconds <= dataTime?.Seconds);
+        if (release is null)
+        {
+            return null;
+        }
+
+        return migration.Spec.Task.Project is null
+            ? FormattableString.Invariant($"stack rollback {project} {release.Number}")
+            : FormattableString.Invariant($"compose rollback {release.Number} -p {project}");
+    }
+
+    public static string DeploymentOf(Service migration) =>
+        migration.Spec.Task.Project is null ? "\"swarmctl stack deploy\"" : "\"swarmctl compose up\"";
+
+    private static string ChoicesOf(RestoreDraft draft, Service migration, Timestamp? dataTime)
+    {
+        var relation = dataTime is null ? "may be" : "is";
+        var fact = $"The data {relation} older than the last run of migration {migration.Spec.Annotations.Name}.";
+        var forward = $"Run it again with {DeploymentOf(migration)}";
+        return RollbackOf(draft.View, migration, dataTime) is { } rollback
+            ? $"{fact} {forward}, or return to the release of that time with \"swarmctl {rollback}\"."
+            : $"{fact} {forward}.";
+    }
+
+    // A start command runs it again too.
+    private static UndoneMigration? MarkOf(StoreView view, Service migration)
+    {
+        if (migration.UndoneMigration is not { } mark)
+        {
+            return null;
+        }
+
+        var hasRunSince = view.Tasks.OfService(migration.Id).Any(
+            task => task.Observed() == TaskState.Complete && task.StateTime() > mark.RestoredAt.ToDateTimeOffset());
+        return hasRunSince && !mark.IsHeld ? null : mark;
+    }
+
+    // Snapshots have whole seconds.
+    private static bool RanAfter(StoreView view, Service migration, Timestamp? dataTime) =>
+        LastRunOf(view, migration)?.ToUnixTimeSeconds() > (dataTime?.Seconds ?? long.MinValue);
+
+    // After a rollback, the project expects only the runs up to the release that it has returned to.
+    private static DateTimeOffset? LastRunOf(StoreView view, Service migration)
+    {
+        var runs = view.Tasks.OfService(migration.Id)
+            .Where(task => task.Observed() is TaskState.Running or TaskState.Complete or TaskState.Failed
+                || task.Lifecycle() is not null
+                || task.Status.Container?.ExitCode > 0)
+            .Select(task => (DateTimeOffset?)(task.IsServing() ? DateTimeOffset.MaxValue : task.StateTime()));
+        var last = runs.Max();
+        var releases = view.ReleasesOf(ProblemObjects.StackOf(migration));
+        var release = releases.LastOrDefault(r => r.RollbackTo > 0 && r.StartedAt.ToDateTimeOffset() > last);
+        while (release is { RollbackTo: > 0 and var number })
+        {
+            release = releases.FirstOrDefault(earlier => earlier.Number == number);
+        }
+
+        var expected = release?.StartedAt.ToDateTimeOffset();
+        return expected < last ? expected : last;
+    }
+
+    private static IEnumerable<(AffectedService Entry, Service Service)> MigrationsOf(RestoreDraft draft) =>
+        from entry in draft.Plan.Services
+        let service = draft.View.Find<Service>(entry.Id)
+        where entry.IsMigration && service is not null
+        select (entry, service);
+}

@@ -1,0 +1,49 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Silo.Streams;
+
+namespace SwarmOrleans.Silo.LocalVolumes;
+
+/// <summary>The manager's side of the restore protocol.</summary>
+internal sealed class RestoreAgents(INodeStreams streams) : IRestoreAgents
+{
+    public async Task<RestoreReply> RunAsync(string nodeId, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        using var stream = await streams.OpenAsync(nodeId, BackupNames.RestoreProtocol, cancellationToken);
+        await stream.SendAsync(command, cancellationToken);
+        return await ReceiveAsync(stream, cancellationToken);
+    }
+
+    /// <summary>Relays an archive. The node keeps it only once <paramref name="accept"/> has returned.</summary>
+    public async Task ImportAsync(
+        string nodeId,
+        RestoreCommand command,
+        NodeStream source,
+        Func<Task> accept,
+        CancellationToken cancellationToken)
+    {
+        using var stream = await streams.OpenAsync(nodeId, BackupNames.RestoreProtocol, cancellationToken);
+        await stream.SendAsync(command, cancellationToken);
+        await stream.RequestAsync<ArchiveSummary>(
+            stop => source.RelayArchiveAsync(stream, _ => { }, stop), cancellationToken);
+        await accept();
+        await stream.SendAsync(new Empty(), CancellationToken.None);
+        await ReceiveAsync(stream, CancellationToken.None);
+    }
+
+    private static async Task<RestoreReply> ReceiveAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        var reply = await stream.ReceiveAsync<RestoreReply>(cancellationToken);
+        try
+        {
+            await stream.SendAsync(new Empty(), cancellationToken);
+        }
+        catch (NodeStreamException)
+        {
+            // The work is done.
+        }
+
+        return reply;
+    }
+}

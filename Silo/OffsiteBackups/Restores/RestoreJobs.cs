@@ -1,0 +1,132 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+using Step = SwarmOrleans.Contracts.RestoreProgress.Types.Step;
+using Verb = SwarmOrleans.Contracts.RestoreCommand.Types.Verb;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>The I/O of restores. A job does one row's part of one step, and stores the result (BAK-6).</summary>
+internal sealed class RestoreJobs(
+    ISwarmStore store,
+    TargetRepositories repositories,
+    IRestoreAgents agents,
+    RestorePlanner planner,
+    LegacyRestoreRunner legacy,
+    TimeProvider time)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryWindow = TimeSpan.FromMinutes(1);
+
+    /// <summary>Whether a job would do more than wait.</summary>
+    public static bool HasWork(StoreView view, VolumeRestore row) =>
+        row.Progress is null ? LegacyRestoreRunner.HasWork(view, row) : RestoreCommands.DueFor(view, row) is not null;
+
+    /// <returns>Its error; null if it has succeeded.</returns>
+    public async Task<string?> RunAsync(VolumeRestore row, RowWrites rows, CancellationToken cancellationToken)
+    {
+        if (row.Progress is null)
+        {
+            return row is { IsRecovery: true, Stage: Stage.Waiting }
+                ? await BeginRecoveryAsync(row, rows, cancellationToken)
+                : await legacy.StepAsync(row, rows, cancellationToken);
+        }
+
+        try
+        {
+            if (row is { Progress.Step: Step.Loading, IsLoadStarted: true })
+            {
+                await WriteAsync((view, now) => RestoreSteps.Interrupted(view, now, time.GetUtcNow()));
+            }
+            else if (RestoreCommands.DueFor(store.Current, row) is { } command)
+            {
+                await AskAsync(command);
+            }
+
+            return null;
+        }
+        catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
+        {
+            await WriteAsync((view, now) => RestoreSteps.Failed(view, now, e.Message, time.GetUtcNow()));
+            return e.Message;
+        }
+
+        async Task AskAsync(RestoreCommand command)
+        {
+            // A deposed leader gets no further.
+            if (command.Verb == Verb.Load && !await UpdateAsync(now => new VolumeRestore(now) { IsLoadStarted = true }))
+            {
+                return;
+            }
+
+            var reply = await SendAsync(row, command, cancellationToken);
+            if (reply.IsOutdated && row.Progress.Outcome == Outcome.Undecided)
+            {
+                throw new NodeStreamException(
+                    $"node {row.TargetNodeName} knows of a later step than the cluster state");
+            }
+
+            await UpdateAsync(now => RestoreCommands.Answered(now, reply));
+        }
+
+        Task<bool> UpdateAsync(Func<VolumeRestore, VolumeRestore> change) =>
+            WriteAsync((_, now) => new StoreTransaction().Update(change(now)));
+
+        Task<bool> WriteAsync(Func<StoreView, VolumeRestore, StoreTransaction?> decide) => rows.CommitAsync(
+            view => view.Find<VolumeRestore>(row.Id) is { } now && now.Progress?.Sequence == row.Progress.Sequence
+                ? decide(view, now)
+                : null,
+            cancellationToken);
+    }
+
+    private async Task<RestoreReply> SendAsync(
+        VolumeRestore row, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        if (command.Verb == Verb.Download)
+        {
+            var target = BackupWrites.TargetIn(store.Current);
+            var item = new BackupItem { Volume = row.Progress.BackupOf, Snapshot = row.Snapshot };
+            item.Password = await repositories.PasswordAsync(
+                target, BackupNames.RepositoryOf(item.Volume), cancellationToken);
+            command.Backup = new BackupCommand { Access = target.Access, Items = { item } };
+        }
+
+        long? firstFailure = null;
+        while (true)
+        {
+            try
+            {
+                return await agents.RunAsync(row.TargetNodeId, command, cancellationToken);
+            }
+            catch (NodeStreamException e) when (e.IsTransient && command.Verb != Verb.Load)
+            {
+                firstFailure ??= time.GetTimestamp();
+                if (time.GetElapsedTime(firstFailure.Value) > RetryWindow)
+                {
+                    throw;
+                }
+            }
+
+            await time.DelayAsync(RetryInterval, cancellationToken);
+        }
+    }
+
+    private async Task<string?> BeginRecoveryAsync(
+        VolumeRestore row, RowWrites rows, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await rows.TryAsync(await planner.BeginRecoveryAsync(row, cancellationToken), cancellationToken);
+            return null;
+        }
+        catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
+        {
+            await rows.TryAsync(
+                new StoreTransaction().Update(VolumeRestores.Failed(row, e.Message)), cancellationToken);
+            return e.Message;
+        }
+    }
+}

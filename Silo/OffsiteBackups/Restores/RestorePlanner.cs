@@ -1,0 +1,170 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Store;
+using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Reads the target, and turns requests into restores. Refusals are <see cref="UseCaseException"/>s.</summary>
+internal sealed class RestorePlanner(
+    ISwarmStore store,
+    TargetRepositories repositories,
+    VolumeOperations operations,
+    RestoreWrites writes,
+    IIdSource ids,
+    TimeProvider time)
+{
+    private const int MaxReads = 4;
+
+    /// <summary>The restore of a project or a lost node.</summary>
+    public async Task<List<VolumeRestore>> StartAsync(StartRestoreRequest request, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        BackupWrites.TargetIn(view);
+        var project = new ProjectRestores(view, request, ids);
+        var rows = project.FindRows();
+        var candidates = new List<RestoreCandidates>();
+        foreach (var chunk in rows.Where(row => row.Progress.Source == Source.Snapshot).Chunk(MaxReads))
+        {
+            candidates.AddRange(
+                await Task.WhenAll(chunk.Select(row => ReadAsync(row, ChoiceOf(row), cancellationToken))));
+        }
+
+        RunChoice.Apply(view, candidates, request, project.Plan);
+        rows.RemoveAll(row => row is { Progress.Source: Source.Snapshot, Snapshot: null });
+        if (!rows.Exists(row => row.Snapshot is not null))
+        {
+            throw UseCaseException.Precondition(
+                $"there is nothing to restore: {string.Join("; ", project.Plan.Warnings)}");
+        }
+
+        RestoreRows.Group(store.Current, rows, project.Plan, time.GetUtcNow());
+        await writes.InspectAsync(rows, cancellationToken);
+        if (request.DryRun)
+        {
+            // It refuses what the restore would.
+            _ = VolumeRestores.Begin(store.Current, rows);
+            return rows;
+        }
+
+        foreach (var row in rows)
+        {
+            row.Force = request.Force;
+            if (row.Progress.ReplacesData && !request.Force)
+            {
+                throw UseCaseException.Precondition(
+                    $"{row.Volume} on {row.TargetNodeName} is not empty; use --force to replace its data");
+            }
+        }
+
+        return await writes.BeginAsync(rows, cancellationToken);
+
+        SnapshotChoice ChoiceOf(VolumeRestore row) => VolumeRestores.ChoiceOf(view, row, request.LostNodeId) with
+        {
+            SkipsUnreadable = request.SkipsUnreadable,
+            Hint = "--before TIME or --backup ID",
+        };
+    }
+
+    /// <summary>The restore of one volume or bind mount.</summary>
+    public async Task<VolumeRestore> StartAsync(RestoreFromBackupRequest request, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        BackupWrites.TargetIn(view);
+        var row = LocalMounts.IsBind(request.Volume)
+            ? RestoreRows.OfBind(view, request, ids)
+            : await RowOfVolumeAsync(view, request, cancellationToken);
+        if (request.BackupOf.Length > 0)
+        {
+            RestoreRows.SetOrigin(view, row, request.BackupOf);
+        }
+
+        var wanted = VolumeRestores.ChoiceOf(view, row) with
+        {
+            SkipsUnreadable = request.SkipsUnreadable,
+            Hint = "--from-backup ID",
+        };
+        var (_, choice, snapshots) = await ReadAsync(row, wanted, cancellationToken);
+        var snapshot = choice.From(snapshots, request.Snapshot);
+        var plan = new RestorePlan { DiscardsFormer = request.DiscardsFormer };
+        if (SnapshotChoice.Latest.Equals(request.Snapshot, StringComparison.OrdinalIgnoreCase))
+        {
+            plan.Warnings.AddRange(choice.DoubtsAbout(snapshots, snapshot));
+        }
+
+        Complete(store.Current, row, snapshot, plan);
+        return (await writes.BeginAsync([row], cancellationToken))[0];
+    }
+
+    /// <summary>The write that begins a restore for which a recovery has chosen the node.</summary>
+    public async Task<StoreTransaction> BeginRecoveryAsync(VolumeRestore waiting, CancellationToken cancellationToken)
+    {
+        var wanted = VolumeRestores.ChoiceOf(store.Current, waiting);
+        var (_, choice, snapshots) = await ReadAsync(waiting, wanted, cancellationToken);
+        var view = store.Current;
+        var recovery = view.Find<Recovery>(Recovery.RowId);
+        var eligible = snapshots.Where(s => s.Time.Seconds <= (recovery?.Before?.Seconds ?? long.MaxValue)).ToList();
+        if (eligible.Count == 0 && choice.UnreadableIds.Count == 0)
+        {
+            var way = waiting.Bind is { IsReadOnly: true } ? "cancel" : "release";
+            var error = $"it has no backup; to start empty, run \"swarmctl volume {way} {waiting.Volume}\"";
+            return new StoreTransaction().Update(new VolumeRestore(waiting) { Error = error, HasNoBackup = true });
+        }
+
+        var row = RestoreFacts.IsReversibleOn(view, waiting.TargetNodeId)
+            ? RestoreRows.Prepare(view, waiting, ids.NewId(), [])
+            : new VolumeRestore(waiting) { Stage = Stage.Downloading };
+        var plan = new RestorePlan();
+        row.HasNoBackup = false;
+        Complete(view, row, choice.From(eligible, SnapshotChoice.Latest), plan);
+        var transaction = new StoreTransaction().Update(row);
+        var notes = choice.DoubtsAbout(eligible, row.Snapshot)
+            .Concat(plan.Warnings)
+            .Except(recovery?.Notes ?? [])
+            .ToList();
+        return recovery is null || notes.Count == 0
+            ? transaction
+            : transaction.Update(new Recovery(recovery) { Notes = { notes } });
+    }
+
+    private void Complete(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
+    {
+        if (row.Progress is null)
+        {
+            row.Snapshot = snapshot;
+            VolumeRestores.RequireLoader(view, row);
+            return;
+        }
+
+        RestoreRows.SetSnapshot(view, row, snapshot, plan);
+        RestoreRows.Group(view, [row], plan, time.GetUtcNow());
+    }
+
+    private async Task<VolumeRestore> RowOfVolumeAsync(
+        StoreView view, RestoreFromBackupRequest request, CancellationToken cancellationToken)
+    {
+        var volume = new LocalVolumeRequest
+        {
+            Volume = request.Volume,
+            NodeId = request.NodeId,
+            FromNodeId = request.FromNodeId,
+            Force = request.Force,
+        };
+        var operation = await operations.CheckAsync(VolumeOperation.Types.Type.Restore, volume, cancellationToken);
+        var row = VolumeRestores.For(view, operation, ids.NewId());
+        return RestoreFacts.IsReversibleOn(view, row.TargetNodeId)
+            ? RestoreRows.Prepare(view, row, ids.NewId(), operation.ServiceIds)
+            : row;
+    }
+
+    private async Task<RestoreCandidates> ReadAsync(
+        VolumeRestore row, SnapshotChoice choice, CancellationToken cancellationToken)
+    {
+        var target = BackupWrites.TargetIn(store.Current);
+        var list = await repositories.ReadAsync(target, BackupNames.RepositoryOf(choice.Volume), cancellationToken);
+        return new RestoreCandidates(row, choice with { UnreadableIds = list.UnreadableIds }, list.Complete);
+    }
+}

@@ -1,0 +1,34 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Restores of projects and nodes, and what they set aside, over gRPC.</summary>
+internal sealed class RestoreService(ISwarmStore store, RestorePlanner planner, RestoreWrites writes)
+    : RestoreControl.RestoreControlBase
+{
+    public override Task<VolumeRestoreList> StartRestore(StartRestoreRequest request, ServerCallContext context) =>
+        AnswerAsync(() => planner.StartAsync(request, context.CancellationToken));
+
+    public override Task<VolumeRestoreList> UndoRestore(NamedRestoreRequest request, ServerCallContext context) =>
+        AnswerAsync(() => writes.UndoAsync(request.Name, context.CancellationToken));
+
+    public override Task<VolumeRestoreList> DiscardSetAside(NamedRestoreRequest request, ServerCallContext context) =>
+        AnswerAsync(() => writes.DiscardAsync(request.Name, context.CancellationToken));
+
+    public override Task<VolumeRestoreList> GetRestore(GetVolumeRestoreRequest request, ServerCallContext context) =>
+        AnswerAsync(() => FindAsync(request.Id, context.CancellationToken));
+
+    private static Task<VolumeRestoreList> AnswerAsync(Func<Task<List<VolumeRestore>>> call) =>
+        BackupControlService.AnswerAsync(async () => new VolumeRestoreList { Volumes = { await call() } });
+
+    private async Task<List<VolumeRestore>> FindAsync(string id, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        return RestoreFacts.GroupOf(
+            view, view.Find<VolumeRestore>(id) ?? throw UseCaseException.NotFound("restore", id));
+    }
+}

@@ -1,0 +1,148 @@
+using System.Formats.Tar;
+using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Agent.OffsiteBackups;
+using SwarmOrleans.Agent.Restoring;
+using SwarmOrleans.Agent.Streams;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
+using SwarmOrleans.Silo.LocalVolumes;
+using SwarmOrleans.Silo.Streams;
+using Verb = SwarmOrleans.Contracts.RestoreCommand.Types.Verb;
+
+namespace SwarmOrleans.Tests.Unit.Agent.LocalVolumes;
+
+/// <summary>
+/// Both sides of the restore protocol on real directories. The file "old" is to be replaced by "new".
+/// </summary>
+public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
+{
+    private readonly DirectoryEngine _engine = new();
+    private readonly List<Task> _handlers = [];
+    private readonly RestoreAgent _agent;
+    private readonly RestoreCommand _command =
+        new() { Volume = "data", AsideName = "data-aside", OperationId = "first", Force = true };
+
+    public RestoreAgentTests()
+    {
+        var time = TimeProvider.System;
+        var volumes = new VolumeAccess(_engine, new StagingArea(_engine, "n"), new DiskBudget(time), time);
+        _agent = new RestoreAgent(volumes, null!, null!, null!);
+    }
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private string Content => _engine.PathOf("data");
+
+    public async ValueTask InitializeAsync()
+    {
+        Assert.SkipUnless(await GnuTar.IsInstalledAsync(Stop), "needs GNU tar");
+        Directory.CreateDirectory(Content);
+        await File.WriteAllTextAsync(_engine.PathOf("data", "old"), "old", Stop);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAny(Task.WhenAll(_handlers));
+        await _engine.DisposeAsync();
+    }
+
+    Task<NodeStream> INodeStreams.OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken)
+    {
+        var (near, far) = DirectoryEngine.Pair();
+        var none = new Dictionary<string, Func<NodeStream, CancellationToken, Task>>();
+        _handlers.Add(new StreamAcceptor(none, NullLogger.Instance).ServeAsync(far, nodeId, _agent.ServeAsync));
+        return Task.FromResult(near);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task RepeatedCommands_KeepTheFormerContent_AndAnUndoSwapsItBack(bool isBind)
+    {
+        await ImportAsync(isBind);
+        await RunAsync(Verb.Install, 1);
+        await RunAsync(Verb.Install, 1);
+        await ImportAsync(isBind);
+        var finished = await RunAsync(Verb.Finish, 2);
+        Assert.Equal((RestoreContent.Restored, "new", "old"), (finished.Content, In(Content), In(finished.AsidePath)));
+
+        _command.OperationId = "undo";
+        await RunAsync(Verb.Reuse, 3);
+        await RunAsync(Verb.Install, 4);
+        await RunAsync(Verb.Reuse, 3);
+        await RunAsync(Verb.Install, 4);
+        Assert.Equal(("old", "new"), (In(Content), In(finished.AsidePath)));
+
+        await RunAsync(Verb.Discard, 4);
+        Assert.False(Path.Exists(finished.AsidePath));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task LateInstall_AfterARevert_ChangesNothing(bool isBind)
+    {
+        await ImportAsync(isBind);
+        await RunAsync(Verb.Install, 1);
+        Assert.Equal(RestoreContent.Former, (await RunAsync(Verb.Revert, 2)).Content);
+        Assert.True((await RunAsync(Verb.Install, 1)).IsOutdated);
+
+        _command.KeepsOnly = RestoreContent.Former;
+        Assert.Empty((await RunAsync(Verb.Finish, 3)).AsidePath);
+        await Assert.ThrowsAsync<NodeStreamException>(() => RunAsync(Verb.Install, 1));
+        Assert.Equal("old", In(Content));
+    }
+
+    [Fact]
+    public async Task CrashRightAfterTheExchange_IsSeen_AndNoCleanUpDeletesTheFormerContent()
+    {
+        await ImportAsync(isBind: false);
+        VolumeFiles.Exchange(Content, _engine.PathOf(_command.AsideName));
+
+        _command.KeepsOnly = RestoreContent.Former;
+        var reply = await RunAsync(Verb.Finish, 2);
+        Assert.Equal((RestoreContent.Restored, "old"), (reply.Content, In(reply.AsidePath)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Revert_RemovesWhatOnlyTheRestoreHasCreated(bool isBind)
+    {
+        Directory.Delete(Path.GetDirectoryName(Content)!, recursive: true);
+        await ImportAsync(isBind);
+        await RunAsync(Verb.Install, 1);
+        Assert.Equal("new", In(Content));
+
+        await RunAsync(Verb.Revert, 2);
+        Assert.False(Path.Exists(Content));
+    }
+
+    private static string In(string directory) =>
+        string.Join(' ', Directory.GetFiles(directory).Select(Path.GetFileName));
+
+    private Task<RestoreReply> RunAsync(Verb verb, ulong sequence) =>
+        new RestoreAgents(this).RunAsync("n", new RestoreCommand(_command) { Verb = verb, Sequence = sequence }, Stop);
+
+    private async Task ImportAsync(bool isBind)
+    {
+        if (isBind)
+        {
+            _command.Volume = Content;
+            _command.Bind = new BindSource { IsBoundHere = true };
+        }
+
+        using var archive = new MemoryStream();
+        await using (var writer = new TarWriter(archive, leaveOpen: true))
+        {
+            await writer.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, "new"), Stop);
+        }
+
+        archive.Position = 0;
+        var (client, manager) = DirectoryEngine.Pair();
+        await client.SendAsync(await client.SendArchiveAsync(archive, Stop), Stop);
+        var import = new RestoreCommand(_command) { Verb = Verb.Import };
+        await new RestoreAgents(this).ImportAsync("n", import, manager, () => Task.CompletedTask, Stop);
+    }
+}

@@ -1,0 +1,83 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Silo.OffsiteBackups;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
+using Mark = SwarmOrleans.Contracts.VolumeCopy.Types.Mark;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+using Step = SwarmOrleans.Contracts.RestoreProgress.Types.Step;
+
+namespace SwarmOrleans.Tests.Unit.Remedies;
+
+/// <summary>Service db runs on node a, where its volume data was restored a week ago.</summary>
+public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
+{
+    private readonly List<string> _commands = [];
+
+    Task<RestoreReply> IRestoreAgents.RunAsync(
+        string nodeId, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        _commands.Add($"{nodeId} {command.Verb} {command.AsideName}");
+        return Task.FromResult(new RestoreReply());
+    }
+
+    [Fact]
+    public async Task SetAside_IsAdviceAfterAWeek_AndEndsWithItsDeletion()
+    {
+        await StartAsync(new RestoreProgress { AsideName = "data-aside", AsidePath = "/aside" });
+        await WithVolumes!.ReportAsync("a", "data", "data-aside");
+        Assert.Empty(RestoreProblems.Of(View, Now.AddMinutes(-1)));
+
+        Assert.Equal(Severity.Advice, (await RemedyAsync("delete it")).Severity);
+        Assert.Equal(["a Discard data-aside"], _commands);
+    }
+
+    [Theory]
+    [InlineData(0, "use that copy", "b")]
+    [InlineData(1, "delete it", "a")]
+    public async Task Restore_WhoseLostNodeReturns_EndsWithEitherCopy(int choice, string text, string node)
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
+        Change<VolumeRestore>("restore", row => row.SourceNodeId = "b");
+        var identity = new CopyIdentity { Id = "lost" };
+        Create(new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale, Identity = identity });
+
+        await RemedyAsync(text, choice: choice);
+        Assert.Equal(node, WithVolumes!.NodesOf("db"));
+    }
+
+    private async Task StartAsync(RestoreProgress progress)
+    {
+        WithVolumes = new ClaimWorld();
+        await WithVolumes.ReportAsync("a", "data");
+        await WithVolumes.DeployAsync(ClaimWorld.Spec("db", "data"));
+        progress.GroupId = "restore";
+        progress.Step = Step.Ended;
+        progress.Content = RestoreContent.Restored;
+        progress.EndedAt = Now.AddDays(-7).ToTimestamp();
+        Create(new VolumeRestore
+        {
+            Id = progress.GroupId,
+            Volume = "data",
+            TargetNodeId = "a",
+            Stage = Stage.Done,
+            Progress = progress,
+        });
+        var writes = new RestoreWrites(Store, WithVolumes, this, new RandomIdSource(new Random(3)), Swarm.Time);
+        MoreServices.Add(new RestoreService(Store, null!, writes));
+        Probed = () => RestoreProblems.Of(View, Now);
+        EachSecond = StepAsync;
+    }
+
+    private Task StepAsync()
+    {
+        if (View.All<VolumeRestore>().FirstOrDefault(RestoreFacts.IsInProgress) is { } row
+            && RestoreSteps.Next(View, row, TimeSpan.Zero, Now) is { } write)
+        {
+            Commit(write);
+        }
+
+        return Task.CompletedTask;
+    }
+}
