@@ -38,6 +38,12 @@ internal sealed class BackupVerifier(
             ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
         var load = request.Load && snapshot.Mode == BackupMode.Command ? ScratchLoads.For(view, unit, request) : null;
         var error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
+        if (error.Length > 0 && WasCheckedSince(view, unit, target))
+        {
+            // Pruning may have moved the data while it was read.
+            error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
+        }
+
         var loadError = load is not null && error.Length == 0
             ? await AskAgentAsync(target, unit, snapshot, unit.NodeId, load, cancellationToken)
             : null;
@@ -64,6 +70,18 @@ internal sealed class BackupVerifier(
                 record.LoadError = loadError ?? record.LoadError;
             }
         }
+    }
+
+    private bool WasCheckedSince(StoreView before, BackupUnit unit, BackupTarget target)
+    {
+        var view = store.Current;
+        if (view.Find<BackupRecord>(unit.Id) is not { } record)
+        {
+            return false;
+        }
+
+        var hasEnded = !Equals(record.Health?.CheckedAt, before.Find<BackupRecord>(unit.Id)?.Health?.CheckedAt);
+        return hasEnded || BackupHealth.IsCheckPending(view, record, target.Settings, time.GetUtcNow());
     }
 
     // Empty if there is none. What says nothing about the backup, such as a node that is down, is thrown.

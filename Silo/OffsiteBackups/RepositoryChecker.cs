@@ -15,7 +15,8 @@ internal sealed class RepositoryChecker(
     {
         try
         {
-            await InspectAsync(target, name, DataSubset.None, HealthOf(name).IsSuspect, cancellationToken);
+            var isSuspect = BackupHealth.IsSuspect(store.Current, name);
+            await InspectAsync(target, name, DataSubset.None, isSuspect, cancellationToken);
         }
         catch (ResticException e) when (e.Error == ResticError.Other && !HealthOf(name).IsSuspect)
         {
@@ -101,7 +102,8 @@ internal sealed class RepositoryChecker(
         damaged.RemoveAll(removed.Contains);
         var now = time.GetUtcNow();
         await writes.UpdateAsync(target, name, Record, cancellationToken);
-        if (exists && damaged.Count == 0 && list.UnreadableIds.Count == 0)
+        var isWhole = exists && damaged.Count == 0 && list.UnreadableIds.Count == 0;
+        if (isWhole && !BackupHealth.IsDownloading(store.Current))
         {
             await repository.PruneAsync(cancellationToken);
         }

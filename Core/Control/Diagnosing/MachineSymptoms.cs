@@ -90,7 +90,7 @@ internal static class MachineSymptoms
         {
             yield return Warning(ProblemKinds.NoRestic, subject, cause, remedy);
         }
-        else if (view.LocalVolumes.ClaimsOn(node.NodeId).Any())
+        else if (view.LocalVolumes.ClaimsOn(node.NodeId).Count > 0)
         {
             yield return Advice(ProblemKinds.NoRestic, subject, cause, remedy);
         }

@@ -51,10 +51,7 @@ public static class BackupHealth
     public static string? NextCheck(
         StoreView view, IEnumerable<BackupUnit> idle, BackupSettings settings, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
-
-        // A download takes no lock, and pruning moves the data that it reads.
-        if (view.All<VolumeRestore>().Any(restore => restore.Stage == VolumeRestore.Types.Stage.Downloading))
+        if (IsDownloading(view))
         {
             return null;
         }
@@ -62,11 +59,40 @@ public static class BackupHealth
         var due =
             from unit in idle
             let record = view.Find<BackupRecord>(unit.Id)
-            where record is not null && (record.CheckRequest is not null || IsDue(view, record, settings, now))
+            where record is not null && IsCheckPending(view, record, settings, now)
             orderby record.CheckRequest is null, record.Health?.CheckedAt?.Seconds
             select unit.Repository;
         return due.FirstOrDefault();
     }
+
+    /// <summary>Whether a check of the record's repository is running, or waits to.</summary>
+    public static bool IsCheckPending(StoreView view, BackupRecord record, BackupSettings settings, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(record);
+        return record.CheckRequest is not null || IsDue(view, record, settings, now);
+    }
+
+    /// <summary>A restore's download takes no lock, and pruning would move the data that it reads.</summary>
+    public static bool IsDownloading(StoreView view)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return view.All<VolumeRestore>().Any(restore => restore.Stage == VolumeRestore.Types.Stage.Downloading);
+    }
+
+    /// <summary>Whether a verification, a repair, or a restore since the last backup has failed.</summary>
+    public static bool IsSuspect(StoreView view, string repository)
+    {
+        var last = RecordsOf(view, repository).Max(record => record.LastGood?.Snapshot.Time.Seconds);
+        var failed = view.All<VolumeRestore>()
+            .Where(restore => restore.Progress is { Outcome: RestoreProgress.Types.Outcome.Failed })
+            .Where(restore => restore.Snapshot is not null && restore.Progress.EndedAt?.Seconds >= last)
+            .Select(restore => BackupNames.RepositoryOf(restore.Progress.BackupOf));
+        return Of(view, repository).IsSuspect || failed.Contains(repository);
+    }
+
+    /// <summary>A manager of an earlier release would write to the wrong series, or ignore the schedule.</summary>
+    internal static bool NeedsCapableManagers(StoreView view) =>
+        OwnSeries(view) > 0 || view.Find<BackupTarget>(BackupTarget.RowId) is { Settings.CheckSchedule.Length: > 0 };
 
     private static bool IsDue(StoreView view, BackupRecord record, BackupSettings settings, DateTimeOffset now)
     {

@@ -72,6 +72,8 @@ public static class ManagerCapabilities
             && view.All<BackupTarget>().Any(t => t.Settings?.BindMounts == true)
             ? "the swarm"
         : capability == NodeCapabilities.Restores && RestoreFacts.AreInUse(view) ? "the swarm"
+        : capability == NodeCapabilities.BackupChecks && OffsiteBackups.BackupHealth.NeedsCapableManagers(view)
+            ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.EncryptNetworks && view.Cluster?.Spec?.EncryptNetworks == true ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"
