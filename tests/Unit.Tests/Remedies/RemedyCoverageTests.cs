@@ -5,9 +5,6 @@ namespace SwarmOrleans.Tests.Unit.Remedies;
 
 public sealed class RemedyCoverageTests
 {
-    // Their remedies run restic.
-    private static readonly string[] Exempt = ["BackupFailed", "BackupOverdue", "BackupsOff", "NoBackup"];
-
     [Fact]
     public void EveryKindOfProblem_HasATestOfItsRemedy()
     {
@@ -17,7 +14,7 @@ public sealed class RemedyCoverageTests
             .Where(method => method.GetCustomAttribute<FactAttribute>() is { Skip: null, Explicit: false })
             .Select(method => method.Name.Split('_')[0]);
 
-        Faults.MustBeNone(RemedyTest.Kinds.Keys.Except(tested).Except(Exempt).Select(k => $"no RemedyTest {k}_..."));
+        Faults.MustBeNone(RemedyTest.Kinds.Keys.Except(tested).Select(k => $"no RemedyTest {k}_..."));
     }
 
     [Fact]

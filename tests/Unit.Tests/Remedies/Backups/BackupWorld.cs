@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Restic;
+using SwarmOrleans.Silo.OffsiteBackups;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Tests.Unit.Remedies;
+
+/// <summary>The real backup loop and service over a fake target and agent. The loop runs only in a step.</summary>
+internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBackupAgents, IClusterUploads
+{
+    private readonly ConcurrentQueue<Action> _work = new();
+    private readonly Dictionary<string, FakeRepository> _repositories = [];
+    private Task? _loop;
+
+    public BackupWorld(ISwarmStore store, TimeProvider time)
+    {
+        var writes = new BackupWrites(store);
+        Repositories = new TargetRepositories(this, store);
+        var guard = new SeriesGuard(store, Repositories, writes);
+        var checker = new RepositoryChecker(store, Repositories, guard, writes, time);
+        var runner = new BackupRunner(store, Repositories, this, this, null!, checker, guard, time);
+        var loop = new OffsiteBackupLoop(store, runner, checker, guard, time, NullLogger<OffsiteBackupLoop>.Instance);
+        var verifier = new BackupVerifier(store, writes, Repositories, this, null!, time);
+        Service = new BackupControlService(store, writes, Repositories, verifier, null!, time);
+        _work.Enqueue(() => _loop = loop.RunAsync(store.Leadership.Term, CancellationToken.None));
+    }
+
+    public BackupControlService Service { get; }
+
+    public TargetRepositories Repositories { get; }
+
+    /// <summary>What the volumes hold.</summary>
+    public string Content { get; set; } = "photo";
+
+    /// <summary>What the agent reports besides its items.</summary>
+    public BackupReply Reply { get; set; } = new();
+
+    public bool DumpsLoad { get; set; } = true;
+
+    public FakeRepository At(string path)
+    {
+        _repositories.TryAdd(path, new FakeRepository());
+        return _repositories[path];
+    }
+
+    public Task StepAsync()
+    {
+        var outer = Current;
+        SetSynchronizationContext(this);
+        while (_work.TryDequeue(out var work))
+        {
+            work();
+        }
+
+        SetSynchronizationContext(outer);
+        return _loop is { IsCompleted: true } ? _loop : Task.CompletedTask;
+    }
+
+    public override void Post(SendOrPostCallback d, object? state) => _work.Enqueue(() => d(state));
+
+    public IRepository Open(TargetAccess access, string name, string password) => At($"{access.Url}/{name}");
+
+    public Task<string> DerivePasswordAsync(string password, string name, CancellationToken cancellationToken) =>
+        Task.FromResult(password + name);
+
+    public Task<Upload> UploadAsync(
+        IRepository repository,
+        BackupUnit unit,
+        StoreView view,
+        BackupTarget target,
+        BackupSnapshot snapshot,
+        CancellationToken cancellationToken) => Task.FromResult(((FakeRepository)repository).Add(snapshot, "state"));
+
+    public Task<BackupReply> RunAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken)
+    {
+        if (Reply.Error.Length > 0)
+        {
+            throw new NodeStreamException(Reply.Error, Reply.IsTransient);
+        }
+
+        var item = Assert.Single(command.Items);
+        var repository = At($"{command.Access.Url}/{BackupNames.RepositoryOf(item.Volume)}");
+        if (command.Verb == BackupCommand.Types.Verb.Backup)
+        {
+            repository.Add(new BackupSnapshot(item.Snapshot) { SizeBytes = 200 << 20 }, Content);
+        }
+        else if (!repository.CanRestore(item.Snapshot.Id) || (command.Command.Length > 0 && !DumpsLoad))
+        {
+            throw new NodeStreamException("it has failed");
+        }
+
+        var result = new BackupReply.Types.Item { Volume = item.Volume };
+        return Task.FromResult(new BackupReply(Reply) { Items = { result } });
+    }
+
+    public Task<BackupReply> RunStagedAsync(
+        string nodeId, BackupCommand command, WhileStopped whileStopped, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    public Task<IStagedVolume> StageAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+}

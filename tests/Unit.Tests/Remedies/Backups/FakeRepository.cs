@@ -1,0 +1,126 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Restic;
+
+namespace SwarmOrleans.Tests.Unit.Remedies;
+
+/// <summary>Each snapshot is one blob. As in restic, a blob that the index lists is not uploaded again.</summary>
+internal sealed class FakeRepository : IRepository
+{
+    private readonly List<(BackupSnapshot Snapshot, string Blob)> _snapshots = [];
+    private readonly HashSet<string> _index = [];
+    private int _uploads;
+
+    public HashSet<string> Lost { get; } = [];
+
+    /// <summary>Only reading them shows it.</summary>
+    public HashSet<string> Corrupt { get; } = [];
+
+    public List<string> Unreadable { get; } = [];
+
+    public List<long> Marks { get; } = [];
+
+    /// <summary>The parts that checks have read.</summary>
+    public List<DataSubset> Reads { get; } = [];
+
+    public int Repairs { get; private set; }
+
+    public int Prunes { get; private set; }
+
+    public bool IsLocked { get; set; }
+
+    public int Count => _snapshots.Count;
+
+    public Upload Add(BackupSnapshot snapshot, string blob)
+    {
+        var id = $"{++_uploads:x8}";
+        _snapshots.Add((new BackupSnapshot(snapshot) { Id = id }, blob));
+        _index.Add(blob);
+        return new Upload(id, 1, 1, 1);
+    }
+
+    public bool CanRestore(string id) => _index.Except(Lost).Except(Corrupt).Contains(BlobOf(id));
+
+    public Task<SnapshotList> ListAsync(CancellationToken cancellationToken) => Task.FromResult(
+        new SnapshotList(_snapshots.ConvertAll(entry => entry.Snapshot), [])
+        {
+            UnreadableIds = [.. Unreadable],
+            Series = [.. Marks],
+        });
+
+    public Task<CheckResult> CheckAsync(DataSubset data, CancellationToken cancellationToken)
+    {
+        List<string> faulty = [.. Lost];
+        if (data != DataSubset.None)
+        {
+            if (IsLocked)
+            {
+                throw new ResticException(ResticError.Locked, "restic: repository is already locked");
+            }
+
+            Reads.Add(data);
+            faulty.AddRange(Corrupt);
+        }
+
+        var isClean = faulty.Count + Unreadable.Count == 0 && _snapshots.TrueForAll(s => _index.Contains(s.Blob));
+        return Task.FromResult(isClean ? CheckResult.Clean : new CheckResult("a pack is faulty", faulty));
+    }
+
+    public Task RepairAsync(CancellationToken cancellationToken)
+    {
+        _index.ExceptWith(Lost.Concat(Corrupt));
+        Lost.Clear();
+        Corrupt.Clear();
+        return Task.FromResult(Repairs++);
+    }
+
+    public Task<IReadOnlyList<string>> FindDamagedAsync(
+        IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([.. snapshotIds.Where(id => !_index.Contains(BlobOf(id)))]);
+
+    public Task MarkSeriesAsync(long series, CancellationToken cancellationToken)
+    {
+        Marks.Add(series);
+        return Task.CompletedTask;
+    }
+
+    public Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken) =>
+        Task.FromResult(_snapshots.RemoveAll(entry => snapshotIds.Contains(entry.Snapshot.Id)));
+
+    public Task PruneAsync(CancellationToken cancellationToken) => Task.FromResult(Prunes++);
+
+    public Task UnlockAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task CompleteAsync(Upload upload, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task CreateAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task AddKeyAsync(string password, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task ApplyRetentionAsync(
+        BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    public Task<Upload> UploadAsync(
+        string directory,
+        BackupSnapshot snapshot,
+        bool isLive,
+        IReadOnlyList<string> excluded,
+        CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task<Upload> UploadAsync(
+        string file,
+        Func<Stream, CancellationToken, Task> write,
+        BackupSnapshot snapshot,
+        CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task<string> RestoreAsync(string snapshotId, string directory, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    public Task DumpAsync(
+        string snapshotId,
+        string file,
+        Func<Stream, CancellationToken, Task> read,
+        CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    private string BlobOf(string id) => _snapshots.Find(entry => entry.Snapshot.Id == id).Blob;
+}
