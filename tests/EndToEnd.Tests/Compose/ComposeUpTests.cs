@@ -69,6 +69,22 @@ public sealed class ComposeUpTests(SharedLab shared) : SharedLabTest(shared)
         }
     }
 
+    [Fact]
+    public async Task PlainUp_DoesNotReplaceAnotherMachinesBuildWithAnOlderOne()
+    {
+        await StartAsync();
+        var directory = $"{Lab.Directory}/leftover";
+        await Client.WriteAsync($"{directory}/compose.yaml", "services: {web: {build: ., init: true}}");
+        await Client.WriteAsync($"{directory}/Dockerfile", "FROM tiny\nCOPY version /\n");
+        await Client.ShellAsync($"cd {directory}; echo old > version; swarmctl compose build");
+        await Hosts[0].ShellAsync($"cd {directory}; echo new > version; swarmctl compose up -d");
+
+        var output = await Client.ShellAsync(
+            $"cd {directory}; swarmctl compose up -d; swarmctl compose exec -T web cat /version </dev/null");
+
+        Assert.EndsWith("\nnew\n", output);
+    }
+
     private Task<string> ComposeAsync(string line) => Client.ShellAsync($"cd visits; swarmctl compose {line}");
 
     private async Task WriteVersionAsync(string version, string migration)
