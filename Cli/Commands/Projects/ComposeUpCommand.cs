@@ -142,6 +142,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             await (goal is null
                 ? completion.StartAtOnceAsync(cancellationToken)
                 : completion.StartAndWaitAsync(wait, steps.Migrations, _wait, cancellationToken));
+            await mounts.Seeds.WarnOfLateWritesAsync(cancellationToken);
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed record Project(string Name, string Directory, StackMap Model, St
     /// <summary>The images that the enabled services build.</summary>
     public IReadOnlyList<Building.ImageBuild> Builds { get; init; } = [];
 
+    /// <summary>The sources of the writable bind mounts of the services that are not enabled.</summary>
+    public IReadOnlyList<string> DisabledWrites { get; init; } = [];
+
     /// <summary>The first of its files, as the command line names it.</summary>
     public string FirstFile { get; init; } = "";
 

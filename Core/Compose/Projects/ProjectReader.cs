@@ -38,6 +38,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         var model = new ProjectLoader(files, ValueOf, limits, warnings).Load(_documents, source.Directory, []).With("version", null)
             .Rewrite("services.*", service => UnsupportedKeys.Remove(service, source.IgnoredKeys, warnings));
         var graph = new ServiceGraph(MapReader.ForProject(model, warnings), source.Profiles, source.Services);
+        var disabled = model["services"].Children().Where(service => !graph.Enabled.Contains(service.Key)).ToList();
         model = model.Rewrite("services", all => Only(all, graph.Enabled)).Rewrite("services.*", new ServiceFiles(ValueOf, limits, warnings).Fold)
             .Rewrite("services.*", service => ((StackMap)service).With("profiles", null));
         model = model with { Entries = [new StackEntry(model.Location, "name", model.NewText(name)), .. model.With("name", null).Entries] };
@@ -50,6 +51,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported)
         {
             Builds = source.HasLegacyNames ? builds.ConvertAll(build => build.WithLegacyName(name)) : builds,
+            DisabledWrites = [.. disabled.SelectMany(WritableSourcesOf)],
             FirstFile = source.Contents[0].File,
         };
 
@@ -57,6 +59,11 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
     }
 
     public static StackMap Only(StackValue services, HashSet<string> names) => new(services.Location, [.. services.Children().Where(s => names.Contains(s.Key))]);
+
+    private static IEnumerable<string> WritableSourcesOf(StackEntry service) => service.Value.Child("volumes").AsItems()
+        .Where(mount => mount.Child("type").AsText() == "bind" && mount.Child("read_only").AsText() != "true")
+        .Select(mount => mount.Child("source").AsText())
+        .OfType<string>();
 
     // Docker publishes no port of a container without a gateway. The routing mesh would.
     private static void CloseInternalPorts(Stack stack, Warnings warnings)

@@ -12,6 +12,9 @@ namespace SwarmOrleans.Compose.Seeding;
 internal sealed record SeededDirectory(
     string Name, string Source, string Volume, IReadOnlyList<BindMount> Mounts, IReadOnlyList<ServiceSpec> Deployed)
 {
+    /// <summary>A service whose profile is not enabled mounts it writable.</summary>
+    public bool HasDisabledWriter { get; init; }
+
     public IEnumerable<string> Users => Mounts.Select(mount => mount.Service.Annotations.Name).Distinct();
 
     /// <summary>A deployed service mounts the volume.</summary>
@@ -29,7 +32,7 @@ internal sealed record SeededDirectory(
 
     /// <summary>No service can write to it once these services are deployed.</summary>
     public bool IsReadOnlyAfter(IEnumerable<string> services) =>
-        Mounts.All(mount => mount.Mount.Readonly) && !Writers.Except(services).Any();
+        !HasDisabledWriter && Mounts.All(mount => mount.Mount.Readonly) && !Writers.Except(services).Any();
 
     private IEnumerable<Mount> MountsOf(ServiceSpec spec) =>
         spec.Task.Container?.Mounts.Where(mount => mount.Source == Volume) ?? [];

@@ -23,7 +23,10 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
         where mount.IsOfProject && KindInProject(mount) == MountKind.Volume
         group mount by VolumeOf(mount)!.Value into inside
         let volume = MountShipper.NameOf(project.Name, record.SpellingOf(inside.Key.Name))
-        select new SeededDirectory(inside.Key.Name, inside.Key.Source, volume, [.. inside], site.Deployed);
+        select new SeededDirectory(inside.Key.Name, inside.Key.Source, volume, [.. inside], site.Deployed)
+        {
+            HasDisabledWriter = project.DisabledWrites.Any(path => BindMount.IsWithin(path, inside.Key.Source)),
+        };
 
     /// <returns>The secrets with the shipped files, and one line of the plan for each decision.</returns>
     /// <exception cref="MountException">A mount cannot be shipped, or would change its kind or node.</exception>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Seeding;
@@ -66,6 +67,15 @@ internal sealed class MountRecord(IDictionary<string, string>? stored = null)
 
     public void SetSeed(string volume, Dictionary<string, string> checksums) =>
         _labels[SeedPrefix + volume] = SeedManifest.Format(checksums);
+
+    /// <summary>How often a volume was reseeded; null for never.</summary>
+    public string? ReseedsOf(string volume) => _labels.GetValueOrDefault($"{SeedPrefix}{volume}:reseeds");
+
+    public void CountReseed(string volume)
+    {
+        var count = ulong.TryParse(ReseedsOf(volume), CultureInfo.InvariantCulture, out var before) ? before + 1 : 1;
+        _labels[$"{SeedPrefix}{volume}:reseeds"] = count.ToString(CultureInfo.InvariantCulture);
+    }
 
     /// <summary>A record with the seeds only: their volumes outlive a new choice of the mounts.</summary>
     public MountRecord WithoutChoices() =>

@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
+using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
@@ -43,6 +44,18 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
     }
 
+    // Any change of the spec resumes the update, which would give the failed spec to the next replica.
+    private static void RequireNoPause(ServiceState state, ulong? replicas)
+    {
+        var isChanged = replicas is not null && replicas != state.Service.Spec.Replicated?.Replicas;
+        var isPaused = state.Service.UpdateStatus?.State is State.Paused or State.RollbackPaused;
+        if (isChanged && isPaused && replicas > 0 && !state.Progress.HasConverged)
+        {
+            throw new CommandException(
+                $"cannot scale {state.Name}: that would resume its paused update; run \"up\" or \"rollback\" first");
+        }
+    }
+
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var wanted = new Dictionary<string, ulong>(StringComparer.Ordinal);
@@ -60,6 +73,11 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
 
         var replicas = Plan(project with { Files = files }, wanted, result.GetValue(_noDeps));
+        foreach (var state in project.Named(replicas.Keys))
+        {
+            RequireNoPause(state, replicas[state.Name]);
+        }
+
         var commander = new ServiceCommander(globals, result) { Output = globals.Error };
         await commander.RequireSupportAsync(cancellationToken);
         var missing = replicas.Keys.Except(project.Services.Select(state => state.Name)).ToList();

@@ -20,7 +20,7 @@ internal sealed class RunMounts(GlobalOptions globals, ParseResult result, Proje
         var spec = request.OneOffService;
         var shipper = new MountShipper(project.Name, [], new MountRecord(), _files);
         var planned = project.Stack.Services.Select(service => service.Task.Container.Clone()).ToList();
-        foreach (var text in values)
+        foreach (var text in values.Select(WithoutDrive))
         {
             var mount = RunMountReader.Read(project, text, new StackFiles(), Environment.CurrentDirectory);
             Replace(spec.Task.Container, mount);
@@ -31,6 +31,7 @@ internal sealed class RunMounts(GlobalOptions globals, ParseResult result, Proje
                 continue;
             }
 
+            await WarnOfUnusedVolumeAsync(mount, cancellationToken);
             var isLocal = text.StartsWith('.')
                 || BindMount.IsWithin(mount.Source, project.Directory)
                 || BindMount.IsWithin(mount.Source, Environment.CurrentDirectory);
@@ -49,6 +50,13 @@ internal sealed class RunMounts(GlobalOptions globals, ParseResult result, Proje
         }
 
         request.Secrets.AddRange(shipper.Secrets);
+    }
+
+    // The colon after a drive's letter is no separator.
+    private static string WithoutDrive(string text)
+    {
+        var end = OperatingSystem.IsWindows() && Path.IsPathFullyQualified(text) ? text.IndexOf(':', 2) : -1;
+        return end < 0 ? text : $"./{Path.GetRelativePath(Environment.CurrentDirectory, text[..end])}{text[end..]}";
     }
 
     private static void Replace(ContainerSpec container, Mount mount)
@@ -95,6 +103,22 @@ internal sealed class RunMounts(GlobalOptions globals, ParseResult result, Proje
         }
 
         return false;
+    }
+
+    private async Task WarnOfUnusedVolumeAsync(Mount mount, CancellationToken cancellationToken)
+    {
+        var config = await ProjectMounts.FindRecordAsync(globals.Client(result), project.Name, cancellationToken);
+        var record = new MountRecord(config?.Spec.Annotations.Labels);
+        var name = record.Sources.Where(source => record[source] == MountKind.Volume)
+            .Where(source => Overlaps(Path.GetFullPath(source, project.Directory)))
+            .MinBy(source => source.Length);
+        if (name is not null)
+        {
+            var volume = MountShipper.NameOf(project.Name, name);
+            Warn($"the task does not get the data of {name}, which is in volume {volume}");
+        }
+
+        bool Overlaps(string path) => BindMount.IsWithin(mount.Source, path) || BindMount.IsWithin(path, mount.Source);
     }
 
     // A writable copy would take the command's output and lose it.

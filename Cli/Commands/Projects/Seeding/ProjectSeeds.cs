@@ -14,7 +14,10 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IReadOnlyList<string> selected)
 {
     private readonly SeededVolumes.SeededVolumesClient _client = new(globals.Connect(result));
-    private readonly List<(SeededDirectory Directory, ReseedVolumeRequest Request)> _reseeds = [];
+    private readonly List<SeedSurvey> _reseeds = [];
+
+    // The volumes that still have writers, and that a read-only copy replaces.
+    private readonly List<SeedSurvey> _abandoned = [];
 
     /// <summary>As <see cref="ReseedFlags.Read"/> returns them.</summary>
     public Dictionary<string, bool> Requested { get; init; } = [];
@@ -42,25 +45,27 @@ internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IR
         {
             var survey = new SeedSurvey(_client, directory);
             await survey.RunAsync(record, directory.IsReadOnlyAfter(selected), cancellationToken);
-            deliveries[directory.Name] = Requested.TryGetValue(directory.Source, out var isForced)
-                ? PlanReseed(directory, survey, isForced)
-                : PlanUnasked(directory, survey);
-            if (deliveries[directory.Name] == SeedDelivery.Reseed)
+            var delivery = Decide(survey);
+            deliveries[directory.Name] = delivery;
+            if (delivery == SeedDelivery.Reseed)
             {
                 record.SetSeed(directory.Volume, survey.Checksums);
+                record.CountReseed(directory.Volume);
+                _reseeds.Add(survey);
+            }
+            else if (delivery == SeedDelivery.Ship && survey.Error is null && directory.Writers.Any())
+            {
+                _abandoned.Add(survey);
             }
         }
 
         return deliveries;
     }
 
-    /// <summary>Copies the files, and makes the deployment replace the tasks that use them.</summary>
+    /// <summary>Just before the deployment: checks the volumes again, and copies the files.</summary>
     public async Task ReseedAsync(DeployStackRequest deployment, CancellationToken cancellationToken)
     {
-        var users = _reseeds.SelectMany(reseed => reseed.Directory.Users);
-        deployment.RecreatedServices.AddRange(users.Intersect(deployment.Services.Select(s => s.Annotations.Name)));
-        var isDryRun = deployment.DryRun;
-        if (_reseeds.Count > 0 && !isDryRun)
+        if (_reseeds.Count > 0 && !deployment.DryRun)
         {
             // A deployment that is refused must leave the files alone.
             var trial = new DeployStackRequest(deployment) { DryRun = true, ResolveImage = default };
@@ -68,26 +73,69 @@ internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IR
                 .DeployStackAsync(trial, cancellationToken: cancellationToken);
         }
 
-        foreach (var (directory, request) in _reseeds.Where(reseed => reseed.Request.Paths.Count > 0))
+        // The builds since the plan may have taken minutes.
+        foreach (var survey in _reseeds.Concat(_abandoned))
         {
-            var what = $"volume {directory.Volume} from {directory.Name}";
-            try
+            await survey.RefreshAsync(cancellationToken);
+            if (Decide(survey) != (_reseeds.Contains(survey) ? SeedDelivery.Reseed : SeedDelivery.Ship))
             {
-                if (!isDryRun)
-                {
-                    await _client.ReseedVolumeAsync(request, cancellationToken: cancellationToken);
-                }
+                throw new CommandException($"the volume of {survey.Directory.Name} has changed meanwhile; try again");
             }
-            catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
-            {
-                throw new CommandException(
-                    $"cannot reseed {what}: {e.Status.Detail}; some files may be copied, but nothing was deployed");
-            }
+        }
 
-            var verb = isDryRun ? "Would reseed" : "Reseeded";
-            await globals.Error.WriteLineAsync($"{verb} {what}: {SeedTexts.List([.. request.Paths])}");
+        foreach (var survey in _reseeds.Where(survey => survey.Drift!.Undelivered.Count > 0))
+        {
+            await CopyAsync(survey, deployment.DryRun, cancellationToken);
         }
     }
+
+    /// <summary>Once the old tasks have stopped: names what they wrote to a volume that is no longer mounted.</summary>
+    public async Task WarnOfLateWritesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var survey in _abandoned)
+        {
+            await survey.RefreshAsync(cancellationToken);
+            if (survey.Drift!.Written is { Count: > 0 } written)
+            {
+                await globals.Error.WriteLineAsync(
+                    $"Warning: the read-only copy of {survey.Directory.Name} hides what the old tasks last wrote to "
+                    + $"volume {survey.Directory.Volume}: {SeedTexts.List(written)}; remove :ro to get it back");
+            }
+        }
+    }
+
+    private async Task CopyAsync(SeedSurvey survey, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var what = $"volume {survey.Directory.Volume} from {survey.Directory.Name}";
+        var paths = survey.Drift!.Undelivered;
+        if (isDryRun)
+        {
+            await globals.Error.WriteLineAsync($"Would reseed {what}: {SeedTexts.List(paths)}");
+            return;
+        }
+
+        var request = new ReseedVolumeRequest
+        {
+            Volume = survey.Directory.Volume,
+            Archive = ByteString.CopyFrom(survey.Archive),
+            Paths = { paths },
+        };
+        try
+        {
+            await _client.ReseedVolumeAsync(request, cancellationToken: cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
+        {
+            throw new CommandException(
+                $"cannot reseed {what}: {e.Status.Detail}; some files may be copied, but nothing was deployed");
+        }
+
+        await globals.Error.WriteLineAsync($"Reseeded {what}: {SeedTexts.List(paths)}");
+    }
+
+    private SeedDelivery Decide(SeedSurvey survey) => Requested.TryGetValue(survey.Directory.Source, out var isForced)
+        ? PlanReseed(survey.Directory, survey, isForced)
+        : PlanUnasked(survey.Directory, survey);
 
     private bool CanShip(SeededDirectory directory, SeedSurvey survey)
     {
@@ -127,19 +175,7 @@ internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IR
             throw new CommandException($"cannot reseed {directory.Name} without a loss of data; {remedy}");
         }
 
-        if (!drift.HasLocalChanges)
-        {
-            return SeedDelivery.Keep;
-        }
-
-        var request = new ReseedVolumeRequest
-        {
-            Volume = directory.Volume,
-            Archive = ByteString.CopyFrom(survey.Archive),
-            Paths = { drift.Undelivered },
-        };
-        _reseeds.Add((directory, request));
-        return SeedDelivery.Reseed;
+        return drift.HasLocalChanges ? SeedDelivery.Reseed : SeedDelivery.Keep;
     }
 
     private SeedDelivery PlanUnasked(SeededDirectory directory, SeedSurvey survey)

@@ -8,6 +8,10 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <summary>Reads a directory and, where that is not enough to compare them, its volume.</summary>
 internal sealed class SeedSurvey(SeededVolumes.SeededVolumesClient client, SeededDirectory directory)
 {
+    private Dictionary<string, string> _seed = [];
+
+    public SeededDirectory Directory => directory;
+
     /// <summary>Null if the directory cannot be read.</summary>
     public byte[]? Archive { get; private set; }
 
@@ -65,7 +69,17 @@ internal sealed class SeedSurvey(SeededVolumes.SeededVolumesClient client, Seede
             }
         }
 
+        _seed = seed;
         Drift = new SeedDrift(seed, Checksums, found.Copies);
+    }
+
+    /// <summary>Reads the volume again, since tasks may have written to it meanwhile.</summary>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        if (await ListAsync(_seed, cancellationToken) is { } found)
+        {
+            Drift = new SeedDrift(_seed, Checksums, found.Copies);
+        }
     }
 
     private async Task<ListSeededFilesResponse?> ListAsync(

@@ -40,7 +40,10 @@ internal static class SeedTexts
         var remedy = result.CommandResult.Command is Exec.ExecCommand
             ? $"to copy the changes, add \"{flag} {Quote(directory)}\" after \"run\""
             : $"to copy the changes, run \"{string.Join(' ', words.Select(Quote))}\"";
-        return losses.Count == 0 ? remedy : $"{remedy}, which {string.Join(" and ", losses)}";
+        return losses.Count == 0
+            ? remedy
+            : $"if these are data, such as a database or uploads, leave them; otherwise, {remedy}, "
+                + $"which irreversibly {string.Join(" and ", losses)}";
     }
 
     private static IEnumerable<string> UpWith(ParseResult result)

@@ -70,6 +70,45 @@ public sealed class ReseedTests : ComposeTest, INodeStreams
     }
 
     [Fact]
+    public async Task ServiceThatIsRolledBackAfterAReseed_IsReplacedByTheNextUp()
+    {
+        await DeployAsync();
+        var earlier = Stored("web").Spec;
+        Files.Write("conf/a", "2");
+        await DoAsync([.. Up, "--reseed", "conf"]);
+        await World.CommitAsync(new StoreTransaction().Update(new Service(Stored("web")) { Spec = earlier }));
+
+        Says("Changed service shop_web", await DoAsync(Up));
+    }
+
+    [Fact]
+    public async Task WriteAfterThePlan_IsNeitherOverwrittenNorHiddenInSilence()
+    {
+        await DeployAsync();
+        Files.Write("conf/a", "2");
+        BeforeCall = method => Task.FromResult(method == "DeployStack" ? Files.Write("volume/a", "late") : "");
+
+        await FailsAsync("without a loss of data", [.. Up, "--reseed", "conf"]);
+        Assert.Equal("late", Read("a"));
+
+        Files.Write("volume/a", "1");
+        WriteProject(":ro");
+        await DoAsync(Up);
+        Says($"hides what the old tasks last wrote to volume {Volume}: a;", LastError);
+    }
+
+    [Fact]
+    public async Task WriterBehindAProfile_KeepsTheReadersOnTheVolume()
+    {
+        await DeployAsync();
+        Services("web: {image: x, volumes: ['./conf:/c:ro']}, tool: {image: x, profiles: [t], volumes: ['./conf:/c']}");
+
+        await DoAsync(Up);
+
+        Assert.Equal(Volume, TaskOf("web").Container.Mounts.Single().Source);
+    }
+
+    [Fact]
     public async Task MissingOrUnknownDirectory_IsNeverReseeded()
     {
         await DeployAsync();

@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
@@ -37,6 +38,19 @@ public sealed class ScriptCommandTests : RunningProjectTest
         await ComposeAsync("scale web=1");
 
         Assert.Equal(["Start db", "Start web"], Events);
+    }
+
+    [Fact]
+    public async Task Scale_DoesNotResumeAPausedUpdate()
+    {
+        Services("web: {image: x, scale: 3}");
+        await DoAsync(Up);
+        var paused = new UpdateStatus { State = UpdateStatus.Types.UpdateState.Paused };
+        await CommitAsync(new StoreTransaction().Update(new Service(Stored("web")) { UpdateStatus = paused }));
+
+        Says("would resume its paused update", await ComposeFailsAsync("scale web=1"));
+
+        Assert.Equal(paused, Stored("web").UpdateStatus);
     }
 
     [Theory]
