@@ -12,10 +12,12 @@ public sealed class ScriptDifferentialTests : LabTest
         services:
           db:
             image: tiny
+            pull_policy: never
             command: [sh, -c, "trap 'echo bye; exit 5' TERM; echo up; sleep 999 & wait"]
             ports: ["8080:80", "127.0.0.1:8081:81/udp"]
           test:
             image: tiny
+            pull_policy: never
             command: [sh, -c, "sleep 3; seq 2000; exit ${STATUS:-3}"]
             depends_on: [db]
             volumes: ["data:/data"]

@@ -66,7 +66,7 @@ public sealed class ServingDifferentialTests : LabTest
         }
     }
 
-    /// <returns>The replicas with their versions, once every service answers at its name.</returns>
+    /// <returns>The service and version of each replica, once every service answers at its name.</returns>
     private static async Task<string> UntilServingAsync(Site site, Project project, string? replicas)
     {
         var found = "";
@@ -76,7 +76,7 @@ public sealed class ServingDifferentialTests : LabTest
         async Task<bool> IsServingAsync()
         {
             var running = await site.SettledAsync();
-            found = string.Join(", ", running.Select(container => $"{container.Replica} {container.Version}"));
+            found = string.Join(", ", running.Select(container => $"{container.Key} {container.Version}"));
             if (replicas is not null && found != replicas)
             {
                 throw new LabException($"{replicas} with Compose, {found} with swarmctl");
