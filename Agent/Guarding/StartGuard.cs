@@ -147,7 +147,8 @@ internal sealed class StartGuard(
             return writers;
         }
 
-        var copies = await AdmitAsync(task, starts: true, cancellationToken);
+        // A one-off task makes no claim, so it leaves the identities alone.
+        var copies = await AdmitAsync(task, starts: task.Spec?.OneOff is null, cancellationToken);
         return copies.WaitReason.Length > 0 ? copies : new GuardDecision("", [.. writers.Warnings, .. copies.Warnings]);
     }
 

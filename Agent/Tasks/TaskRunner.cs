@@ -288,6 +288,11 @@ internal sealed partial class TaskRunner
         }
 
         await _controller!.PrepareAsync(cancellationToken);
+        if (Guard is not null && _expanded!.Spec?.OneOff is not null)
+        {
+            // Its session starts the container as soon as it is READY.
+            await Guard.BeforeStartAsync(_expanded, ReportGuard, cancellationToken);
+        }
     }
 
     private async Task StartAsync(CancellationToken cancellationToken)

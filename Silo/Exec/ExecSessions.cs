@@ -44,7 +44,7 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
         {
             await _oneOffs.CreateAsync(planned);
             var task = await _oneOffs.WaitUntilReadyAsync(planned.Id, WarnAsync, cancellationToken);
-            foreach (var warning in OneOffPlanner.SharingWarnings(store.Current, task))
+            foreach (var warning in OneOffPlanner.SharingWarnings(store.Current, task).Concat(task.Status.Warnings))
             {
                 await WarnAsync(warning);
             }

@@ -7,6 +7,8 @@ namespace SwarmOrleans.Tests.EndToEnd;
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class CheckoutTests : LabTest
 {
+    private const string Up = "swarmctl compose up --pull never";
+
     private const string Migrated = """
         services:
           web:
@@ -30,30 +32,30 @@ public sealed class CheckoutTests : LabTest
     {
         await StartAsync("services: {web: {build: ., init: true, restart: always}}");
         var first = await CommitAsync(@"printf 'FROM tiny\nCOPY version /\n' > Dockerfile; echo 1 > version");
-        await RunAsync(Server, "swarmctl compose up -d; swarmctl grant adopt shop");
+        await RunAsync(Server, $"{Up} -d; swarmctl grant adopt shop");
         var second = await CommitAsync("echo 2 > version");
-        await RunAsync(Client, "swarmctl compose up -d --build");
+        await RunAsync(Client, $"{Up} -d --build");
 
-        await RunAsync(Server, "swarmctl compose up -d --no-build");
+        await RunAsync(Server, $"{Up} -d --no-build");
         Assert.Equal("1\n", await ReadAsync("/version"));
         Assert.Contains($"{second} (web built from {first})", await RunAsync(Server, "swarmctl compose history"));
-        Assert.DoesNotContain("Building", await RunAsync(Client, "swarmctl compose up -d"));
+        Assert.DoesNotContain("Building", await RunAsync(Client, $"{Up} -d"));
 
-        Assert.Contains($"is left over from {first}", await RunAsync(Server, "swarmctl compose up -d"));
+        Assert.Contains($"is left over from {first}", await RunAsync(Server, $"{Up} -d"));
         Assert.Equal("2\n", await ReadAsync("/version"));
 
         await CommitAsync("echo text > README");
-        var output = await RunAsync(Server, "swarmctl compose up -d");
+        var output = await RunAsync(Server, $"{Up} -d");
         Assert.Contains($"was built from {second}", output);
         Assert.Contains("Nothing has changed", output);
-        Assert.Contains("Nothing has changed", await RunAsync(Server, "swarmctl compose up -d --build"));
+        Assert.Contains("Nothing has changed", await RunAsync(Server, $"{Up} -d --build"));
 
         // Of an image that another tool has built, only the age is known.
         await RunAsync(Client, "echo 3 > version; docker build -qt shop-web .; git checkout -q version");
-        await RunAsync(Client, "swarmctl compose up -d");
+        await RunAsync(Client, $"{Up} -d");
         Assert.Equal("3\n", await ReadAsync("/version"));
-        await RunAsync(Server, "swarmctl compose up -d");
-        Assert.Contains("left over from an unknown commit", await RunAsync(Client, "swarmctl compose up -d"));
+        await RunAsync(Server, $"{Up} -d");
+        Assert.Contains("left over from an unknown commit", await RunAsync(Client, $"{Up} -d"));
         Assert.Equal("2\n", await ReadAsync("/version"));
     }
 
@@ -61,13 +63,13 @@ public sealed class CheckoutTests : LabTest
     public async Task Deployer_DeliversNewScripts_WithTheCommandInTheWarning_AndWithAReadOnlyMount()
     {
         await StartAsync(Migrated);
-        await RunAsync(Client, "mkdir sql; echo orders > sql/1; swarmctl compose up");
+        await RunAsync(Client, $"mkdir sql; echo orders > sql/1; {Up}");
 
-        var warning = await RunAsync(Client, "echo prices > sql/2; swarmctl compose up");
+        var warning = await RunAsync(Client, $"echo prices > sql/2; {Up}");
         await RunAsync(Client, warning.Split("lacks: 2; to copy the changes, run \"")[1].Split('"')[0]);
         Assert.Equal("orders prices\n", await ReadAsync("/data/schema"));
 
-        await RunAsync(Client, "echo taxes > sql/3; sed -i 's|:/sql|:/sql:ro|' compose.yaml; swarmctl compose up");
+        await RunAsync(Client, $"echo taxes > sql/3; sed -i 's|:/sql|:/sql:ro|' compose.yaml; {Up}");
         Assert.Equal("orders prices taxes\n", await ReadAsync("/data/schema"));
     }
 
@@ -75,7 +77,7 @@ public sealed class CheckoutTests : LabTest
     public async Task RunWithAVolume_FollowsTheDeployerRulesAndTheVolumeGuard()
     {
         await StartAsync("{services: {tool: {image: tiny}}, volumes: {data: }}");
-        const string Run = "timeout 20 swarmctl compose run -T";
+        const string Run = "swarmctl compose run -T --pull never";
         await RunAsync(Client, $"{Run} -v data:/data tool touch /data/made");
         await RunAsync(Server, $"{Run} -v data:/data -v ./out:/out tool cp /data/made /out; test -e out/made");
 
@@ -84,7 +86,11 @@ public sealed class CheckoutTests : LabTest
 
         const string Labels = "-l com.docker.compose.project=shop -l com.docker.compose.service=tool";
         await RunAsync(Server, $"docker run -d --name rival {Labels} -v shop_data:/data tiny sleep 999");
-        Assert.Contains("rival", await RunAsync(Client, $"! {Run} -v data:/data tool true"));
+        var run = RunAsync(Client, $"{Run} -v data:/data tool echo ran");
+        await Server.UntilPrintsAsync("swarmctl task ls --output json", "container rival has it in use");
+        Assert.False(run.IsCompleted);
+        await Server.Engine.DockerAsync("kill", "rival");
+        Assert.Matches("(?s)waiting for volume shop_data.*ran", await run);
     }
 
     private async Task StartAsync(string file)
