@@ -7,8 +7,10 @@ namespace SwarmOrleans.Compose.Shipping;
 /// <summary>Decides what each bind mount of a project becomes, and rewrites the project's specs and its record accordingly.</summary>
 internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mounts, MountRecord record, ProjectSite site, IProjectFiles files)
 {
+    /// <summary>Starts the container labels that change with the files of a source.</summary>
+    public const string ChangedLabel = "swarmorleans.sources-changed";
+
     private const string Relocate = "pass --relocate-mounts, which does not move data";
-    private const string ChangedLabel = "swarmorleans.sources-changed";
 
     private readonly MountShipper _shipper = new(project.Name, site.Deployed, record, files);
     private readonly HashSet<string> _pinned = new(StringComparer.Ordinal);

@@ -13,7 +13,6 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
     private const int MaxProjectBytes = 4 << 20;
     private const int PartBytes = 480 << 10;
     private const int MaxStemLength = 40;
-    private const string ReseedsLabel = "swarmorleans.reseeds";
     private const string Remedy = "deploy from a node that has the project directory, put the files in an image, or use a named volume";
 
     private readonly OrderedDictionary<string, List<SecretSpec>> _archives = new(StringComparer.Ordinal);
@@ -54,7 +53,7 @@ internal sealed class MountShipper(string project, IReadOnlyList<ServiceSpec> de
         // This replaces the tasks of a service that has missed a reseed, or was rolled back since.
         if (record.ReseedsOf(seed.Destination) is { } count)
         {
-            mount.Service.Task.Container.Labels[$"{ReseedsLabel}:{name}"] = count;
+            mount.Service.Task.Container.Labels[$"{MountPlanner.ChangedLabel}:{name}"] = count;
         }
 
         // A new seed would restart the services and change nothing.
