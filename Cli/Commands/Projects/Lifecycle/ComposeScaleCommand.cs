@@ -44,9 +44,15 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
     }
 
-    // Any change of the spec resumes the update, which would give the failed spec to the next replica.
+    // A change of the spec resumes a paused update, and the start of a failed migration may release a held one.
     private static void RequireNoPause(ServiceState state, ulong? replicas)
     {
+        if (state.Service.DependencyWait is { Failed: true } wait)
+        {
+            throw new CommandException(
+                $"cannot scale {state.Name}: its update is held: {wait.Message}; run \"up\" or \"rollback\" first");
+        }
+
         var isChanged = replicas is not null && replicas != state.Service.Spec.Replicated?.Replicas;
         var isPaused = state.Service.UpdateStatus?.State is State.Paused or State.RollbackPaused;
         if (isChanged && isPaused && replicas > 0 && !state.Progress.HasConverged)

@@ -53,6 +53,20 @@ public sealed class ScriptCommandTests : RunningProjectTest
         Assert.Equal(paused, Stored("web").UpdateStatus);
     }
 
+    [Fact]
+    public async Task Scale_DoesNotRetryAFailedMigration()
+    {
+        Services(Tests);
+        await DoAsync(Up);
+        BeforeCall = _ => Task.CompletedTask;
+        var wait = new DependencyWait { Service = "shop_migrate", Failed = true };
+        await CommitAsync(new StoreTransaction().Update(new Service(Stored("test")) { DependencyWait = wait }));
+
+        Says("its update is held", await ComposeFailsAsync("scale test=2"));
+
+        Assert.Equal(1ul, Stored("test").Spec.Replicated.Replicas);
+    }
+
     [Theory]
     [InlineData("--abort-on-container-exit", 3, true)]
     [InlineData("--exit-code-from test", 3, true)]
