@@ -346,7 +346,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
                 return;
             }
 
-            if (ContainerHealth.IsUnhealthy(container))
+            if (ContainerHealth.IsUnhealthy(container) && !task.MayStartSlowly)
             {
                 await StopUnhealthyAsync(cancellationToken);
             }

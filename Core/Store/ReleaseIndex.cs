@@ -13,4 +13,8 @@ public static class ReleaseIndex
     /// <summary>The releases of all stacks that have no outcome yet.</summary>
     public static IReadOnlyCollection<Release> RunningReleases(this StoreView view) =>
         view.ByIndex<Release>(IndexName.HolderOfKey, StoreKeys.RunningRelease);
+
+    /// <summary>The running release that changes or waits for a service; null for none.</summary>
+    public static Release? RunningReleaseOf(this StoreView view, string serviceId) =>
+        view.RunningReleases().FirstOrDefault(release => release.Services.Any(entry => entry.ServiceId == serviceId));
 }

@@ -1,5 +1,6 @@
 using Orleans;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.GrainInterfaces;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.History;
@@ -24,7 +25,9 @@ public sealed class CanaryLoop(ISwarmStore store, Func<IGrainFactory?> grains, T
     private async Task DecideAsync(Service service, long term, CancellationToken cancellationToken)
     {
         var served = await grains.TryAsync(g => g.GetGrain<IServiceUsageGrain>(service.Id).GetCanaryRequestsAsync(service.Canary.SpecVersion), time);
-        var next = CanaryAnalysis.Decide(service, store.Current.Tasks.OfService(service.Id), served?.Requests ?? 0, served?.Errors ?? 0, time.GetUtcNow());
+        var input = ReleaseDecisions.InputOf(store.Current, service.Id, RandomIdSource.Secure, time.GetUtcNow());
+        var isSameCanary = service.Canary.Equals(input.Service?.Canary);
+        var next = isSameCanary ? CanaryAnalysis.Decide(input, served?.Requests ?? 0, served?.Errors ?? 0) : null;
         if (next is not null && (await store.CommitAsync(new StoreTransaction().Update(next).UnderTerm(term), cancellationToken)).IsCommitted)
         {
             journal.Note(service.Id, next.UpdateStatus.Message);

@@ -69,7 +69,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         FindPortHolder = PublishedPorts.HolderIn(view, serviceId),
         FindRouteConflict = spec => RouteOwnership.ConflictOf(view, serviceId, spec),
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
-        FindRelease = () => view.RunningReleases().FirstOrDefault(r => r.Services.Any(s => s.ServiceId == serviceId)),
+        FindRelease = () => view.RunningReleaseOf(serviceId),
         UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         ManagersPrefetch = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.ImagePrefetch),
         KeepsLostTasks = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.VolumeGuard),

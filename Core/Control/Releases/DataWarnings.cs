@@ -17,9 +17,15 @@ public static class DataWarnings
         var spared = rollbackTo is null ? [] : ReleaseRoles.OneShotsOf(view, rollbackTo);
         var warnings = new List<string>();
         var stopping = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var change in changes.Where(change => change.Action is Action.Update or Action.Remove))
+        foreach (var change in changes.Where(change => change is { Kind: "service", Action: not Action.Keep }))
         {
-            if (view.Find<Service>(change.Id) is not { } service || spared.Contains(change.Name))
+            if (spared.Contains(change.Name))
+            {
+                warnings.AddRange(OfSkippedRun(view, change, rollbackTo!));
+                continue;
+            }
+
+            if (view.Find<Service>(change.Id) is not { } service)
             {
                 continue;
             }
@@ -38,6 +44,23 @@ public static class DataWarnings
         }
 
         return stopping.Count == 0 ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
+    }
+
+    private static IEnumerable<string> OfSkippedRun(StoreView view, StackChange change, Release target)
+    {
+        if (ReleaseRoles.HasNeverCompleted(target, change.Name))
+        {
+            yield return $"{change.Name} never completed in release {target.Number}, so the data may lack its work; "
+                + "the next deployment runs it";
+        }
+
+        var roles = target.Roles ?? ReleaseJudge.RolesOf(view.Find<ReleaseSpecs>(target.Id)!);
+        var isDeclared = roles.Migrations.Contains(change.Name) || roles.Jobs.Contains(change.Name);
+        if (!isDeclared && view.Tasks.OfService(change.Id).Any(SkippedRuns.IsRunning))
+        {
+            yield return $"{change.Name} ran to its end in release {target.Number}, so its newer task may finish; "
+                + $"if it is a server, run \"swarmctl service restart {change.Name}\"";
+        }
     }
 
     private static bool IsReplaced(SwarmTask task, ServiceSpec? next)
@@ -82,17 +105,17 @@ public static class DataWarnings
             yield break;
         }
 
-        // A seeded directory that becomes read-only has a check of its own.
         var shipped = container.Secrets.Select(ShippedArchive.Of).Where(archive => archive is { IsSeed: false });
-        var delivered = shipped.Select(archive => LocalMounts.Normalize(archive!.Destination));
+        var delivered = shipped.Select(archive => LocalMounts.Normalize(archive!.Destination)).ToList();
         var written = (old.Task.Container?.Mounts ?? []).Where(UpdateOrders.IsWritableVolume);
-        foreach (var mount in written.Where(mount => mount.Source.Length > 0).ExceptBy(delivered, PathOf))
+        foreach (var mount in written.Where(mount => mount.Source.Length > 0))
         {
             var successor = container.Mounts.FirstOrDefault(other => PathOf(other) == PathOf(mount));
             if (successor is null || DataOf(successor) != DataOf(mount))
             {
                 var from = AnonymousVolumes.IsAnonymous(mount) ? "its anonymous volume" : TitleOf(mount);
-                yield return $"{mount.Target} in {old.Annotations.Name} changes from {from} to {TitleOf(successor)}; "
+                var to = delivered.Contains(PathOf(mount)) ? "the project's files" : TitleOf(successor);
+                yield return $"{mount.Target} in {old.Annotations.Name} changes from {from} to {to}; "
                     + "the data is not copied";
             }
         }

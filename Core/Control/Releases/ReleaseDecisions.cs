@@ -8,24 +8,23 @@ namespace SwarmOrleans.Control.Releases;
 public static class ReleaseDecisions
 {
     /// <summary>A running release as it is to be stored; null if it stays as it is.</summary>
-    public static Release? Next(StoreView view, Release release, IIdSource ids, DateTimeOffset now)
-    {
-        return ReleaseJudge.Decide(release, view.Find<ReleaseSpecs>(release.Id)!, InputOf, now);
+    public static Release? Next(StoreView view, Release release, IIdSource ids, DateTimeOffset now) =>
+        ReleaseJudge.Decide(release, view.Find<ReleaseSpecs>(release.Id)!, id => InputOf(view, id, ids, now), now);
 
-        ServiceInput InputOf(string serviceId) => new()
-        {
-            ServiceId = serviceId,
-            Service = view.Find<Service>(serviceId),
-            Progress = view.Find<ServiceProgress>(serviceId),
-            Cluster = view.Cluster,
-            Tasks = view.Tasks.OfService(serviceId),
-            FindNode = view.Find<Node>,
-            AllNodes = view.All<Node>,
-            FindNetwork = view.Find<Network>,
-            FindDependency = name => view.FindByName<Service>(name) is { } other ? InputOf(other.Id) : null,
-            FindRelease = () => release,
-            Now = now,
-            Ids = ids,
-        };
-    }
+    /// <summary>A service with its dependencies and its running release.</summary>
+    public static ServiceInput InputOf(StoreView view, string serviceId, IIdSource ids, DateTimeOffset now) => new()
+    {
+        ServiceId = serviceId,
+        Service = view.Find<Service>(serviceId),
+        Progress = view.Find<ServiceProgress>(serviceId),
+        Cluster = view.Cluster,
+        Tasks = view.Tasks.OfService(serviceId),
+        FindNode = view.Find<Node>,
+        AllNodes = view.All<Node>,
+        FindNetwork = view.Find<Network>,
+        FindDependency = name => view.FindByName<Service>(name) is { } other ? InputOf(view, other.Id, ids, now) : null,
+        FindRelease = () => view.RunningReleaseOf(serviceId),
+        Now = now,
+        Ids = ids,
+    };
 }

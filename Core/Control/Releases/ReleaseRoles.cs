@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Control.Releases;
 
@@ -13,10 +14,12 @@ public static class ReleaseRoles
         var specs = view.Find<ReleaseSpecs>(release.Id) ?? new ReleaseSpecs();
         var roles = release.Roles ?? ReleaseJudge.RolesOf(specs);
         var names = roles.Migrations.Concat(roles.Jobs).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var released in specs.Services.Where(released => CanBeOneShot(released.Spec)))
+        foreach (var released in specs.Services)
         {
             var name = released.Spec.Annotations.Name;
-            if (release.CompletedServices.Contains(name) || (release.Roles is null && HasCompletedTask(view, released)))
+            var hasCompleted = release.CompletedServices.Contains(name)
+                || (release.Roles is null && HasCompletedTask(view, released));
+            if (hasCompleted && CanBeOneShot(released.Spec, specs))
             {
                 names.Add(name);
             }
@@ -25,12 +28,25 @@ public static class ReleaseRoles
         return names;
     }
 
+    /// <summary>Whether the release has deployed one of those, and it has not completed with that spec.</summary>
+    internal static bool HasNeverCompleted(Release release, string name)
+    {
+        if (release.CompletedServices.Contains(name) || release.Services.FirstOrDefault(IsNamed) is not { } entry)
+        {
+            return false;
+        }
+
+        return entry.Outcome != Outcome.Succeeded || release is { RollbackTo: > 0, Outcome: Outcome.Succeeded };
+
+        bool IsNamed(ReleasedService service) => service.Name == name;
+    }
+
     /// <summary>Whether a deployed service is a job, a migration, or has run to its end in the last release.</summary>
     internal static Predicate<Service> OneShotTest(StoreView view, string stack)
     {
         // A release that has not succeeded has recorded no completion.
         var history = view.ReleasesOf(stack);
-        var succeeded = history.Where(release => release.Outcome == Release.Types.Outcome.Succeeded);
+        var succeeded = history.Where(release => release.Outcome == Outcome.Succeeded);
         var recent = history.TakeLast(1).Concat(succeeded.TakeLast(1));
         var names = recent.SelectMany(release => OneShotsOf(view, release)).ToHashSet(StringComparer.Ordinal);
         return service => service.Spec.Schedule is null
@@ -54,8 +70,15 @@ public static class ReleaseRoles
     }
 
     // A server that has exited with 0 is still a server.
-    private static bool CanBeOneShot(ServiceSpec spec) =>
-        spec is { Schedule: null, Routes.Count: 0, Endpoint: null or { Ports.Count: 0 } };
+    private static bool CanBeOneShot(ServiceSpec spec, ReleaseSpecs specs)
+    {
+        var isAwaitedAsHealthy = specs.Services
+            .SelectMany(other => other.Spec.DependsOn)
+            .Any(d => d.Service == spec.Annotations.Name && d.Condition == ServiceDependency.Types.Condition.Healthy);
+        return spec is { Schedule: null, Routes.Count: 0, Endpoint: null or { Ports.Count: 0 } }
+            && spec.Task.Container?.Healthcheck?.Test is not [not "NONE", ..]
+            && !isAwaitedAsHealthy;
+    }
 
     // Earlier versions did not record a completion after the end of the release.
     private static bool HasCompletedTask(StoreView view, ReleasedSpec released)

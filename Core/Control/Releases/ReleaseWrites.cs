@@ -117,7 +117,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     {
         var name = service.Spec.Annotations.Name;
         var hasDefaultAction = plan.RollbackTo > 0
-            ? service.Spec.Rollback is null
+            ? service.Spec is { Rollback: null } and ({ Task.Project: not null } or { Update.Defaults: not null })
             : request.UpdateDefaults.GetValueOrDefault(name)?.FailureAction == true;
         var entry = new ReleasedService
         {

@@ -35,6 +35,7 @@ internal static class RollbackChoice
     {
         var history = ReleaseHistory.WithoutTrailingRuns(view.ReleasesOf(stack));
         var succeeded = history.Where(r => r.Outcome == Outcome.Succeeded && !HasRejectedCanary(view, r)).ToList();
+        succeeded.RemoveAll(release => release.IsForRun);
         if (succeeded is [.., var last] && last.Id == history[^1].Id && IsDeployed(view, last))
         {
             succeeded.RemoveAt(succeeded.Count - 1);

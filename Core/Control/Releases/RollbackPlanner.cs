@@ -13,7 +13,8 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private const string MigrationNote = "a rollback does not run it again";
     private const string CancellationNote = "its run has not begun, and is cancelled";
     private const string RunningNote = "it is still running, and a rollback neither interrupts it nor runs it again";
-    private const string LeavingNote = "it is still running, and is removed once it has ended";
+    private const string LeavingNote = "it is still running, and is removed with its logs once it has ended";
+    private const string RemovalNote = "its logs are removed with it";
     private const string OlderManagerNote = "a rollback leaves it as it is until every manager is upgraded";
 
     private readonly HashSet<string> _oneShots = ReleaseRoles.OneShotsOf(view, target);
@@ -52,7 +53,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         {
             Restore(id, stored, SpecFor(released, stored));
         }
-        else if (_canSkip)
+        else if (ObstacleOf(released.Spec) is not { } obstacle)
         {
             Skip(id, stored, SpecFor(released, stored));
         }
@@ -62,9 +63,37 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         }
         else if (stored is not null)
         {
-            Record(Action.Keep, id, stored.Spec, stored.Spec).Note = OlderManagerNote;
+            Record(Action.Keep, id, stored.Spec, stored.Spec).Note = obstacle;
+        }
+        else
+        {
+            Record(Action.Keep, id, released.Spec, released.Spec).Note = $"it stays removed; {obstacle}";
         }
     }
+
+    // A spec that is not going to run must not refuse the whole rollback. Null if it can be restored.
+    private string? ObstacleOf(ServiceSpec oneShot)
+    {
+        if (!_canSkip)
+        {
+            return OlderManagerNote;
+        }
+
+        try
+        {
+            ServiceChange.Check(view.FindByName<Service>(NameOf(oneShot))?.Spec ?? oneShot, oneShot);
+            ServiceReferences.Require(new StoreTransaction(), view, oneShot);
+            return null;
+        }
+        catch (UseCaseException e)
+        {
+            return $"its earlier spec cannot be restored: {e.Message}";
+        }
+    }
+
+    private bool IsLeftAlone(ServiceDependency dependency) =>
+        _oneShots.Contains(dependency.Service)
+        && specs.Services.Any(other => NameOf(other.Spec) == dependency.Service && ObstacleOf(other.Spec) is not null);
 
     private void PlanRemovals()
     {
@@ -95,7 +124,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         foreach (var service in _removed)
         {
-            Record(Action.Remove, service.Id, service.Spec, next: null);
+            Record(Action.Remove, service.Id, service.Spec, next: null).Note = RemovalNote;
         }
     }
 
@@ -111,6 +140,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         }
 
         var skipped = ServiceChange.Skip(id, stored, spec, target.Number);
+        skipped.SkippedRun.IsDue = ReleaseRoles.HasNeverCompleted(target, NameOf(spec));
         _services.Add(new PlannedService(stored, skipped.Spec, id) { WithoutRun = skipped });
         var change = Record(stored is null ? Action.Create : Action.Update, id, stored?.Spec, spec);
         var note = stored?.DependencyWait is null ? MigrationNote : CancellationNote;
@@ -151,7 +181,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private ServiceSpec SpecFor(ReleasedSpec released, Service? stored)
     {
         var spec = released.Spec.Clone();
-        foreach (var dependency in released.Spec.DependsOn.Where(d => !_canSkip && _oneShots.Contains(d.Service)))
+        foreach (var dependency in released.Spec.DependsOn.Where(IsLeftAlone))
         {
             var migration = view.FindByName<Service>(dependency.Service);
             if (migration is null or { PendingDelete: true } or { DependencyWait: not null, PreviousSpec: null })

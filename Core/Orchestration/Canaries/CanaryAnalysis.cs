@@ -11,21 +11,20 @@ public static class CanaryAnalysis
     private const ulong DefaultMinRequests = 100;
 
     /// <summary>The promoted or rolled back service; null while undecided.</summary>
-    public static Service? Decide(Service service, IEnumerable<SwarmTask> tasks, ulong requests, ulong errors, DateTimeOffset now)
+    public static Service? Decide(ServiceInput input, ulong requests, ulong errors)
     {
+        var service = input.Service;
+        var now = input.Now;
         if (service is not { Canary: { } canary, DependencyWait: null, UpdateStatus.State: State.Updating, Spec.Update: { Canary: { } policy } update })
         {
             return null;
         }
 
-        var own = tasks.Where(t => t.CanaryId() >= canary.SpecVersion).ToList();
-        var isDefault = !policy.HasMaxErrorPercent && SlowStarts.HasDefaultRollback(service);
-        if (isDefault && own.Exists(task => SlowStarts.MayBeUpgrading(task) && task.FailureCount() == 0))
-        {
-            return null;
-        }
-
-        if ((policy.HasMaxErrorPercent || update.FailureAction == UpdateConfig.Types.FailureAction.Rollback) && own.Find(t => t.FailsRollout()) is { } failed)
+        var work = new Workspace(input);
+        ExcusedExits.Record(work);
+        var own = work.Tasks.Where(t => t.CanaryId() >= canary.SpecVersion).ToList();
+        var rollsBack = policy.HasMaxErrorPercent || update.FailureAction == UpdateConfig.Types.FailureAction.Rollback;
+        if (rollsBack && own.Find(task => HasFailed(work, task)) is { } failed)
         {
             var cause = failed.Status.Err.Length > 0 ? failed.Status.Err : failed.Lifecycle()?.LastExit?.Describe();
             return CanaryGate.RollBack(service, $"task {failed.Id} failed: {cause}", now.ToTimestamp(), failed);
@@ -51,6 +50,9 @@ public static class CanaryAnalysis
         ? string.Create(
             CultureInfo.InvariantCulture, $"the canary is promoted after {policy.Duration.Seconds}s and {MinRequests(policy)} routed requests, unless more than {policy.MaxErrorPercent}% fail")
         : "the canary waits for \"service promote\" or \"service rollback\"";
+
+    private static bool HasFailed(Workspace work, SwarmTask task) =>
+        ExcusedExits.HasCrashed(work, task) || (task.IsUnhealthy() && !SlowStarts.SparesCanary(work, task));
 
     private static ulong MinRequests(CanaryPolicy policy) => policy.MinRequests > 0 ? policy.MinRequests : DefaultMinRequests;
 }

@@ -30,6 +30,7 @@ internal static class TaskCopy
             ReturnedAt = task.ReturnedAt,
             Command = task.Command,
             StopTimeout = task.StopTimeout,
+            MayStartSlowly = task.MayStartSlowly,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

@@ -148,6 +148,7 @@ internal sealed class Workspace
     {
         var task = TaskFactory.Create(ServiceFor(key.Slot), Cluster, key, desired, _input.Ids.NewId(), Timestamp);
         task.PreferredNodeId = VolumeInheritance.NodeFor(task, InSlot(key));
+        task.MayStartSlowly = SlowStarts.NeedsMark(this, task);
         _created.Add(task.Id, task);
         _tasks = null;
         Enlist(task);

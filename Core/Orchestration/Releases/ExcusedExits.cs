@@ -7,7 +7,7 @@ internal static class ExcusedExits
 {
     public static void Record(Workspace work)
     {
-        if (work.Service is { Spec.Task.Project: null } or { Canary: not null } || work.Service.IsJob())
+        if (work.Service.IsJob())
         {
             return;
         }

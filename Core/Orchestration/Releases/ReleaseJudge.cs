@@ -106,10 +106,11 @@ public static class ReleaseJudge
         static string NameOf(ServiceSpec spec) => spec.Annotations.Name;
     }
 
-    /// <summary>All its tasks have exited with 0, or a rollback has skipped its run.</summary>
+    /// <summary>All its tasks have exited with 0, now or in the release that it was rolled back to.</summary>
     internal static bool HasRunToItsEnd(ServiceAssessment assessment) =>
         SkippedRuns.CountsAsCompleted(assessment.Service)
-        || (assessment.Slots.Count > 0 && assessment.Slots.All(slot => slot.Phase == SlotPhase.Completed));
+            ? !assessment.Service.SkippedRun.IsDue
+            : assessment.Slots.Count > 0 && assessment.Slots.All(slot => slot.Phase == SlotPhase.Completed);
 
     /// <summary>The service's progress deadline has passed since the release began.</summary>
     internal static bool IsOverdue(Release release, Service service, DateTimeOffset now)

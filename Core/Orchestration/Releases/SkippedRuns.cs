@@ -112,5 +112,10 @@ internal static class SkippedRuns
         {
             LostTaskStep.StopOrMark(work, task);
         }
+        else if (task.Condition() == RestartPolicy.Types.RestartCondition.OnFailure)
+        {
+            // Its agent would restart it in place before a stop could arrive.
+            work.Edit(task).Spec.Restart.Condition = RestartPolicy.Types.RestartCondition.None;
+        }
     }
 }

@@ -139,7 +139,8 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
             return KeepsFailing(slot.IsRestarting() ? task : last);
         }
 
-        var isUnhealthy = slot.Obstacle == SlotObstacle.Unhealthy;
+        var isUnhealthy = slot.Obstacle == SlotObstacle.Unhealthy
+            && !(task.IsCanary() && SlowStarts.IsTolerated(work, task));
         return isUnhealthy ? ServiceVerdict.Failed(TaskFailures.Describe(task), task) : null;
     }
 

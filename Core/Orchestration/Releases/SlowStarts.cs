@@ -25,9 +25,22 @@ public static class SlowStarts
             return false;
         }
 
-        return HasData(task.Spec)
-            || work.Peers.Dependencies.Any(dependency => HasData(dependency.Spec.Task))
-            || work.Peers.AreRestarting(task);
+        return ReachesData(work, task) || work.Peers.AreRestarting(task);
+    }
+
+    /// <summary>Whether a new task is one to tolerate, which its agent would stop when it is unhealthy.</summary>
+    internal static bool NeedsMark(Workspace work, SwarmTask task) =>
+        HasDefaultRollback(work.Service)
+        && !task.Spec.RestartsInPlace()
+        && (work.Progress.Update is { Done: false } || task.IsCanary())
+        && ReachesData(work, task);
+
+    /// <summary>Whether a canary's task is tolerated, and has either data of its own or time left.</summary>
+    internal static bool SparesCanary(Workspace work, SwarmTask task)
+    {
+        var deadline = RolloutRules.ConfigOf(work.Service).ProgressDeadline.Or(TimeSpan.Zero);
+        var isOverdue = deadline > TimeSpan.Zero && work.Now >= task.Meta?.CreatedAt?.ToDateTimeOffset() + deadline;
+        return IsTolerated(work, task) && (HasData(task.Spec) || !isOverdue);
     }
 
     /// <summary>A new task that may be upgrading its data, and has not crashed; null for none.</summary>
@@ -41,6 +54,9 @@ public static class SlowStarts
         + $"or interrupt it with \"swarmctl {back}\", which may leave data that the earlier version cannot read";
 
     internal static bool HasData(TaskSpec? spec) => spec?.Container?.Mounts.Any(UpdateOrders.IsWritableVolume) == true;
+
+    private static bool ReachesData(Workspace work, SwarmTask task) =>
+        HasData(task.Spec) || work.Peers.Dependencies.Exists(dependency => HasData(dependency.Spec.Task));
 
     private static bool IsStarting(SwarmTask task)
     {

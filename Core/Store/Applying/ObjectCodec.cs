@@ -90,6 +90,7 @@ internal static class ObjectCodec
         to.ReturnedAt = from.ReturnedAt;
         to.Command = from.Command;
         to.StopTimeout = from.StopTimeout;
+        to.MayStartSlowly = from.MayStartSlowly;
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);

@@ -58,6 +58,36 @@ public sealed class DefaultRollbackTests
         Assert.Equal(replicas, _world.Containers!.StartsOf("web").Count(image => image == "volume400:2"));
     }
 
+    [Theory]
+    [InlineData("good55:2", "good55:2")]
+    [InlineData("good400:2", "good:1")]
+    public async Task Canary_GetsUntilTheDeadlineToo(string image, string kept)
+    {
+        await _world.DeployAsync(Database("good:1").WithData(), Routed("good:1"));
+        var web = Routed(image).Checked().After("db");
+        web.Update = new UpdateConfig { Canary = new CanaryPolicy { Percent = 10 } };
+        var request = Request(Database("good:1").WithData(), web);
+        request.UpdateDefaults["shop_web"].FailureAction = true;
+        var started = await _world.Deployments.ReleaseAsync(request, TestContext.Current.CancellationToken);
+        Assert.Equal(image == kept, (await _world.EndAsync(started)).Outcome == Outcome.Succeeded);
+        Assert.Equal(kept, _world.Service("web").Spec.Task.Container.Image);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task DisposableTask_MayStartSlowly_OnlyInAnUpdateOnData(bool hasData)
+    {
+        var world = new ReleaseWorld();
+        for (var version = 1; version <= 2; version++)
+        {
+            var web = Routed($"good:{version}");
+            web.Task.Project = null;
+            await world.DeployAsync(hasData ? web.WithData() : web);
+            Assert.Equal(hasData && version == 2, world.Serving("web").Single().MayStartSlowly);
+        }
+    }
+
     [Fact]
     public async Task LaterCrash_DoesNotGoBackBeyondAnUpgradeThatWasLate()
     {

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
@@ -77,10 +78,62 @@ public sealed class ReleaseFactTests
         var retrying = Migrated("crash3:2", "good:2");
         retrying[0].Task.Restart.Condition = RestartPolicy.Types.RestartCondition.OnFailure;
         await _world.DeployAsync(retrying);
+        await _world.PassAsync(1);
         var before = Runs;
         await _world.RollBackAsync();
         await _world.PassAsync(100);
         Assert.Equal(before, Runs);
+        Assert.Contains(_world.View.All<SwarmTask>(), task => task.Status.State == TaskState.Failed);
+    }
+
+    [Fact]
+    public async Task RunBeforeTheFirstUp_IsNoRollbackTarget()
+    {
+        await _world.EndAsync(await _world.RunToolAsync(Spec("db", "good:1")));
+        await _world.DeployAsync(Spec("db", "good:1"), Routed("good:1"));
+        var error = await Assert.ThrowsAsync<UseCaseException>(() => _world.StartRollbackAsync());
+        Assert.Equal("stack shop has no earlier release that succeeded", error.Message);
+    }
+
+    [Fact]
+    public async Task RollbackToAFailedRelease_LeavesItsMigrationToTheNextUp()
+    {
+        await _world.DeployAsync(Migrated("done:1", "good:1"));
+        await _world.DeployAsync(Migrated("crash0:2", "good:2"));
+        await _world.RollBackAsync();
+        var warning = Assert.Single(await WarningsAsync(() => _world.StartRollbackAsync(2)));
+        Assert.StartsWith("shop_migrate never completed in release 2", warning, StringComparison.Ordinal);
+        Assert.Equal(2, Runs.Count);
+        Assert.Equal(Outcome.Failed, (await _world.DeployAsync(Migrated("crash0:2", "good:2"))).Outcome);
+        Assert.Equal(3, Runs.Count);
+    }
+
+    [Fact]
+    public async Task WorkerThatOnceExitedWithZero_IsNamed_AndTheNextUpReplacesIt()
+    {
+        var worker = Migrated("done30:1", "")[0];
+        await _world.DeployAsync(worker);
+        await _world.PassAsync(30);
+        await _world.DeployAsync(Migrated("good:2", "")[0]);
+        var warning = Assert.Single(await WarningsAsync(() => _world.StartRollbackAsync()));
+        Assert.Contains("swarmctl service restart shop_migrate", warning, StringComparison.Ordinal);
+        await _world.EndAsync(await _world.UpAsync(worker));
+        Assert.Equal("done30:1", _world.Images("migrate"));
+    }
+
+    [Fact]
+    public async Task MigrationWhoseSecretIsGone_DoesNotRefuseTheRollback()
+    {
+        await _world.RunToolAsync();
+        var first = Migrated("done:1", "good:1");
+        var file = new FileTarget { Name = "password", Uid = "0", Gid = "0" };
+        first[0].Task.Container.Secrets.Add(new SecretReference { SecretName = "shop_password", File = file });
+        await _world.DeployAsync(first);
+        await _world.DeployAsync(Routed("good:2"));
+        _world.Commit(new StoreTransaction().Remove(_world.View.All<Secret>().Single()));
+        var started = await _world.StartRollbackAsync();
+        Assert.EndsWith("secret not found: shop_password", started.Changes[0].Note, StringComparison.Ordinal);
+        Assert.Equal((Outcome.Succeeded, "good:1"), ((await _world.EndAsync(started)).Outcome, _world.Images("web")));
     }
 
     [Fact]

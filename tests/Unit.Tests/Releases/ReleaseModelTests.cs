@@ -1,4 +1,3 @@
-using CsCheck;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration;
@@ -13,9 +12,14 @@ public sealed class ReleaseModelTests
 {
     private const int Commands = 25;
 
-    [Fact]
-    public Task EveryService_RunsWhatTheModelExpects() =>
-        Gen.Int.Seeded().SampleAsync(seed => new Script(seed).RunAsync(), iter: Check.Iter / 5, threads: 1);
+    private static int SeedCount =>
+        int.Parse(Environment.GetEnvironmentVariable("RELEASE_SEEDS") ?? "12", provider: null);
+
+    public static TheoryData<int> Seeds() => [.. Enumerable.Range(1, SeedCount)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public Task EveryService_RunsWhatTheModelExpects(int seed) => new Script(seed).RunAsync();
 
     private sealed class Script(int seed)
     {

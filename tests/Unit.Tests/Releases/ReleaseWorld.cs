@@ -205,6 +205,15 @@ internal sealed class ReleaseWorld
             Obey(task);
         }
 
+        foreach (var service in View.All<Service>().Where(service => service.Canary is not null))
+        {
+            var input = ReleaseDecisions.InputOf(View, service.Id, _ids, Time.GetUtcNow());
+            if (CanaryAnalysis.Decide(input, requests: 0, errors: 0) is { } next)
+            {
+                Commit(new StoreTransaction().Update(next));
+            }
+        }
+
         foreach (var transaction in new ReleaseLoop(Store, _ids, Time).Decide(View))
         {
             Commit(transaction);

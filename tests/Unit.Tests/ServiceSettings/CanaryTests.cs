@@ -1,5 +1,6 @@
 using CsCheck;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -151,7 +152,8 @@ public sealed class CanaryTests : ReconciledTest
 
     private async Task AnalyzeAsync(ulong requests, ulong errors)
     {
-        if (CanaryAnalysis.Decide(Named("app"), World.Store.Current.All<SwarmTask>(), requests, errors, World.Time.GetUtcNow()) is { } next)
+        var input = ServiceAssessments.InputOf(World.Store.Current, Named("app"), World.Time.GetUtcNow());
+        if (CanaryAnalysis.Decide(input, requests, errors) is { } next)
         {
             await World.CommitAsync(new StoreTransaction().Update(next));
         }

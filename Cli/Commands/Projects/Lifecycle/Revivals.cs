@@ -25,6 +25,13 @@ internal sealed class Revivals(IReadOnlySet<string> migrations, bool startsEnded
             return state.HasStopped;
         }
 
+        // A rollback has spared a task that nothing waits for, and that may never end.
+        var isSpared = state.Service.SkippedRun is { RemovesService: false } && state.OnNodes.Any();
+        if (isSpared && !migrations.Contains(state.Name))
+        {
+            return true;
+        }
+
         // A container that is slow to turn healthy pauses its update, and must not be killed for that.
         var progress = state.Progress;
         if (progress.HasAllContainers || progress.Current.Any(slot => SlowStarts.MayBeUpgrading(slot.Task)))

@@ -168,7 +168,8 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             Keep(stored.Spec, spec);
             DeployerSpecs.KeepConstraint(stored, spec.Task);
 
-            if (request.OneOffService is null && UndoneMigrations.IsDue(view, stored))
+            var hasNeverCompleted = stored.SkippedRun is { IsDue: true } && SkippedRuns.CountsAsCompleted(stored);
+            if (request.OneOffService is null && (hasNeverCompleted || UndoneMigrations.IsDue(view, stored)))
             {
                 _recreated.Add(name);
             }
