@@ -28,12 +28,14 @@ public static class ReleaseProblems
         var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
         var target = RollbackChoice.Default(view, stack)?.Number;
         var tasks = release.Services.Select(entry => view.Find<SwarmTask>(entry.FailedTaskId)).OfType<SwarmTask>();
-        var isUpgrading = tasks.Any(task => SlowStarts.MayBeUpgrading(task) || IsLateOnData(task));
+        var isUpgrading = tasks.Any(SlowStarts.MayBeUpgrading);
+        var isLate = !isUpgrading && tasks.Any(IsLateOnData);
         Remedy[] remedies =
         [
             Remedy.Manual("let the new task become ready, and deploy again").If(isUpgrading),
+            Remedy.Manual("deploy again, since the new task is ready now").If(isLate),
             Remedy.Run($"go back to release {target}", $"stack rollback {stack}")
-                .Losing(isUpgrading ? "access to the data, if the new task has begun to upgrade it" : "")
+                .Losing(isUpgrading || isLate ? "access to the data, if the new task has begun to upgrade it" : "")
                 .If(target is not null && release.Outcome != Outcome.RolledBack),
             Remedy.Manual("deploy a fix"),
         ];

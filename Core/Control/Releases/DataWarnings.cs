@@ -41,6 +41,10 @@ public static class DataWarnings
             {
                 warnings.Add($"this interrupts {change.Name}, which is not ready yet and may be upgrading its data");
             }
+            else if (rollbackTo is not null && replaced.Exists(task => ServesAfterFailure(view, stack, task)))
+            {
+                warnings.Add($"{change.Name} serves although its release has failed, and may have upgraded its data");
+            }
         }
 
         return stopping.Count == 0 ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
@@ -61,6 +65,20 @@ public static class DataWarnings
             yield return $"{change.Name} ran to its end in release {target.Number}, so its newer task may finish; "
                 + $"if it is a server, run \"swarmctl service restart {change.Name}\"";
         }
+    }
+
+    private static bool ServesAfterFailure(StoreView view, string stack, SwarmTask task)
+    {
+        if (!task.IsServing() || !SlowStarts.HasData(task.Spec))
+        {
+            return false;
+        }
+
+        var entries = view.ReleasesOf(stack).Where(HasItsSpec).SelectMany(release => release.Services);
+        return entries.LastOrDefault(e => e.ServiceId == task.ServiceId)?.Outcome == Release.Types.Outcome.Failed;
+
+        bool HasItsSpec(Release release) => view.Find<ReleaseSpecs>(release.Id)!.Services
+            .Any(released => released.ServiceId == task.ServiceId && NormalSpec.Equal(released.Spec.Task, task.Spec));
     }
 
     private static bool IsReplaced(SwarmTask task, ServiceSpec? next)

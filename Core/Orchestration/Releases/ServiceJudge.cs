@@ -77,7 +77,8 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return WithChoices(work, OfPause(service));
         }
 
-        return OfTasks(work);
+        var verdict = OfTasks(work);
+        return isPaused && verdict.Outcome == Outcome.Failed ? WithChoices(work, verdict) : verdict;
     }
 
     private ServiceVerdict WithChoices(Workspace work, ServiceVerdict failure)

@@ -225,6 +225,19 @@ public sealed class ReleaseFactTests
     }
 
     [Fact]
+    public async Task LateUpgrade_IsNamedByARetry_AndByTheRollback()
+    {
+        await _world.DeployAsync(Routed("good:1").WithData());
+        var slow = Routed("good650:2").Checked().WithData();
+        await _world.DeployAsync(slow);
+        Assert.Contains("may be upgrading its data", (await _world.DeployAsync(slow)).Reason, StringComparison.Ordinal);
+        await _world.PassAsync(60);
+        Assert.Equal(
+            ["shop_web serves although its release has failed, and may have upgraded its data"],
+            await WarningsAsync(() => _world.StartRollbackAsync()));
+    }
+
+    [Fact]
     public async Task Plan_NamesARunningMigrationThatItInterrupts()
     {
         await _world.DeployAsync(Files("good:1", "done:1"));
