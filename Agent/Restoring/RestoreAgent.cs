@@ -30,6 +30,12 @@ internal sealed class RestoreAgent(
                 await AnswerAsync(stream, command, imported: null, cancellationToken);
             }
         }
+        catch (ResticException e) when (e.IsAboutRepository)
+        {
+            // An empty reply before the error blames the repository.
+            await stream.SendAsync(new RestoreReply(), cancellationToken);
+            throw;
+        }
         catch (BackupException e)
         {
             throw new NodeStreamException(e.Message);

@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Streams;
 
 namespace SwarmOrleans.Silo.LocalVolumes;
@@ -12,7 +13,21 @@ internal sealed class RestoreAgents(INodeStreams streams) : IRestoreAgents
     {
         using var stream = await streams.OpenAsync(nodeId, BackupNames.RestoreProtocol, cancellationToken);
         await stream.SendAsync(command, cancellationToken);
-        return await ReceiveAsync(stream, cancellationToken);
+        var reply = await ReceiveAsync(stream, cancellationToken);
+        if (command.Verb != RestoreCommand.Types.Verb.Download || reply.CalculateSize() > 0)
+        {
+            return reply;
+        }
+
+        // The repository has not delivered the snapshot, and the agent's error follows.
+        try
+        {
+            return await stream.ReceiveAsync<RestoreReply>(cancellationToken);
+        }
+        catch (NodeStreamException e)
+        {
+            throw new ResticException(ResticError.Other, e.Message);
+        }
     }
 
     /// <summary>Relays an archive. The node keeps it only once <paramref name="accept"/> has returned.</summary>

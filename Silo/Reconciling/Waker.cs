@@ -57,6 +57,13 @@ public sealed partial class Waker(
                 case ObjectKind.VolumeOperation when change.New is VolumeOperation { Phase: VolumeOperation.Types.Phase.Stopping } operation:
                     keys.UnionWith(operation.ServiceIds.Select(ReconcileKey.Service));
                     break;
+                case ObjectKind.VolumeClaim when change is { Old: VolumeClaim old, New: VolumeClaim claim }:
+                    if (old.NodeId != claim.NodeId && batch.View.FindByName<Service>(claim.Service) is { } owner)
+                    {
+                        keys.Add(ReconcileKey.Service(owner.Id));
+                    }
+
+                    break;
                 case ObjectKind.Node:
                     AddNode(keys, batch.View, change.Id, (Node?)change.Old, (Node?)change.New);
                     break;

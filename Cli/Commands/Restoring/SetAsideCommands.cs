@@ -22,7 +22,7 @@ internal static class SetAsideCommands
     public static Command Undo(GlobalOptions globals)
     {
         var name = NameArgument();
-        var command = new Command("undo", "Swap back what the last restore has replaced, in all its volumes") { name };
+        var command = new Command("undo", "Swap back what the last restore has replaced in a project") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = await ConnectAsync(globals, result, cancellationToken);

@@ -78,8 +78,7 @@ public static class BackupQueue
     // A half-recovered state must not become the latest one.
     private static bool IsBeingRestored(StoreView view, BackupUnit unit) => unit.IsVolume
         ? VolumeRestores.Unfinished(view, unit.Claims) is not null
-        : view.Find<Recovery>(Recovery.RowId) is { IsDone: false }
-            || view.All<Service>().Any(service => service.RestoreHold.Length > 0);
+        : view.Find<Recovery>(Recovery.RowId) is { IsDone: false };
 
     private static bool IsStateBehind(StoreView view, List<BackupUnit> volumes)
     {

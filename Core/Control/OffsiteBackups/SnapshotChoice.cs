@@ -12,6 +12,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     public const string Latest = "latest";
 
     private const int MaxListed = 5;
+    private const long SettledSeconds = 7 * 24 * 60 * 60;
 
     /// <summary>Nobody has asked for this volume by name, so the data of another lineage or slot will not do.</summary>
     public bool IsStrict { get; init; }
@@ -49,10 +50,13 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         }
 
         var own = snapshots.Where(snapshot => !snapshot.IsForeign).ToList();
-        var newest = own.Count > 0
-            ? NewestOf(own)
-            : throw Refusal("only backups of another swarm", snapshots.Reverse());
-        if (!IsStrict && EarlierCopies(own, newest) is { Count: > 0 } earlier)
+        if (own.Count == 0)
+        {
+            throw Refusal("only backups of another swarm", snapshots.Reverse());
+        }
+
+        var newest = NewestOf(own);
+        if (!IsStrict && EarlierCopies(own, newest) is { Count: > 0 } earlier && !HasOutgrown(newest, earlier[0]))
         {
             throw Refusal("backups of an earlier copy, and has since started again empty", earlier.Prepend(newest));
         }
@@ -82,6 +86,10 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             yield return $"volume {Volume} had started again empty; its last backup before that is {Describe(earlier)}";
         }
     }
+
+    // Such a fresh start was meant, so a warning is enough.
+    private static bool HasOutgrown(BackupSnapshot latest, BackupSnapshot earlier) =>
+        latest.Time.Seconds - earlier.Time.Seconds > SettledSeconds && latest.SizeBytes > earlier.SizeBytes;
 
     private static bool IsOfSameCopy(BackupSnapshot first, BackupSnapshot second) =>
         first.Owner == second.Owner && first.Lineage == second.Lineage;

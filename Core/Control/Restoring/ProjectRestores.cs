@@ -179,6 +179,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             foreach (var pin in pins.ToList())
             {
                 RequireFiles(service, lostId);
+                WarnOfOtherFiles(service, target);
                 Plan.Pins.Add(pin);
                 if (pin.Former != ProjectPins.ConstraintOf(ProjectPins.RecordOf(view, service).NodeId ?? ""))
                 {
@@ -187,6 +188,19 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
                         + "Change your Compose file too.");
                 }
             }
+        }
+    }
+
+    private void WarnOfOtherFiles(Service service, Node target)
+    {
+        var paths = (service.Spec.Task.Container?.Mounts ?? [])
+            .Where(mount => mount is { Type: Mount.Types.Type.Bind, Readonly: true })
+            .Where(mount => LocalMounts.IsLocal(new Mount(mount) { Readonly = false }))
+            .Select(mount => LocalMounts.Normalize(mount.Source));
+        foreach (var path in paths.Where(path => !_rows.Exists(row => BindMounts.IsWithin(path, row.Volume))))
+        {
+            Plan.Warnings.Add(
+                $"{service.Spec.Annotations.Name} binds {path}, which has no backup; put it on {target.DisplayName()}");
         }
     }
 

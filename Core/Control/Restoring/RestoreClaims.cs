@@ -47,7 +47,7 @@ internal static class RestoreClaims
 
             if (draft.View.Find<VolumeOperation>(created.Id) is { } stored)
             {
-                draft.Edit(stored).Phase = Phase.Copying;
+                draft.Edit(stored).Phase = Phase.Stopping;
                 continue;
             }
 
@@ -137,7 +137,7 @@ internal static class RestoreClaims
         Id = row.OperationId,
         RestoreId = row.GroupId(),
         Type = VolumeOperation.Types.Type.Restore,
-        Phase = Phase.Copying,
+        Phase = Phase.Stopping,
         Volumes = { VolumeRestores.ClaimsOf(view, row).Select(claim => claim.Volume).Prepend(row.Volume).Distinct() },
         SourceNodeId = row.ChangesNode() ? row.SourceNodeId : "",
         SourceNodeName = row.Progress.SourceNodeName,

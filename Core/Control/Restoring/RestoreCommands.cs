@@ -93,7 +93,9 @@ public static class RestoreCommands
             return row.Progress.Source == Source.SetAside ? RestoreContent.Unknown : RestoreContent.Former;
         }
 
-        var discards = view.Find<VolumeRestore>(row.GroupId())?.Plan is { DiscardsFormer: true, StartError.Length: 0 };
+        var plan = view.Find<VolumeRestore>(row.GroupId())?.Plan;
+        var discards = plan is { DiscardsFormer: true, StartError.Length: 0 }
+            && !plan.Services.Any(entry => entry is { StaysStopped: true, WasRunning: true });
         return discards ? RestoreContent.Restored : RestoreContent.Unknown;
     }
 }

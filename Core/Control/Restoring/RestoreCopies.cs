@@ -114,7 +114,7 @@ internal static class RestoreCopies
     {
         if (row.Progress.Source == Source.Snapshot)
         {
-            return row.Progress.BackupOf == row.Volume ? row.Snapshot.Lineage : installed.Id;
+            return row.Snapshot.Lineage;
         }
 
         if (view.Find<VolumeRestore>(row.Progress.UndoesId)?.FormerCopyOn(row.TargetNodeId)?.Identity is not { } former)

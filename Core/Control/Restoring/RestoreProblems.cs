@@ -74,8 +74,10 @@ public static class RestoreProblems
         var hasReturned = row.IsRecovery || row.Progress.IsSourceLost;
         var origin = row.Snapshot is null ? "" : $" from the backup of {row.Snapshot.Time.ToDateTimeOffset():u}";
         var finding = hasReturned ? "has since returned with" : "has a copy with";
-        var use = row is { IsRecovery: false, Progress.UndoesId.Length: 0 } && copy.NodeId == row.SourceNodeId
-            ? $"backup undo {RestoreFacts.Shorten(row.GroupId())}"
+        var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
+            .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress.Sequence);
+        var use = isLast && copy.NodeId == row.SourceNodeId
+            ? $"backup undo {row.Volume}"
             : $"volume claim {row.Volume} --node {node}";
         var symptom = SymptomOf(
             row,

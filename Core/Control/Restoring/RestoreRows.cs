@@ -141,6 +141,12 @@ public static class RestoreRows
         if (!rows[0].IsRecovery)
         {
             AddLeftBehind(view, rows, plan);
+            RequireStoppable(view, rows);
+            foreach (var row in rows.Where(row => row.Swaps() && HasProjectDirectory(view, row)))
+            {
+                plan.Warnings.Add($"{row.Volume} includes the project's own files, which are replaced too");
+                plan.NextSteps.Add($"A shell in {row.Volume} is now in the former content: run \"cd $PWD\" there.");
+            }
         }
 
         var services = RestoreScope.Of(view, rows, now);
@@ -177,6 +183,34 @@ public static class RestoreRows
                 + "upgrade its swarmd");
         }
     }
+
+    // Found later, either would keep the services down for minutes.
+    private static void RequireStoppable(StoreView view, List<VolumeRestore> rows)
+    {
+        foreach (var row in rows.Where(row => !row.IsReadOnly()))
+        {
+            var node = view.Find<Node>(row.TargetNodeId);
+            var users = view.Tasks.OfNode(row.TargetNodeId)
+                .Where(task => task.IsOnNode() && LocalMounts.SourcesOf(task, node).Contains(row.Volume))
+                .ToList();
+            if (users.Exists(task => task.Spec.OneOff is not null))
+            {
+                throw UseCaseException.Precondition($"a one-off task is using {row.Title()}; end it first");
+            }
+
+            var mustStart = users.Count > 0 || row.Progress.LoadsDump || row.ChangesNode();
+            if (mustStart && row.Progress.UserIds.Count > 0 && !TaskFacts.IsOpen(node))
+            {
+                throw UseCaseException.Precondition(
+                    $"node {row.TargetNodeName} takes no new tasks, so those of {row.Title()} could not start there; "
+                    + "activate it first");
+            }
+        }
+    }
+
+    private static bool HasProjectDirectory(StoreView view, VolumeRestore row) => row.Bind is { IsBoundHere: true }
+        && RestoreFacts.UsersOf(view, row)
+            .Any(user => ProjectPins.DirectoryOf(view, user) is { } path && BindMounts.IsWithin(path, row.Volume));
 
     private static void AddLeftBehind(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
     {

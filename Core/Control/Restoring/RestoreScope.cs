@@ -21,7 +21,7 @@ internal sealed class RestoreScope
         _written = rows.FindAll(row => !row.IsReadOnly());
         _services = [.. view.All<Service>().Where(s => !s.PendingDelete).OrderBy(NameOf, StringComparer.Ordinal)];
         _dependants = _services
-            .SelectMany(service => service.Spec.DependsOn, (service, dependency) => (service, dependency.Service))
+            .SelectMany(DependenciesOf, (service, dependency) => (service, dependency.Service))
             .ToLookup(edge => edge.Service, edge => edge.service, StringComparer.OrdinalIgnoreCase);
     }
 
@@ -31,12 +31,9 @@ internal sealed class RestoreScope
 
     /// <summary>The time of the oldest restored content that a migration works on; null if one is not known.</summary>
     public static Timestamp? DataTimeOf(StoreView view, List<VolumeRestore> rows, Service migration) =>
-        OldestOf(new RestoreScope(view, rows).DataOf(migration));
+        new RestoreScope(view, rows).DataTimeOf(migration);
 
     private static string NameOf(Service service) => service.Spec.Annotations.Name;
-
-    private static Timestamp? OldestOf(List<VolumeRestore> rows) =>
-        rows.Select(row => row.Progress.RestoredTime).MinBy(time => time?.Seconds ?? long.MinValue);
 
     private static HashSet<string> Reach(IEnumerable<Service> start, Func<Service, IEnumerable<Service>> next)
     {
@@ -56,13 +53,17 @@ internal sealed class RestoreScope
     private List<AffectedService> Find(List<VolumeRestore> rows, DateTimeOffset now)
     {
         var plan = rows[0].Plan;
-        var names = ReleaseJudge.MigrationsAmong(_services.Select(service => service.Spec));
-        var migrations = _services.FindAll(service => names.Contains(NameOf(service)) && DataOf(service).Count > 0);
-        var undone = migrations.FindAll(service => UndoneMigrations.Lacks(_view, service, OldestOf(DataOf(service))));
+        var all = _services.SelectMany(MigrationsOf).DistinctBy(service => service.Id).ToList();
+        var migrations = all.FindAll(service => DataOf(service, _written).Count > 0);
+        var undone = migrations.FindAll(service => UndoneMigrations.Lacks(_view, service, DataTimeOf(service)));
+
+        // What an earlier restore has left stopped stays so while the reason lasts.
+        var due = all.Except(migrations).Where(service => UndoneMigrations.IsDue(_view, service)).Concat(undone);
         var blocked = DependantsOf(plan.IsProject ? undone : []);
+        blocked.UnionWith(DependantsOf(due).Where(id => _view.Find<Service>(id)!.Command?.AwaitsRelease == true));
         var loaders = WithDependencies(_written.Select(row => RestoreFacts.LoaderOf(_view, row)).OfType<Service>());
         var held = HeldBy(plan.IsProject);
-        held.UnionWith(blocked);
+        held.UnionWith(DependantsOf(plan.IsProject ? migrations : []));
         var affected = rows.SelectMany(row => row.Progress.UserIds)
             .Concat(plan.Pins.Select(pin => pin.ServiceId))
             .Concat(migrations.Select(service => service.Id))
@@ -74,7 +75,7 @@ internal sealed class RestoreScope
         {
             // A recovery stops and starts its services itself.
             var isOurs = !rows[0].IsRecovery && service.RecoveryHold.Length == 0;
-            var isMigration = names.Contains(NameOf(service));
+            var isMigration = all.Exists(migration => migration.Id == service.Id);
             var isLoader = loaders.Contains(service.Id) && !isMigration && !service.IsJob();
             return new AffectedService
             {
@@ -108,12 +109,38 @@ internal sealed class RestoreScope
         return held;
     }
 
+    // Another project's owner must not decide what this one's restore stops.
+    private IEnumerable<ServiceDependency> DependenciesOf(Service service) => service.Spec.DependsOn.Where(
+        dependency => _view.FindByName<Service>(dependency.Service) is { } other
+            && ProblemObjects.StackOf(other) == ProblemObjects.StackOf(service));
+
+    private IEnumerable<Service> MigrationsOf(Service service) =>
+        from dependency in DependenciesOf(service)
+        let other = _view.FindByName<Service>(dependency.Service)!
+        where dependency.Condition == ServiceDependency.Types.Condition.Completed
+        where DependencyCheck.Impossible(dependency, other.Spec) is null
+        select other;
+
+    // Its other volumes are as old as their last restores have left them.
+    private Timestamp? DataTimeOf(Service migration)
+    {
+        var others = _view.All<VolumeRestore>()
+            .Where(row => row.Progress is { Outcome: RestoreProgress.Types.Outcome.Succeeded, EndedAt: not null })
+            .Where(row => !row.IsReadOnly() && !_written.Exists(own => own.Volume == row.Volume))
+            .OrderByDescending(row => row.Progress.Sequence)
+            .DistinctBy(row => row.Volume)
+            .Where(row => !UndoneMigrations.RanAfter(_view, migration, row.Progress.EndedAt));
+        return DataOf(migration, [.. _written, .. migration.UndoneMigration is null ? [] : others])
+            .Select(row => row.Progress.RestoredTime)
+            .MinBy(time => time?.Seconds ?? long.MinValue);
+    }
+
     // A migration that names no dependency may work on any data of its project.
-    private List<VolumeRestore> DataOf(Service migration)
+    private List<VolumeRestore> DataOf(Service migration, List<VolumeRestore> rows)
     {
         var reached = WithDependencies([migration]);
         var project = migration.Spec.DependsOn.Count == 0 ? ProblemObjects.StackOf(migration) : "";
-        return _written.FindAll(
+        return rows.FindAll(
             row => row.Progress.UserIds.Any(reached.Contains) || row.Progress.Projects.Contains(project));
     }
 

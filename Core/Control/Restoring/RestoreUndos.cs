@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Store;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
@@ -16,7 +17,7 @@ internal static class RestoreUndos
             || progress.Projects.Contains(name)
             || (name.Length >= MinIdLength && progress.GroupId.StartsWith(name, StringComparison.Ordinal)));
 
-    /// <summary>A restore that undoes the last one with that name, with all its volumes.</summary>
+    /// <summary>A restore that undoes the last one with that name: all of it by ID, else one project's part.</summary>
     public static List<VolumeRestore> Of(StoreView view, string name, IIdSource ids, DateTimeOffset now)
     {
         var named = view.All<VolumeRestore>().Where(row => IsNamed(row, name) && !row.IsRecovery).ToList();
@@ -29,7 +30,12 @@ internal static class RestoreUndos
             UseCaseError.NotFound, $"\"{name}\" names no restore that can be undone; see \"swarmctl backup ls\"");
         var group = RestoreFacts.GroupOf(view, last);
         var plan = new RestorePlan { IsProject = group[0].Plan?.IsProject == true };
-        plan.Pins.AddRange(RestorePins.Reversed(last.Progress.HasSwitched ? group[0].Plan?.Pins ?? [] : []));
+        var pins = RestorePins.Reversed(last.Progress.HasSwitched ? group[0].Plan?.Pins ?? [] : []);
+        var wanted = group.FindAll(row => IsNamed(row, name));
+        var projects = wanted.SelectMany(row => row.Progress.Projects).ToHashSet();
+        var users = wanted.SelectMany(row => row.Progress.UserIds).ToHashSet();
+        var isPart = group.RemoveAll(row => !wanted.Contains(row) && !row.Progress.UserIds.Any(IsConcerned)) > 0;
+        plan.Pins.AddRange(pins.Where(pin => !isPart || IsConcerned(pin.ServiceId)));
         var rows = new List<VolumeRestore>();
         foreach (var row in group.Where(HasChanged))
         {
@@ -51,6 +57,9 @@ internal static class RestoreUndos
 
         RestoreRows.Group(view, rows, plan, now);
         return rows;
+
+        bool IsConcerned(string serviceId) =>
+            users.Contains(serviceId) || projects.Contains(ProblemObjects.StackOf(view.Find<Service>(serviceId)));
     }
 
     private static bool HasChanged(VolumeRestore row) =>

@@ -66,7 +66,12 @@ public static class RunChoice
         var named = request.Snapshots.Select(id => Named(volume, id, all)).OfType<BackupSnapshot>().Distinct().ToList();
         if (named.Count > 0)
         {
-            return named.Count == 1 ? named : throw UseCaseException.Invalid($"--backup: {row.Title()} is named twice");
+            if (named.Count > 1)
+            {
+                throw UseCaseException.Invalid($"--backup: {row.Title()} is named twice");
+            }
+
+            return named;
         }
 
         var limit = request.Before?.Seconds ?? long.MaxValue;
@@ -103,13 +108,14 @@ public static class RunChoice
     // Replicas share a repository.
     private static bool IsOfOtherReplica(RestoreCandidates volume, BackupSnapshot snapshot, List<RestoreCandidates> all)
     {
-        if (volume.Choice.Owners.Contains(snapshot.Owner) || snapshot.Lineage == volume.Choice.Lineage)
+        var isRelated = snapshot.Lineage.Length > 0 && snapshot.Lineage == volume.Choice.Lineage;
+        if (volume.Choice.Owners.Contains(snapshot.Owner))
         {
             return false;
         }
 
         var service = Path.GetFileNameWithoutExtension(snapshot.Owner);
-        return volume.Choice.Owners.Any(owner => Path.GetFileNameWithoutExtension(owner) == service)
+        return (!isRelated && volume.Choice.Owners.Any(owner => Path.GetFileNameWithoutExtension(owner) == service))
             || all.Exists(
                 other => other.Row.Volume == volume.Row.Volume && other.Choice.Owners.Contains(snapshot.Owner));
     }

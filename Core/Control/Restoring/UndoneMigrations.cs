@@ -102,8 +102,8 @@ internal static class UndoneMigrations
         return hasRunSince && !mark.IsHeld ? null : mark;
     }
 
-    // Snapshots have whole seconds.
-    private static bool RanAfter(StoreView view, Service migration, Timestamp? dataTime) =>
+    /// <summary>In whole seconds, as snapshots have them.</summary>
+    public static bool RanAfter(StoreView view, Service migration, Timestamp? dataTime) =>
         LastRunOf(view, migration)?.ToUnixTimeSeconds() > (dataTime?.Seconds ?? long.MinValue);
 
     // After a rollback, the project expects only the runs up to the release that it has returned to.

@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
 using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
@@ -14,6 +15,7 @@ internal sealed class RestoreJobs(
     ISwarmStore store,
     TargetRepositories repositories,
     IRestoreAgents agents,
+    BackupWrites backups,
     RestorePlanner planner,
     LegacyRestoreRunner legacy,
     TimeProvider time)
@@ -22,8 +24,9 @@ internal sealed class RestoreJobs(
     private static readonly TimeSpan RetryWindow = TimeSpan.FromMinutes(1);
 
     /// <summary>Whether a job would do more than wait.</summary>
-    public static bool HasWork(StoreView view, VolumeRestore row) =>
-        row.Progress is null ? LegacyRestoreRunner.HasWork(view, row) : RestoreCommands.DueFor(view, row) is not null;
+    public static bool HasWork(StoreView view, VolumeRestore row) => row.Progress is null
+        ? LegacyRestoreRunner.HasWork(view, row) && !AwaitsCheck(view, row)
+        : RestoreCommands.DueFor(view, row) is not null;
 
     /// <returns>Its error; null if it has succeeded.</returns>
     public async Task<string?> RunAsync(VolumeRestore row, RowWrites rows, CancellationToken cancellationToken)
@@ -82,6 +85,12 @@ internal sealed class RestoreJobs(
             cancellationToken);
     }
 
+    // A recovery would download the same damaged snapshot again. A rehearsal checks nothing.
+    private static bool AwaitsCheck(StoreView view, VolumeRestore row) =>
+        row is { IsRecovery: true, Stage: Stage.Waiting, Error.Length: > 0 }
+        && view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: false }
+        && BackupHealth.RecordsOf(view, BackupNames.RepositoryOf(row.Volume)).Exists(r => r.CheckRequest is not null);
+
     private async Task<RestoreReply> SendAsync(
         VolumeRestore row, RestoreCommand command, CancellationToken cancellationToken)
     {
@@ -101,6 +110,13 @@ internal sealed class RestoreJobs(
             {
                 return await agents.RunAsync(row.TargetNodeId, command, cancellationToken);
             }
+            catch (ResticException e) when (e.IsAboutRepository)
+            {
+                await SuspectAsync(row.Progress.BackupOf, cancellationToken);
+                throw new NodeStreamException(
+                    $"{e.Message}; the backup may be damaged: choose an earlier one, or run "
+                    + $"\"swarmctl backup check {row.Progress.BackupOf}\" and then add --skip-unreadable");
+            }
             catch (NodeStreamException e) when (e.IsTransient && command.Verb != Verb.Load)
             {
                 firstFailure ??= time.GetTimestamp();
@@ -111,6 +127,19 @@ internal sealed class RestoreJobs(
             }
 
             await time.DelayAsync(RetryInterval, cancellationToken);
+        }
+    }
+
+    // The check finds which snapshots are damaged, and keeps the next backup from relying on them.
+    private Task SuspectAsync(string volume, CancellationToken cancellationToken)
+    {
+        var target = BackupWrites.TargetIn(store.Current);
+        return backups.UpdateAsync(target, BackupNames.RepositoryOf(volume), Suspect, cancellationToken);
+
+        static void Suspect(BackupRecord record)
+        {
+            record.Health.IsSuspect = true;
+            record.CheckRequest ??= new CheckRequest();
         }
     }
 

@@ -89,6 +89,44 @@ public sealed class RestoreTests
         });
 
     [Fact]
+    public void ServiceThatAwaitsAMigration_KeepsTheFormerContent_AndOutlastsOtherRestores() => Run(async shop =>
+    {
+        await shop.DeployAsync(version: 2);
+        await shop.RestoreAsync(new StartRestoreRequest { Project = Shop.Name, Force = true, DiscardsFormer = true });
+        Assert.Equal(3, RestoreFacts.SetAsideIn(shop.View).Count());
+
+        await shop.RestoreAsync(Latest("files"));
+        Assert.False(shop.Runs("files"));
+        Assert.Single(ProblemsOf(shop));
+    });
+
+    [Fact]
+    public void ServiceOfAnotherProject_CannotMakeOneOfOursAMigration() => Run(async shop =>
+    {
+        var completed = ServiceDependency.Types.Condition.Completed;
+        await new Guarding.VolumeOperator(shop.World, new Random(1)).CreateAsync(new ServiceSpec
+        {
+            Annotations = new Annotations { Name = "other" },
+            Replicated = new ReplicatedService { Replicas = 1 },
+            Task = new TaskSpec { Container = new ContainerSpec { Image = "good:1" } },
+            DependsOn = { new ServiceDependency { Service = "app", Condition = completed, Optional = true } },
+        });
+        await shop.RestoreAsync();
+
+        Assert.True(Shop.Volumes.All(shop.Runs));
+    });
+
+    [Fact]
+    public void LockedVolume_StopsItsUserWithoutWaitingForARescan() => Run(async shop =>
+    {
+        await shop.BeginAsync();
+        var task = shop.World.Agents["w01"].Machine.Running.Single();
+        await shop.UntilAsync("it is locked", () => shop.View.LocalVolumes.ActiveOperations.Count > 0);
+
+        Assert.DoesNotContain(task, shop.World.Agents["w01"].Machine.Running);
+    });
+
+    [Fact]
     public void RestoreAfterARollback_StartsEverything() => Run(async shop =>
     {
         await shop.DeployAsync(version: 2);
@@ -238,6 +276,10 @@ public sealed class RestoreTests
         await RefusedAsync("--backup", () => shop.BeginAsync(new() { Project = Shop.Name, Snapshots = { "-" } }));
         shop.World.LocalVolumes.FreeBytes = 3L << 29;
         await RefusedAsync("not enough space", () => shop.BeginAsync());
+        var paused = shop.View.Find<Node>("w02")!.Clone();
+        paused.Spec.Availability = NodeSpec.Types.Availability.Pause;
+        await shop.Get<ISwarmStore>().CommitAsync(new StoreTransaction().Update(paused), CancellationToken.None);
+        await RefusedAsync("activate it first", () => shop.BeginAsync());
 
         Assert.Empty(shop.View.All<VolumeRestore>());
     });

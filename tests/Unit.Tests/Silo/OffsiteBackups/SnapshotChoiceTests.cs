@@ -54,6 +54,12 @@ public sealed class SnapshotChoiceTests
         AssertRefused(choice, "started again empty");
         Assert.Contains("started again empty", Assert.Single(choice.DoubtsAbout(_snapshots, _snapshots[1])));
         Assert.Equal("2", LatestOf(choice with { IsChosen = true }));
+
+        _snapshots[1].Time.Seconds = 30 * 24 * 60 * 60;
+        AssertRefused(choice, "started again empty");
+        _snapshots[1].SizeBytes = 1;
+        Assert.Equal("2", LatestOf(choice));
+        Assert.Single(choice.DoubtsAbout(_snapshots, _snapshots[1]));
     }
 
     private string LatestOf(SnapshotChoice choice) => choice.From(_snapshots, SnapshotChoice.Latest).Id;
