@@ -55,7 +55,7 @@ internal sealed class ImageRecovery(IRepository repository, string imageDirector
         {
             return BackupSeries.Eligible((await repository.ListAsync(cancellationToken)).Complete, series);
         }
-        catch (ResticException e) when (e.Error != ResticError.Unreachable)
+        catch (ResticException e) when (e.IsAboutRepository)
         {
             // That must not keep the volumes from being recovered.
             await output.WriteLineAsync($"Warning: cannot list the backups of the images: {e.Message}");
@@ -88,7 +88,7 @@ internal sealed class ImageRecovery(IRepository repository, string imageDirector
         {
             return [.. Directory.GetFiles(await repository.RestoreAsync(snapshot.Id, _scratch, cancellationToken))];
         }
-        catch (ResticException e) when (e.Error != ResticError.Unreachable && !DiskFullException.IsCauseOf(e))
+        catch (ResticException e) when (e.IsAboutRepository && !DiskFullException.IsCauseOf(e))
         {
             await output.WriteLineAsync(
                 $"Warning: cannot restore all of backup {BackupNames.ShortId(snapshot)} of the images: {e.Message}");

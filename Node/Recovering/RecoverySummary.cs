@@ -53,7 +53,7 @@ internal static class RecoverySummary
 
         if (recovery.BindMounts.Count > 0)
         {
-            yield return $"Warning: these bind mounts are not in the backup: {Join(recovery.BindMounts)}. "
+            yield return $"Warning: these bind mounts are not restored: {Join(recovery.BindMounts)}. "
                 + "A service that writes to one may wait for \"swarmctl volume release PATH\".";
         }
 

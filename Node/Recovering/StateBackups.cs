@@ -65,7 +65,7 @@ internal sealed class StateBackups(
                 async (stream, stop) => store = (await ClusterBackup.ReadAsync(stream, options.Password, stop)).Store,
                 cancellationToken);
         }
-        catch (ResticException e) when (e.Error != ResticError.Unreachable && eligible[0].Time < Chosen.Time)
+        catch (ResticException e) when (e.IsAboutRepository && eligible[0].Time < Chosen.Time)
         {
             // The volumes are backed up before the state, so their latest backups still count.
             var before = RecoverySummary.TimeOf(Chosen.Time.ToDateTimeOffset().AddSeconds(-1));

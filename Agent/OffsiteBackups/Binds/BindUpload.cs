@@ -37,7 +37,8 @@ internal static class BindUpload
         result.Lineage = isDirectory && !item.Bind.IsReadOnly ? LineageOf(source) : "";
         item.Snapshot.Lineage = result.Lineage;
         var others = item.Bind.ExcludedPaths;
-        var mounts = MountPoints.Within(item.Volume).FindAll(point => point != item.Volume && !others.Contains(point));
+        var mounts = MountPoints.Within(item.Volume).FindAll(point => point != item.Volume
+            && !others.Any(other => $"{point}/".StartsWith($"{other}/", StringComparison.Ordinal)));
         if (item.Snapshot.Mode != BackupMode.Command)
         {
             result.SkippedMounts.AddRange(mounts.Take(MaxReportedMounts));

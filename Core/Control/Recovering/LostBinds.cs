@@ -37,20 +37,25 @@ internal static class LostBinds
         }
     }
 
-    /// <summary>The sources that no backup has, as "PATH (SERVICE)".</summary>
+    /// <summary>The sources that are not restored, as "PATH (SERVICE)".</summary>
     public static IEnumerable<string> LeftOut(StoreView backup, RehearsalScope? rehearsal)
     {
-        var covered = BindUnits.Of(backup)
+        var units = BindUnits.Of(backup);
+        var unmounted = units
+            .Where(unit => rehearsal is null && unit is { Gap: BackupGap.Unmounted, Service: null })
+            .Select(unit => $"{unit.Volume} ({unit.Claims[0].Service}, which is not deployed)");
+        var covered = units
             .Where(unit => unit.Gap == BackupGap.None)
             .SelectMany(unit => unit.Services, (unit, service) => (service.Id, Unit: unit))
             .ToLookup(pair => pair.Id, pair => pair.Unit);
-        return
+        var uncovered =
             from service in backup.All<Service>()
             where !service.PendingDelete && rehearsal?.Includes(service) != false
             from mount in BindMounts.Of(service.ActiveSpec())
             let path = LocalMounts.Normalize(LocalMounts.SourceOf(mount, MountUser.SampleOf(service, 1), null))
             where !covered[service.Id].Any(unit => unit.Volume == path || unit.NestedPaths.Contains(path))
             select $"{mount.Source} ({RehearsalScope.NameOf(service)})";
+        return uncovered.Concat(unmounted);
     }
 
     /// <summary>The names of the services that wait for a restore.</summary>

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using FormerNode = SwarmOrleans.Contracts.Recovery.Types.FormerNode;
@@ -129,13 +130,17 @@ internal static class LostPins
             ? ProjectPins.ConstraintOf(successor.Id)
             : $"node.hostname=={successor.Description.Hostname}";
         var moved = service.Clone();
-        foreach (var spec in (ServiceSpec?[])[moved.Spec, moved.PreviousSpec])
+        var pin = new RestorePlan.Types.MovedPin { ServiceId = service.Id, Former = text, Next = replacement };
+        RestorePins.Replace(moved.Spec.Task, pin);
+        RestorePins.Replace(moved.PreviousSpec?.Task, pin);
+        RestorePins.KeepInHistory(transaction, state.View, [pin]);
+
+        // A finished migration must not look outdated.
+        var completed = state.View.Tasks.OfService(service.Id).Where(task => task.Observed() == TaskState.Complete);
+        foreach (var task in completed.Select(task => task.Clone()))
         {
-            var constraints = spec?.Task.Placement?.Constraints;
-            if (constraints?.IndexOf(text) is >= 0 and var index)
-            {
-                constraints[index] = replacement;
-            }
+            RestorePins.Replace(task.Spec, pin);
+            transaction.Update(task);
         }
 
         if (movesProject)

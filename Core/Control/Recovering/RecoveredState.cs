@@ -40,7 +40,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
     /// <summary>The nodes that are removed: the managers, or all in a rehearsal.</summary>
     public IEnumerable<Node> RetiredNodes => backup.All<Node>().Where(IsRetired);
 
-    /// <summary>The bind mounts that no backup has, of the services that will start, as "PATH (SERVICE)".</summary>
+    /// <summary>The bind mounts that are not restored, as "PATH (SERVICE)".</summary>
     public IEnumerable<string> BindMounts => LostBinds.LeftOut(backup, Rehearsal);
 
     /// <summary>All objects. Their versions are at most the backup's.</summary>

@@ -82,28 +82,46 @@ internal static class RestorePins
         }
     }
 
+    /// <summary>Moves them in the releases and revisions that a rollback can return to.</summary>
+    public static void KeepInHistory(StoreTransaction transaction, StoreView view, IEnumerable<MovedPin> pins)
+    {
+        var byService = pins.ToLookup(pin => pin.ServiceId);
+        var stacks = byService.Select(own => ProblemObjects.StackOf(view.Find<Service>(own.Key))).Distinct();
+        var releases = stacks.SelectMany(stack => view.ReleasesOf(stack));
+        foreach (var stored in releases.Select(release => view.Find<ReleaseSpecs>(release.Id)).OfType<ReleaseSpecs>())
+        {
+            var next = stored.Clone();
+            Write(stored, next, next.Services.Select(released => (released.ServiceId, released.Spec)));
+        }
+
+        foreach (var stored in byService.Select(own => view.Find<ServiceProgress>(own.Key)).OfType<ServiceProgress>())
+        {
+            var next = stored.Clone();
+            Write(stored, next, next.Revisions.Select(revision => (next.Id, revision.Spec)));
+        }
+
+        void Write(IStoreObject stored, IStoreObject next, IEnumerable<(string ServiceId, ServiceSpec Spec)> specs)
+        {
+            foreach (var (serviceId, spec) in specs)
+            {
+                foreach (var pin in byService[serviceId])
+                {
+                    Replace(spec?.Task, pin);
+                }
+            }
+
+            if (!next.Equals(stored))
+            {
+                transaction.Update(next);
+            }
+        }
+    }
+
     /// <summary>Keeps the next deployment, and any rollback, from returning to the former node.</summary>
     public static void Keep(RestoreDraft draft)
     {
         var view = draft.View;
-        foreach (var pin in draft.Plan.Pins)
-        {
-            var releases = view.ReleasesOf(ProblemObjects.StackOf(view.Find<Service>(pin.ServiceId)));
-            var kept = releases.Select(release => view.Find<ReleaseSpecs>(release.Id)).OfType<ReleaseSpecs>();
-            var specs = kept.SelectMany(row => draft.Edit(row).Services)
-                .Where(released => released.ServiceId == pin.ServiceId)
-                .Select(released => released.Spec);
-            if (view.Find<ServiceProgress>(pin.ServiceId) is { } progress)
-            {
-                specs = specs.Concat(draft.Edit(progress).Revisions.Select(revision => revision.Spec));
-            }
-
-            foreach (var spec in specs)
-            {
-                Replace(spec?.Task, pin);
-            }
-        }
-
+        KeepInHistory(draft.Writes, view, draft.Plan.Pins);
         var prefix = $"{IdKey}==";
         var moves =
             from pin in draft.Plan.Pins

@@ -38,6 +38,7 @@ public sealed class LostServerTests : BackupLabTest
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
         await EnableAsync();
 
+        var migration = Assert.Single(await Swarm.TasksAsync("visits_migrate")).Id;
         await server.PowerOffAsync();
         await Swarm.UntilNodeAsync(server, NodeStatus.Types.State.Down);
         await CtlAsync("backup restore --lost-node h1");
@@ -53,6 +54,7 @@ public sealed class LostServerTests : BackupLabTest
         await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering, seconds: 300);
         await VisitAndUploadAsync(spare, 3);
         await AssertUpChangesNothingAsync(spare);
+        Assert.Equal(migration, Assert.Single(await Swarm.TasksAsync("visits_migrate")).Id);
         await CtlAsync("backup ls");
     }
 

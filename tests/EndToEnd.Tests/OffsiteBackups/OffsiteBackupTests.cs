@@ -12,7 +12,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
             image: tiny
             restart: always
             secrets: [token]
-            volumes: ["data:/data"]
+            volumes: ["data:/data", "./site.conf:/etc/site.conf:ro"]
             healthcheck: {test: "true", interval: 1s, retries: 1}
             deploy: {placement: {constraints: [node.hostname==h0]}}
         secrets:
@@ -53,6 +53,23 @@ public sealed class OffsiteBackupTests : BackupLabTest
     }
 
     [Fact]
+    public async Task Recovery_GoesOnPastAnUnreadableSnapshot_AndDamagedImages()
+    {
+        await StartAsync(new LabOptions { Hosts = 1, Managers = 0, Engines = false }, "restic");
+        var host = Hosts[0];
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await host.RunAsync("tar", "-C", Target, "-xzf", Path.Combine(States, "backup-4.tar.gz"));
+        await File.WriteAllTextAsync(PasswordFile, Password, TestContext.Current.CancellationToken);
+        await host.ShellAsync($"cd {Target}; : > state/snapshots/{new string('a', 64)}");
+        await host.ShellAsync($"printf damage | dd conv=notrunc of=$(echo {Target}/images/data/8e/*)");
+
+        var output = await RunAsync(host, RecoverCommand(host));
+
+        Assert.Contains("cannot be read, and may be newer: aaaaaaaa", output);
+        Assert.Contains("the backup lacks layers of image notes", output);
+    }
+
+    [Fact]
     public async Task Project_IsBackedUpWithoutARestart_AndRecoveredOnAnotherMachine()
     {
         await StartAsync(new LabOptions { Hosts = 2, Managers = 0 }, "restic");
@@ -61,6 +78,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
         await lost.Swarmd.StartAsync();
         await Swarm.UntilReadyAsync(lost);
         await lost.WriteAsync("shop/token", "hunter2");
+        await lost.WriteAsync("shop/site.conf", "key=1");
         await DeployAsync(Project);
         var task = Assert.Single(await Swarm.UntilRunningAsync("shop_db"));
         await lost.InsideAsync("shop_db", "echo Ada > /data/rows");
@@ -84,6 +102,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
 
         await Wait.UntilAsync("db runs", async () => (await spare.Engine.ContainersAsync("shop_db")).Length == 1);
         Assert.Equal("Ada\nhunter2", await spare.InsideAsync("shop_db", "cat /data/rows /run/secrets/token"));
+        Assert.Equal("key=1", await spare.InsideAsync("shop_db", "cat /etc/site.conf"));
         Assert.Equal(spare.Name, Assert.Single(await Swarm.NodesAsync()).Description.Hostname);
         await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering);
         await CtlAsync("backup ls");

@@ -189,6 +189,21 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public async Task Rollback_DoesNotReturnToALostNode()
+    {
+        await _world.DeployAsync(Pinned("web", "", "a"));
+        await _world.UpdateAsync("web", spec => spec.Task.Container.Args.Add("2"));
+        await _world.UpdateAsync("web", spec => spec.Task.Container.Args.Add("3"));
+        await RecoverAsync();
+
+        await StepAsync(NodeWait);
+
+        var revisions = _world.View.Find<ServiceProgress>(_world.Service("web").Id)!.Revisions;
+        var constraints = revisions.SelectMany(revision => revision.Spec?.Task.Placement.Constraints ?? []);
+        Assert.Equal("node.hostname==c", Assert.Single(constraints.Distinct()));
+    }
+
+    [Fact]
     public async Task BoundDirectoryOfASurvivingWorker_IsKept()
     {
         BoundProject.Record(_world, "b");
