@@ -34,16 +34,22 @@ internal static class BindUpload
             throw new BackupException($"a dump stands for a directory, and {item.Volume} is a file");
         }
 
-        result.Lineage = isDirectory && !item.Bind.IsReadOnly ? LineageOf(source) : "";
+        if (isDirectory && !item.Bind.IsReadOnly)
+        {
+            result.Lineage = LineageOf(source);
+        }
+        else if (!site.HasData(item.Bind))
+        {
+            // The engine creates an empty directory for a source that was deleted.
+            result.Lineage = "empty";
+        }
+
         item.Snapshot.Lineage = result.Lineage;
         var others = item.Bind.ExcludedPaths;
         var mounts = MountPoints.Within(item.Volume).FindAll(point => point != item.Volume
             && !others.Any(other => $"{point}/".StartsWith($"{other}/", StringComparison.Ordinal)));
-        if (item.Snapshot.Mode != BackupMode.Command)
-        {
-            result.SkippedMounts.AddRange(mounts.Take(MaxReportedMounts));
-        }
-
+        var reported = item.Bind.IsReadOnly ? mounts : MountPoints.Within(item.Volume);
+        result.SkippedMounts.AddRange(reported.Take(MaxReportedMounts));
         return [.. mounts, .. others, .. others.Select(BindSite.SidePathOf)];
     }
 

@@ -158,7 +158,13 @@ internal static class BackupListing
             yield return $"{title}: includes, in its own mode: {string.Join(", ", backup.NestedPaths)}";
         }
 
-        if (status.LastGood?.SkippedMounts is { Count: > 0 } skipped)
+        var skipped = status.LastGood?.SkippedMounts.ToList() ?? [];
+        if (skipped.Remove(backup.Volume))
+        {
+            yield return $"{title}: it is a mount point, so it cannot be restored in place";
+        }
+
+        if (skipped.Count > 0)
         {
             yield return $"{title}: mount points below it are not backed up: {string.Join(", ", skipped)}";
         }

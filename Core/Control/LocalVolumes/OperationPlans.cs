@@ -123,10 +123,13 @@ internal static class OperationPlans
     private static VolumeOperation StopOfWriters(LocalVolumeRequest request, StoreView view)
     {
         var unit = OffsiteBackups.BindUnits.Find(view, request.Volume, request.NodeId);
+
+        // The stop for another source of the same backup may have locked the directory above both.
+        var outer = unit.OuterClaims.Where(claim => !view.IsHeld(StoreKeys.VolumeLock(unit.NodeId, claim.Volume)));
         var operation = new VolumeOperation
         {
             Type = Type.Backup,
-            Volumes = { unit.Claims.Select(claim => claim.Volume).Distinct() },
+            Volumes = { unit.Claims.Concat(outer).Select(claim => claim.Volume).Distinct() },
             SourceNodeId = unit.NodeId,
             SourceNodeName = view.NodeName(unit.NodeId),
         };

@@ -32,6 +32,7 @@ public static class BackupProblems
             symptoms.AddRange(units.Select(unit => Of(view, unit, target.Settings, now)).OfType<Symptom>());
             var included = units.FindAll(unit => unit.Exclusion.Length == 0);
             symptoms.AddRange(RepositoryProblems.Of(view, target, included, now));
+            symptoms.AddRange(included.Select(unit => CoverageProblems.OfMountPoints(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => LimitProblems.Of(view, unit)).OfType<Symptom>());
             return symptoms;
         }

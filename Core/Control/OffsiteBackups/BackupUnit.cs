@@ -37,6 +37,9 @@ public sealed record BackupUnit(string Id, string Repository)
     /// <summary>Null unless it is a bind mount that can be backed up.</summary>
     public BindSource? Bind { get; init; }
 
+    /// <summary>The claims of its stack on writable directories above it that are not backed up.</summary>
+    public IReadOnlyList<VolumeClaim> OuterClaims { get; init; } = [];
+
     /// <summary>The sources of other bind mounts that are a part of it.</summary>
     public IReadOnlyList<string> NestedPaths { get; init; } = [];
 

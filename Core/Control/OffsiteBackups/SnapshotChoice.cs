@@ -11,6 +11,8 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     /// <summary>The word for the newest snapshot.</summary>
     public const string Latest = "latest";
 
+    // What agents give a read-only directory that has no file.
+    private const string EmptyLineage = "empty";
     private const int MaxListed = 5;
     private const long SettledSeconds = 7 * 24 * 60 * 60;
 
@@ -108,9 +110,13 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
 
         var earlier = snapshots
             .TakeWhile(snapshot => snapshot.Lineage != latest.Lineage)
-            .Where(s => s.Lineage.Length > 0 && (s.Owner == latest.Owner || Owners.Contains(s.Owner)));
+            .Where(s => IsKnownData(s) && (s.Owner == latest.Owner || Owners.Contains(s.Owner)));
         return [.. earlier.Reverse().DistinctBy(snapshot => snapshot.Lineage)];
     }
+
+    // A bound file has no lineage, and neither has a read-only directory with files.
+    private bool IsKnownData(BackupSnapshot snapshot) =>
+        LocalMounts.IsBind(Volume) ? snapshot.Lineage != EmptyLineage : snapshot.Lineage.Length > 0;
 
     private string? DamageAfter(List<BackupSnapshot> snapshots, BackupSnapshot intact)
     {
@@ -133,6 +139,11 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         }
 
         var own = snapshots.Where(snapshot => Owners.Contains(snapshot.Owner)).ToList();
+        if (LocalMounts.IsBind(Volume) && Lineage.Length == 0 && own is [.., { Lineage.Length: 0 } last])
+        {
+            return last;
+        }
+
         var newest = (own.Count > 0 ? own : snapshots)
             .Reverse()
             .DistinctBy(snapshot => (own.Count > 0 ? "" : snapshot.Owner, snapshot.Lineage))

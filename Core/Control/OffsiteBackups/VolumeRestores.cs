@@ -52,7 +52,7 @@ public static class VolumeRestores
             return new SnapshotChoice(volume, owners, CopyIdentities.LineageOf(restore.Lost))
             {
                 IsStrict = true,
-                IsChosen = restore.Lost?.Lineage.Length > 0,
+                IsChosen = restore.Bind is null && restore.Lost?.Lineage.Length > 0,
             };
         }
 
@@ -72,7 +72,7 @@ public static class VolumeRestores
             var wasRestored = view.All<VolumeRestore>().Any(row => row.Volume == volume
                 && row is { Stage: Stage.Done, Error.Length: 0 }
                 && row.Snapshot?.Lineage == choice.Lineage);
-            return choice with { IsChosen = wasRestored || restore.IsReadOnly() };
+            return choice with { IsChosen = wasRestored };
         }
 
         // After a start without its data, the volume's own backups may be those of an empty database.

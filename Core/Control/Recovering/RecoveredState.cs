@@ -43,6 +43,8 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
     /// <summary>The bind mounts that are not restored, as "PATH (SERVICE)".</summary>
     public IEnumerable<string> BindMounts => LostBinds.LeftOut(backup, Rehearsal);
 
+    private InterruptedWork Interrupted => field ??= new InterruptedWork(backup, now);
+
     /// <summary>All objects. Their versions are at most the backup's.</summary>
     public List<IStoreObject> Objects()
     {
@@ -81,7 +83,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         VolumeCopy copy => Survives(copy.NodeId) ? copy : null,
         BackupRecord record => RecoverRecord(record),
         VolumeRestore restore => HasSurvivingSetAside(restore) ? restore : null,
-        Service { PendingDelete: false } service => new Service(service) { RecoveryHold = FirstHold, RestoreHold = "" },
+        Service { PendingDelete: false } service => Interrupted.Recover(service),
         VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation => new VolumeOperation(operation)
         {
             Phase = VolumeOperation.Types.Phase.Done,
@@ -178,7 +180,8 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         var earlier = backup.Find<Recovery>(Recovery.RowId) is { IsDone: false } row ? row.Clone() : new Recovery();
         var running = backup.All<Service>()
             .Where(service => !service.IsJob() && !service.IsStopped() && !service.PendingDelete)
-            .Where(service => earlier.RunningServiceIds.Contains(service.Id) || HasActiveTask(service));
+            .Where(service => earlier.RunningServiceIds.Contains(service.Id) || HasActiveTask(service))
+            .UnionBy(backup.All<Service>().Where(Interrupted.AwaitsStart), service => service.Id);
         return new Recovery
         {
             Id = Recovery.RowId,
@@ -187,6 +190,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
             NodeWait = NodeWait,
             Before = Before,
             Series = { Series },
+            Notes = { Interrupted.Notes },
             IsRehearsal = Rehearsal is not null,
             ServiceIds = { Rehearsal?.Services.Select(service => service.Id) ?? [] },
             RunningServiceIds = { running.Select(service => service.Id) },

@@ -33,6 +33,13 @@ internal sealed class RestoreScope
     public static Timestamp? DataTimeOf(StoreView view, List<VolumeRestore> rows, Service migration) =>
         new RestoreScope(view, rows).DataTimeOf(migration);
 
+    /// <summary>The services whose completion another of their stack awaits.</summary>
+    public static List<Service> MigrationsIn(StoreView view)
+    {
+        var scope = new RestoreScope(view, []);
+        return [.. scope._services.SelectMany(scope.MigrationsOf).DistinctBy(service => service.Id)];
+    }
+
     private static string NameOf(Service service) => service.Spec.Annotations.Name;
 
     private static HashSet<string> Reach(IEnumerable<Service> start, Func<Service, IEnumerable<Service>> next)

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.OffsiteBackups;
@@ -90,7 +91,15 @@ public static class BindUnits
         var written = writers.Where(user => user.Mount is not null).Select(user => user.Source).ToHashSet();
         while (writers.Find(user => BindMounts.IsCovered(view, user)) is { Source: var root })
         {
-            units.Add(Writable(root, Take(writers, root, []), Take(readers, root, [])));
+            var unit = Writable(root, Take(writers, root, []), Take(readers, root, []));
+            var outer = writers.FindAll(user => user.Mount is not null
+                && BindMounts.IsWithin(root, user.Source)
+                && ProblemObjects.StackOf(user.Service) == ProblemObjects.StackOf(unit.Service));
+            units.Add(unit with
+            {
+                OuterClaims = outer.ConvertAll(user => user.Claim),
+                Services = [.. unit.Services.UnionBy(MountUser.ServicesOf(outer), service => service.Id)],
+            });
         }
 
         readers.RemoveAll(user => written.Contains(user.Source));

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Store;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
 namespace SwarmOrleans.Control.OffsiteBackups;
@@ -36,17 +37,39 @@ internal static class CoverageProblems
             Remedy.Manual(cover).If(cover.Length > 0),
             Remedy.Manual($"back it up yourself, and add \"{unit.Volume}=off\" to the label {Label} of service {name}"),
         ];
-        var subject = new ProblemObject
-        {
-            Type = ProblemObject.Types.Type.Volume,
-            Id = unit.Volume,
-            Name = unit.Volume,
-            Stack = ProblemObjects.StackOf(service),
-        };
         var severity = settings.BindMounts && isLocalData ? Severity.Warning : Severity.Advice;
-        return new Symptom(ProblemKinds.NoBackup, severity, subject, $"it is not backed up: {unit.Exclusion}", remedies)
+        var cause = $"it is not backed up: {unit.Exclusion}";
+        return new Symptom(ProblemKinds.NoBackup, severity, SubjectOf(unit), cause, remedies)
         {
             Id = $"{ProblemKinds.NoBackup}/{unit.Id}",
         };
     }
+
+    /// <summary>Null unless the last backup of a writable source has found mount points at it or below it.</summary>
+    public static Symptom? OfMountPoints(StoreView view, BackupUnit unit)
+    {
+        var mounts = view.Find<BackupRecord>(unit.Id)?.LastGood?.SkippedMounts;
+        if (unit.Bind is not { IsReadOnly: false } || mounts is not { Count: > 0 })
+        {
+            return null;
+        }
+
+        var below = string.Join(", ", mounts.Where(point => point != unit.Volume));
+        var cause = below.Length == 0
+            ? "it is a mount point, so its backup cannot be restored in place"
+            : $"its backup leaves out the mount points {below}, and cannot be restored in place";
+        var remedy = Remedy.Manual("bind directories that neither are nor contain a mount point");
+        return new Symptom(ProblemKinds.NoBackup, Severity.Warning, SubjectOf(unit), cause, remedy)
+        {
+            Id = $"{ProblemKinds.NoBackup}/{unit.Id}/mounts",
+        };
+    }
+
+    private static ProblemObject SubjectOf(BackupUnit unit) => new()
+    {
+        Type = ProblemObject.Types.Type.Volume,
+        Id = unit.Volume,
+        Name = unit.Volume,
+        Stack = ProblemObjects.StackOf(unit.Service ?? unit.Services[0]),
+    };
 }

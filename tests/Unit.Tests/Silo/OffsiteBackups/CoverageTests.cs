@@ -46,15 +46,59 @@ public sealed class CoverageTests
     public async Task SharedDirectory_IsOneUnit_AndItsModeStopsEveryWriter()
     {
         await DeployAsync(
-            Spec("app", "/shop/media", "stop"), Spec("scaler", "/shop/media/small"), Spec("web", "/shop/media:ro"));
+            Spec("app", "/shop/media", "stop"),
+            Spec("scaler", "/shop/media/small"),
+            Spec("web", "/shop/media:ro"),
+            Spec("tool", "/shop", "off"));
 
-        var unit = Assert.Single(Units);
-        Assert.Equal(["app", "scaler", "web"], unit.Services.Select(service => service.Spec.Annotations.Name));
+        var unit = Assert.Single(Units, candidate => candidate.Gap == BackupGap.None);
+        Assert.Equal(["app", "scaler", "web", "tool"], unit.Services.Select(service => service.Spec.Annotations.Name));
         var request = new LocalVolumeRequest { Volume = unit.Volume, NodeId = "a" };
         var stop = await _world.Operations.CheckAsync(VolumeOperation.Types.Type.Backup, request, Stop);
         await _world.Operations.StartAsync(stop, request, Stop);
         await _world.SettleAsync();
         Assert.Equal("--a", _world.NodesOf("app") + _world.NodesOf("scaler") + _world.NodesOf("web"));
+        Assert.Equal("-", _world.NodesOf("tool"));
+    }
+
+    [Theory]
+    [InlineData("", "empty", 1)]
+    [InlineData("", "directory", 1)]
+    [InlineData("first", "second", 1)]
+    [InlineData("empty", "", 0)]
+    public void SourceThatStartedAgainEmpty_IsNotRecoveredSilently(string earlier, string later, int doubts)
+    {
+        BackupSnapshot[] snapshots =
+        [
+            new() { Id = "1", Owner = "web.1", Lineage = earlier, Time = new() },
+            new() { Id = "2", Owner = "web.1", Lineage = later, Time = new() },
+        ];
+        var restore = new VolumeRestore
+        {
+            Volume = "/shop/conf",
+            Bind = new(),
+            IsRecovery = true,
+            ClaimIds = { "web/1//shop/conf" },
+            Lost = new() { Lineage = later },
+        };
+        var choice = VolumeRestores.ChoiceOf(_world.View, restore);
+
+        Assert.Equal("2", choice.From(snapshots, "latest").Id);
+        Assert.Equal(doubts, choice.DoubtsAbout(snapshots, snapshots[1]).Count());
+    }
+
+    [Theory]
+    [InlineData("/shop/data")]
+    [InlineData("/shop/data/share")]
+    public async Task MountPointInAWritableSource_IsAWarning(string point)
+    {
+        await DeployAsync(Spec("web", "/shop/data"));
+        var good = new BackupResult { Snapshot = new() { Time = new() }, SkippedMounts = { point } };
+        _world.Commit(new StoreTransaction().Create(new BackupRecord { Id = Units[0].Id, LastGood = good }));
+
+        var problems = BackupProblems.Of(_world.View, DateTimeOffset.UnixEpoch);
+
+        Assert.Equal(Severity.Warning, Assert.Single(problems, p => p.Cause.Contains("restored in place")).Severity);
     }
 
     [Fact]

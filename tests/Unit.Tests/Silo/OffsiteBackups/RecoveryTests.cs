@@ -189,6 +189,38 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public async Task UnfinishedMigration_DoesNotRunAgain()
+    {
+        var migration = Pinned("migrate", "", "a");
+        migration.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.OnFailure };
+        var web = Pinned("web", "", "a");
+        var completed = ServiceDependency.Types.Condition.Completed;
+        web.DependsOn.Add(new ServiceDependency { Service = "migrate", Condition = completed });
+        await RecoverAsync(migration, web);
+
+        await StepAsync(NodeWait);
+
+        Assert.Equal("", RunningOn("migrate"));
+        Assert.Contains("migrate had not finished", _world.View.Find<Recovery>(Recovery.RowId)!.Notes[0]);
+    }
+
+    [Fact]
+    public async Task ServiceThatARestoreHadStopped_Starts()
+    {
+        await _world.DeployAsync(Pinned("web", "", "a"));
+        var stop = new ServiceCommand { Action = ServiceCommand.Types.Action.Stop, Sequence = 1 };
+        var web = new Service(_world.Service("web")) { Command = stop, RestoreHold = "r" };
+        var entry = new RestorePlan.Types.AffectedService { Id = web.Id, WasRunning = true, CommandSequence = 1 };
+        var restore = new VolumeRestore { Id = "r", Plan = new RestorePlan { Services = { entry } } };
+        _world.Commit(new StoreTransaction().Update(web).Create(restore));
+        await RecoverAsync();
+
+        await StepAsync(NodeWait);
+
+        Assert.Equal("c", RunningOn("web"));
+    }
+
+    [Fact]
     public async Task Rollback_DoesNotReturnToALostNode()
     {
         await _world.DeployAsync(Pinned("web", "", "a"));
