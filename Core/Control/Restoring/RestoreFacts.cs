@@ -79,7 +79,7 @@ public static class RestoreFacts
     internal static string HomeNodeId(this VolumeRestore row) =>
         row.ChangesNode() ? row.SourceNodeId : row.TargetNodeId;
 
-    /// <summary>Such a source is only filled in where it is missing, and nothing stops for that.</summary>
+    /// <summary>Such a source is only filled in where it is missing, so it needs no lock.</summary>
     internal static bool IsReadOnly(this VolumeRestore row) => row.Bind is { IsReadOnly: true };
 
     internal static bool Swaps(this VolumeRestore row) => row.Progress.Source != Source.None && !row.IsReadOnly();

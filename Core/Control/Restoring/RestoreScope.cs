@@ -71,6 +71,10 @@ internal sealed class RestoreScope
         var loaders = WithDependencies(_written.Select(row => RestoreFacts.LoaderOf(_view, row)).OfType<Service>());
         var held = HeldBy(plan.IsProject);
         held.UnionWith(DependantsOf(plan.IsProject ? migrations : []));
+
+        // A container keeps the deleted source that it has mounted until it starts again.
+        var filled = rows.Where(row => row.IsReadOnly() && row.Progress.Content == RestoreContent.Restored);
+        held.UnionWith(filled.SelectMany(row => row.Progress.UserIds));
         var affected = rows.SelectMany(row => row.Progress.UserIds)
             .Concat(plan.Pins.Select(pin => pin.ServiceId))
             .Concat(migrations.Select(service => service.Id))

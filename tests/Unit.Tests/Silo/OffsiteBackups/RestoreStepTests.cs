@@ -1,0 +1,34 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Store;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
+using Step = SwarmOrleans.Contracts.RestoreProgress.Types.Step;
+
+namespace SwarmOrleans.Tests.Unit.Silo.OffsiteBackups;
+
+public sealed class RestoreStepTests
+{
+    [Theory]
+    [InlineData(RestoreContent.Former, false)]
+    [InlineData(RestoreContent.Restored, true)]
+    public async Task ReaderOfABindMount_IsRestartedOnlyIfItsSourceWasMissing(RestoreContent content, bool restarts)
+    {
+        var world = new ClaimWorld();
+        await world.DeployAsync(ClaimWorld.Spec("web", "/srv/conf:ro"));
+        var task = world.Tasks("web")[0];
+        var bind = new BindSource { IsReadOnly = true };
+        var planned = new VolumeRestore { Id = "r", Volume = "/srv/conf", Bind = bind, TargetNodeId = task.NodeId };
+        var row = RestoreRows.Prepare(world.View, planned, "operation", [task.ServiceId]);
+        RestoreRows.Group(world.View, [row], new RestorePlan(), DateTimeOffset.UnixEpoch);
+        world.Commit(new StoreTransaction().Create(RestoreCommands.Answered(row, new() { Content = content })));
+
+        while (RestoreSteps.Next(world.View, row, TimeSpan.Zero, DateTimeOffset.UnixEpoch) is { } write)
+        {
+            world.Commit(write);
+            await world.SettleAsync();
+        }
+
+        Assert.Equal(Step.Finishing, world.View.Find<VolumeRestore>(row.Id)!.Progress.Step);
+        Assert.Equal(restarts, Assert.Single(world.Tasks("web")).Id != task.Id);
+    }
+}
