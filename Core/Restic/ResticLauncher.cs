@@ -49,7 +49,7 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
         }
 
         var restic = await ResticProgram.FindAsync(cancellationToken);
-        var prefix = command.IsTransfer ? await ResticPriority.PrefixAsync(cancellationToken) : [];
+        var prefix = await ResticPriority.PrefixAsync(command, cancellationToken);
         var files = new SecretFiles();
         CacheDirectory? cache = null;
         try

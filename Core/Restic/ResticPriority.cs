@@ -9,11 +9,23 @@ internal static class ResticPriority
     private static readonly string[] Scope =
         ["systemd-run", "--scope", "--quiet", "--collect", "--property=CPUWeight=50", "--property=IOWeight=50"];
 
-    private static readonly Lazy<Task<string[]>> Prefix = new(FindPrefixAsync);
+    private static readonly Lazy<Task<string[]>> ScopePrefix = new(FindScopeAsync);
+    private static readonly Lazy<Task<string[]>> NicePrefix = new(FindNiceAsync);
 
-    /// <summary>The programs to start a transfer with. Each replaces itself with the next.</summary>
-    public static Task<string[]> PrefixAsync(CancellationToken cancellationToken) =>
-        Prefix.Value.WaitAsync(cancellationToken);
+    /// <summary>The programs to start a command with. Each replaces itself with the next.</summary>
+    public static async Task<string[]> PrefixAsync(ResticCommand command, CancellationToken cancellationToken)
+    {
+        if (!command.IsTransfer)
+        {
+            return [];
+        }
+
+        var scope = await ScopePrefix.Value.WaitAsync(cancellationToken);
+        var nice = await NicePrefix.Value.WaitAsync(cancellationToken);
+
+        // A service may be down until its download has ended.
+        return command.Arguments[0] is "restore" or "dump" ? scope : [.. scope, .. nice];
+    }
 
     public static void RaiseOomScore(int processId)
     {
@@ -27,16 +39,20 @@ internal static class ResticPriority
         }
     }
 
-    private static async Task<string[]> FindPrefixAsync()
+    private static async Task<string[]> FindScopeAsync()
     {
         // systemd sets this for its services. Versions before 254 lack the flag, and expand nothing.
         var isService = Environment.GetEnvironmentVariable("INVOCATION_ID") is not null;
-        var scope = isService && Environment.IsPrivilegedProcess
+        return isService && Environment.IsPrivilegedProcess
             ? await FirstWorkingAsync([[.. Scope, "--expand-environment=no"], Scope])
             : [];
+    }
+
+    private static async Task<string[]> FindNiceAsync()
+    {
         var cpu = await FirstWorkingAsync([["nice", "-n", "5"]]);
         var disk = await FirstWorkingAsync([["ionice", "-c", "2", "-n", "7"]]);
-        return [.. scope, .. cpu, .. disk];
+        return [.. cpu, .. disk];
     }
 
     private static async Task<string[]> FirstWorkingAsync(string[][] prefixes)
