@@ -107,7 +107,7 @@ public sealed class BackupDamageTests : BackupLabTest
         await RunAsync(Node, "restic version");
         await CtlAsync(
             $"service create --name web --image tiny --mount type=volume,src={Volume},dst=/data "
-            + $"--label swarmorleans.backup={mode} --detach=false");
+            + $"--label swarmorleans.backup={mode} --pull-policy never --detach=false");
         await Node.ShellAsync($"head -c 400000 /dev/urandom > photo; echo note > note; cp photo note {DataOf(Volume)}");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
         await EnableAsync();

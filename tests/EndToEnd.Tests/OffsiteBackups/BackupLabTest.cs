@@ -103,7 +103,7 @@ public abstract class BackupLabTest : LabTest
     protected async Task DeployAsync(string project)
     {
         await Swarm.Contact.WriteAsync("shop/compose.yaml", project);
-        await RunAsync(Swarm.Contact, "cd shop; swarmctl compose up --no-push-local --resolve-image never");
+        await RunAsync(Swarm.Contact, "cd shop; swarmctl compose up --no-push-local --pull never");
     }
 
     /// <summary>Enables backups, which waits for the trial run.</summary>

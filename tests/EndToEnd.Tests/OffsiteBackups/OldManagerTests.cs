@@ -17,7 +17,9 @@ public sealed class OldManagerTests : BackupLabTest
         old.Swarmd.Program = release!;
         await old.Swarmd.StartAsync();
         await Swarm.UntilReadyAsync(old);
-        await CtlAsync("service create --name db --image tiny --mount type=volume,src=data,dst=/data --detach=false");
+        await CtlAsync(
+            "service create --name db --image tiny --mount type=volume,src=data,dst=/data "
+            + "--pull-policy never --detach=false");
         await old.InsideAsync("db", "echo before > /data/orders");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
         await EnableAsync("--keep-last 1 --keep-daily 0 --keep-weekly 0 --keep-monthly 0");
