@@ -113,7 +113,15 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         }
 
         var status = 0;
-        await wait.GuardAsync(CompleteAsync, cancellationToken);
+        try
+        {
+            await wait.GuardAsync(CompleteAsync, cancellationToken);
+        }
+        catch (CommandException e) when (mounts.Seeds.WayBack.Length > 0 && wait.Release?.Failures.Any() == true)
+        {
+            throw new CommandException(e.Message + mounts.Seeds.WayBack);
+        }
+
         return status;
 
         async Task<UpCompletion> ReportAsync()

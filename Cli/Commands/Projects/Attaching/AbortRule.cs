@@ -16,10 +16,10 @@ internal sealed record AbortRule(HashSet<string> Watched, string? Source, IReadO
     public bool Aborts(string service, int status) => Watched.Contains(service)
         && (status != 0 || service == Source || !StackWait.JobsAmong(Specs).Contains(service));
 
-    /// <summary>The migrations and jobs whose exit is awaited, and which <c>up</c> would not run again.</summary>
+    /// <summary>What runs again although it has succeeded. A test's database is often empty at each start.</summary>
     public IEnumerable<string> Repeated(IReadOnlySet<string> migrations) =>
         from spec in Specs
         let name = spec.Annotations.Name
-        where Aborts(name, status: 0) && spec.Schedule is null && (migrations.Contains(name) || Revivals.IsJob(spec))
+        where spec.Schedule is null && (migrations.Contains(name) || (Watched.Contains(name) && Revivals.IsJob(spec)))
         select name;
 }

@@ -27,6 +27,10 @@ internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IR
 
     public List<string> Warnings { get; } = [];
 
+    /// <summary>What to add to the error of a failed release; empty without a reseed.</summary>
+    public string WayBack => string.Concat(_reseeds.Select(survey =>
+        $"; a rollback does not undo the reseed: restore the files of {survey.Directory.Name}, and reseed it again"));
+
     /// <returns>By the name of each directory.</returns>
     /// <exception cref="CommandException">A delivery that was asked for is not possible.</exception>
     public async Task<Dictionary<string, SeedDelivery>> PlanAsync(

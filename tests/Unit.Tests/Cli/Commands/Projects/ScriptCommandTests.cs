@@ -67,6 +67,18 @@ public sealed class ScriptCommandTests : RunningProjectTest
         Assert.Equal(1ul, Stored("test").Spec.Replicated.Replicas);
     }
 
+    [Fact]
+    public async Task AttachedUp_RunsAMigrationThatHasSucceededAgain()
+    {
+        Services(Tests);
+        Exits["migrate"] = 0;
+        await UpAsync();
+
+        var plan = await RunAsync("", 2, [.. Up.Except(["--no-wait"]), "--dry-run", "--exit-code-from", "test"]);
+
+        Says("service shop_migrate", plan);
+    }
+
     [Theory]
     [InlineData("--abort-on-container-exit", 3, true)]
     [InlineData("--exit-code-from test", 3, true)]
