@@ -111,7 +111,8 @@ internal sealed class RepositoryChecker(
         void Record(BackupRecord record)
         {
             Note(record.Health, list, damaged);
-            if (request is not null && damaged.Count == 0 && Equals(record.Health.DamagedAt, before.DamagedAt))
+            var isSettled = request is not null && before.DamagedIds.Count > 0 && damaged.Count == 0;
+            if (isSettled && Equals(record.Health.DamagedAt, before.DamagedAt))
             {
                 record.Health.Damage = "";
                 record.Health.DamagedAt = null;

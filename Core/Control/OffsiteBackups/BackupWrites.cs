@@ -112,6 +112,13 @@ public sealed class BackupWrites(ISwarmStore store)
         {
             ManagerCapabilities.Require(view, NodeCapabilities.BackupChecks);
             record.CheckRequest = new CheckRequest { Version = view.Version, RemoveDamaged = request.RemoveDamaged };
+
+            // Any damage that the record names afterwards is news, whichever check or backup has found it.
+            if (record is { VerifyError.Length: 0, Health: { IsSuspect: false, DamagedIds.Count: 0 } health })
+            {
+                health.Damage = "";
+                health.DamagedAt = null;
+            }
         }
     }
 

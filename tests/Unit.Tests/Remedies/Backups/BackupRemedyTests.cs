@@ -152,8 +152,13 @@ public sealed class BackupRemedyTests : RemedyTest
             },
         });
 
-        await CtlAsync("backup run data");
+        // The backup goes first, and the check that follows it must not hide its repair.
+        var writes = new BackupWrites(Store);
+        await writes.RequestAsync(["data"], Stop);
+        await writes.RequestChecksAsync(new CheckBackupsRequest { Names = { "data" } }, Stop);
+        await UntilAsync("the check has ended", () => Stored.CheckRequest is null);
 
+        Assert.Equal(2, Data.Count);
         Assert.True(Data.CanRestore(Stored.LastGood.Snapshot.Id));
         await RemedyAsync("look for an expiry rule");
     }
