@@ -34,6 +34,10 @@ internal sealed class GoalCheck(TimeProvider time, WaitGoal goal, bool isUnchang
         _ => (Outcome.None, $"rolling back: {update.Message}"),
     };
 
+    private static bool IsStartedAgain(SlotAssessment slot) =>
+        slot.Obstacle == SlotObstacle.StartCommand
+        || (slot is { Phase: SlotPhase.Pending or SlotPhase.Starting, Task.Command: not null } && !slot.IsBlocked());
+
     private (Outcome, string) OfStart(RolloutProgress progress)
     {
         var update = progress.Service.UpdateStatus;
@@ -72,7 +76,9 @@ internal sealed class GoalCheck(TimeProvider time, WaitGoal goal, bool isUnchang
     {
         var service = progress.Service;
         var isStable = IsStable(progress);
-        var update = isUnchanged && (progress.HasConverged || progress.HasAllContainers) ? null : service.UpdateStatus;
+        var isRetried = (ulong)progress.Current.Count == progress.Wanted && progress.Current.Any(IsStartedAgain);
+        var isPastUpdate = progress.HasConverged || progress.HasAllContainers || isRetried;
+        var update = isUnchanged && isPastUpdate ? null : service.UpdateStatus;
         var hasExitedServer = service.Spec.Task.Project is not null && progress is { IsJob: false, Exited: not null };
         return update?.State switch
         {

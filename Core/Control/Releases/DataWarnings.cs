@@ -125,8 +125,9 @@ public static class DataWarnings
 
         var shipped = container.Secrets.Select(ShippedArchive.Of).Where(archive => archive is { IsSeed: false });
         var delivered = shipped.Select(archive => LocalMounts.Normalize(archive!.Destination)).ToList();
-        var written = (old.Task.Container?.Mounts ?? []).Where(UpdateOrders.IsWritableVolume);
-        foreach (var mount in written.Where(mount => mount.Source.Length > 0))
+        var volumes = (old.Task.Container?.Mounts ?? [])
+            .Where(mount => mount.Type == Mount.Types.Type.Volume || UpdateOrders.IsWritableVolume(mount));
+        foreach (var mount in volumes.Where(mount => mount.Source.Length > 0))
         {
             var successor = container.Mounts.FirstOrDefault(other => PathOf(other) == PathOf(mount));
             if (successor is null || DataOf(successor) != DataOf(mount))

@@ -156,8 +156,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             return;
         }
 
-        var runs = view.Tasks.OfService(migration.Id).Select(task => task.JobIteration?.Index ?? 0);
-        var cancelled = ServiceChange.CancelHeld(migration, lastIteration: runs.DefaultIfEmpty().Max());
+        var cancelled = ServiceChange.CancelHeld(migration, view.Tasks.OfService(migration.Id));
         _services.Add(new PlannedService(migration, previous, migration.Id) { WithoutRun = cancelled });
         Record(Action.Update, migration.Id, migration.Spec, previous).Note = CancellationNote;
     }

@@ -123,16 +123,10 @@ internal static class ServiceChange
     }
 
     /// <summary>A service whose rollout waits for dependencies, as it was before that update. Nothing runs.</summary>
-    public static Service CancelHeld(Service stored, ulong lastIteration)
+    public static Service CancelHeld(Service stored, IEnumerable<SwarmTask> tasks)
     {
-        var next = stored.Clone();
-        next.Spec = next.PreviousSpec;
-        next.SpecVersion = next.PreviousSpecVersion;
-        next.PreviousSpec = null;
-        next.PreviousSpecVersion = null;
-        next.DependencyWait = null;
-        next.PendingStart = null;
-        next.JobStatus?.JobIteration = new ObjectVersion { Index = lastIteration };
+        var next = new Service(stored) { PendingStart = null };
+        HeldRollouts.RestorePrevious(next, tasks);
         return next;
     }
 

@@ -93,8 +93,19 @@ internal sealed class ServiceDependencies
             var dependency = Find(name);
             var isUpdated = _written.ContainsKey(name) && dependency?.UpdateStatus is null;
             service.DependencyWait?.SpecVersions[name] = !isUpdated && recorded.TryGetValue(name, out var version) ? version : dependency?.SpecVersion?.Index ?? 0;
+            if (isUpdated && IsScaledAfterRollback(dependency, recorded.GetValueOrDefault(name)))
+            {
+                service.DependencyWait?.SpecVersions[name] = dependency!.SpecVersion.Index + 1;
+            }
         }
     }
+
+    // Its new spec version does not bring the spec that its dependants wait for.
+    private bool IsScaledAfterRollback(Service? dependency, ulong awaited) =>
+        dependency is not null
+        && _view.Find<Service>(dependency.Id) is { } stored
+        && (stored.SpecVersion?.Index ?? 0) < awaited
+        && RolloutRules.HaveSameTasks(stored.Spec, dependency.Spec);
 
     // Otherwise a client that has just fixed a dependency could still read the old failure.
     private void ResetDependants(StoreTransaction transaction)

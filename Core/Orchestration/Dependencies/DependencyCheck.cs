@@ -123,9 +123,13 @@ internal sealed class DependencyCheck(ServiceDependency dependency, Workspace de
         }
 
         var isPaused = assessment.FindHold(Hold.Types.Kind.UpdatePaused) is not null;
-        return isPaused && !IsStart && LastFailure(work) is { } failure && !work.IsDirty(failure)
+        return isPaused && !IsStart && LastFailure(work) is { } failure && Counts(failure)
             ? Failed("has failed to update", failure)
             : Waiting(dependency);
+
+        // A start command gives it another attempt.
+        bool Counts(SwarmTask task) =>
+            !work.IsDirty(task) && (task.Command?.Sequence ?? 0) >= (service.Command?.Sequence ?? 0);
     }
 
     private DependencyWait? FailureAmong(List<SlotAssessment> unmet)

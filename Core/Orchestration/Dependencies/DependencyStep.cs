@@ -7,7 +7,7 @@ internal static class DependencyStep
 {
     public static void Run(Workspace work, Func<string, ServiceInput?> findService)
     {
-        if (work.Service.DependencyWait is not { } stored)
+        if (work.Service.DependencyWait is not { } stored || HeldRollouts.TryCancel(work, findService))
         {
             return;
         }

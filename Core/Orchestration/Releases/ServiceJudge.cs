@@ -57,7 +57,10 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
 
         if (service.Wait() is { } wait)
         {
-            return ServiceVerdict.Pending with { Wait = wait };
+            // Its reconciler may be about to give up the wait.
+            var isCancelled = service.DependencyWait is not null
+                && HeldRollouts.TryCancel(new Workspace(input), input.FindDependency);
+            return isCancelled ? ServiceVerdict.Pending : ServiceVerdict.Pending with { Wait = wait };
         }
 
         var state = service.UpdateStatus?.State;

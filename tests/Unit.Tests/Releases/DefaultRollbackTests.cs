@@ -151,6 +151,28 @@ public sealed class DefaultRollbackTests
         Assert.InRange(SecondsOf(release), 0, maxSeconds);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task WaitingDependant_NeverGetsTheSpecOfTheFailedRelease(bool isNew)
+    {
+        await _world.DeployAsync(isNew ? [Routed("good:1")] : [Routed("good:1"), Worker("good:1")]);
+        var release = await _world.DeployAsync(Routed("crash0:2"), Worker("good:2"));
+        Assert.Equal(isNew ? Outcome.Failed : Outcome.RolledBack, release.Outcome);
+        await _world.StopAsync("worker");
+        await _world.PassAsync(3);
+        await _world.StartAllAsync();
+        await _world.UpdateAsync("web", spec => spec.Replicated.Replicas = 2);
+        await _world.PassAsync(20);
+        Assert.Equal(isNew ? "" : "good:1", _world.Images("worker"));
+
+        await _world.EndAsync(await _world.UpAsync(Routed("good:3"), Worker("good:2")));
+        Assert.Equal("good:2", _world.Images("worker"));
+
+        static ServiceSpec Worker(string image) =>
+            Spec("worker", image).After("web", ServiceDependency.Types.Condition.Healthy);
+    }
+
     [Fact]
     public async Task TwoServicesThatCrash_DoNotExcuseEachOther()
     {

@@ -1,3 +1,4 @@
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Releases;
@@ -84,6 +85,21 @@ public sealed class ReleaseFactTests
         await _world.PassAsync(100);
         Assert.Equal(before, Runs);
         Assert.Contains(_world.View.All<SwarmTask>(), task => task.Status.State == TaskState.Failed);
+    }
+
+    [Fact]
+    public async Task StartOfAFailedMigration_IsJudgedByItsNewRun()
+    {
+        await _world.DeployAsync(Migrated("done:1", "good:1"));
+        await _world.DeployAsync(Migrated("crash3:2", "good:2"));
+        await _world.StartAllAsync();
+        var watch = new ServiceWatch(_world.Time, WaitGoal.Healthy, isUnchanged: true, TimeSpan.Zero);
+        var migration = _world.View.Assess(_world.Service("migrate"), _world.Time.GetUtcNow());
+        Assert.Equal(Cli.Progress.Outcome.None, watch.Observe(migration, []).Outcome);
+        await _world.PassAsync(2);
+        Assert.False(_world.Service("web").DependencyWait.Failed);
+        await _world.PassAsync(10);
+        Assert.True(_world.Service("web").DependencyWait.Failed);
     }
 
     [Fact]
