@@ -149,7 +149,9 @@ internal sealed class PortMonitor(
 
     private void Publish(PortScan? ready, ClosedPorts? closed)
     {
-        var isNews = _ready?.ProcessId != ready?.ProcessId || !Equals(_closed, closed);
+        var isNews = _ready?.ProcessId != ready?.ProcessId
+            || _ready?.IsUnhealthy != ready?.IsUnhealthy
+            || !Equals(_closed, closed);
         _closed = closed;
         _ready = ready;
         if (isNews)
