@@ -115,7 +115,9 @@ internal static class UpdateWatch
             slot.TaskId = successor?.Id ?? slot.TaskId;
             slot.SettledAt = successor is null ? work.Timestamp : null;
         }
-        else if ((task.HasEnded() && !IsReplacedWithExcuse(work, task)) || task.IsServing() || (hasFailed && slot.Created))
+        else if ((task.HasEnded() && !IsReplacedWithExcuse(work, task))
+            || task.IsServing()
+            || (hasFailed && slot.Created))
         {
             slot.SettledAt = work.Timestamp;
             slot.Failed = slot.Created && hasFailed;
