@@ -145,6 +145,12 @@ internal sealed class RestoreAgent(
         var repository = repositories.Open(command.Backup.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
         var directory = Directory.CreateDirectory(place.DownloadDirectory).FullName;
         using var disk = VolumeFiles.OpenDirectory(directory);
+        if (command.Bind is not null)
+        {
+            await VolumeFiles.ClearAsync(directory, cancellationToken);
+            await RequireRoomAsync();
+        }
+
         var staged = await downloader.WriteAsync(item, repository, directory, DiskUse.Restore, cancellationToken);
         if (!Path.Exists(staged) || new FileInfo(staged).LinkTarget is not null)
         {
@@ -153,8 +159,7 @@ internal sealed class RestoreAgent(
 
         if (command.LoadsDump)
         {
-            await volumes.Disks.MakeRoomAsync(directory, DiskUse.Restore, item.Snapshot.SizeBytes, cancellationToken);
-            volumes.Disks.Require(directory, DiskUse.Restore, item.Snapshot.SizeBytes);
+            await RequireRoomAsync();
             staged = place.CreateEmptyLike(Path.Combine(directory, "empty"));
             if (command.Bind is not null)
             {
@@ -164,6 +169,12 @@ internal sealed class RestoreAgent(
 
         await VolumeFiles.SyncAsync(disk);
         return staged;
+
+        async Task RequireRoomAsync()
+        {
+            await volumes.Disks.MakeRoomAsync(directory, DiskUse.Restore, item.Snapshot.SizeBytes, cancellationToken);
+            volumes.Disks.Require(directory, DiskUse.Restore, item.Snapshot.SizeBytes);
+        }
     }
 
     private async Task LoadAsync(

@@ -130,7 +130,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             : null;
     }
 
-    private BackupSnapshot NewestOf(IReadOnlyList<BackupSnapshot> snapshots)
+    private BackupSnapshot NewestOf(List<BackupSnapshot> snapshots)
     {
         var related = snapshots.Where(snapshot => Lineage.Length > 0 && snapshot.Lineage == Lineage).ToList();
         if (related.Count > 0)
@@ -145,6 +145,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         }
 
         var newest = (own.Count > 0 ? own : snapshots)
+            .AsEnumerable()
             .Reverse()
             .DistinctBy(snapshot => (own.Count > 0 ? "" : snapshot.Owner, snapshot.Lineage))
             .ToList();

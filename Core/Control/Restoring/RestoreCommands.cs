@@ -22,6 +22,7 @@ public static class RestoreCommands
 
         return progress.Step switch
         {
+            Step.Downloading when row.Bind is not null && !IsNextDownload(view, row) => null,
             Step.Downloading when progress.Source == Source.Snapshot => Of(view, row, Verb.Download),
             Step.Downloading when progress.Source == Source.SetAside => Of(view, row, Verb.Reuse),
             Step.Installing => Of(view, row, Verb.Install),
@@ -85,6 +86,11 @@ public static class RestoreCommands
 
         return next;
     }
+
+    // Only its node knows the disk of a bind mount, and checks the room once the downloads before it have taken theirs.
+    private static bool IsNextDownload(StoreView view, VolumeRestore row) => RestoreFacts.GroupOf(view, row)
+        .Where(other => other.TargetNodeId == row.TargetNodeId && other.Progress is { IsStepDone: false })
+        .MinBy(other => other.Bind is not null)?.Id == row.Id;
 
     private static RestoreContent KeptBy(StoreView view, VolumeRestore row)
     {

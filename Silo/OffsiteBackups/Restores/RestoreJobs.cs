@@ -114,8 +114,9 @@ internal sealed class RestoreJobs(
             {
                 await SuspectAsync(row.Progress.BackupOf, cancellationToken);
                 throw new NodeStreamException(
-                    $"{e.Message}; the backup may be damaged: choose an earlier one, or run "
-                    + $"\"swarmctl backup check {row.Progress.BackupOf}\" and then add --skip-unreadable");
+                    $"{e.Message}; backup {BackupNames.ShortId(row.Snapshot)} may be damaged: choose an earlier one "
+                    + $"by its ID in \"swarmctl backup ls {row.Progress.BackupOf}\". "
+                    + "A repair backs up the present data, which then becomes the latest");
             }
             catch (NodeStreamException e) when (e.IsTransient && command.Verb != Verb.Load)
             {

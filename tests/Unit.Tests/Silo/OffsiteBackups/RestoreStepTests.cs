@@ -8,6 +8,25 @@ namespace SwarmOrleans.Tests.Unit.Silo.OffsiteBackups;
 
 public sealed class RestoreStepTests
 {
+    [Fact]
+    public void BindMount_IsDownloadedAfterTheVolumesOfItsNode()
+    {
+        var world = new ClaimWorld();
+        List<VolumeRestore> planned =
+        [
+            new() { Id = "bind", Volume = "/srv/files", Bind = new BindSource(), TargetNodeId = "a" },
+            new() { Id = "volume", Volume = "data", TargetNodeId = "a" },
+        ];
+        var rows = planned.ConvertAll(row => RestoreRows.Prepare(world.View, row, row.Id, []));
+        RestoreRows.Group(world.View, rows, new RestorePlan(), DateTimeOffset.UnixEpoch);
+        world.Commit(new StoreTransaction().Create(rows[0]).Create(rows[1]));
+        Assert.Null(RestoreCommands.DueFor(world.View, rows[0]));
+
+        var downloaded = RestoreCommands.Answered(world.View.Find<VolumeRestore>("volume")!, new RestoreReply());
+        world.Commit(new StoreTransaction().Update(downloaded));
+        Assert.NotNull(RestoreCommands.DueFor(world.View, rows[0]));
+    }
+
     [Theory]
     [InlineData(RestoreContent.Former, false)]
     [InlineData(RestoreContent.Restored, true)]
