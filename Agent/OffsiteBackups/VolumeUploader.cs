@@ -197,7 +197,12 @@ internal sealed class VolumeUploader(
             job.Source = job.Site.Content;
             job.Excluded = BindUpload.Prepare(job.Site, job.Item, job.Result);
         }
-        else if (mode != BackupMode.Command)
+        else if (mode == BackupMode.Command)
+        {
+            var dumped = await volumes.Engine.FindAsync(job.Volume, cancellationToken);
+            job.Snapshot.Ownership = DirectoryOwnership.Of(dumped?.Mountpoint ?? "");
+        }
+        else
         {
             job.Source = await FindAsync(job.Volume, cancellationToken);
         }

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using SwarmOrleans.Agent.LocalVolumes;
-using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Restoring;
@@ -49,17 +49,12 @@ internal abstract class DiskPlace(string content, string directory) : ISwapPlace
     }
 
     /// <summary>Creates an empty directory that the tasks may write to as they do to the content.</summary>
-    public string CreateEmptyLike(string path)
+    public string CreateEmptyLike(string path, BackupSnapshot dump)
     {
+        // The engine recreates a deleted directory as root's, so an empty one says less than the backup.
+        var followsContent = HasData(content) || dump.Ownership.Length == 0;
         Directory.CreateDirectory(path);
-        if (Directory.Exists(content))
-        {
-            using var model = Entry.OpenRoot(content);
-            using var empty = Entry.OpenRoot(path);
-            empty.SetOwner(model.Status.User, model.Status.Group);
-            Syscalls.Check(Syscalls.Chmod(empty.Path, model.Status.Permissions), $"set the mode of {path}");
-        }
-
+        DirectoryOwnership.Apply(path, followsContent ? DirectoryOwnership.Of(content) : dump.Ownership);
         return path;
     }
 

@@ -160,7 +160,7 @@ internal sealed class RestoreAgent(
         if (command.LoadsDump)
         {
             await RequireRoomAsync();
-            staged = place.CreateEmptyLike(Path.Combine(directory, "empty"));
+            staged = place.CreateEmptyLike(Path.Combine(directory, "empty"), item.Snapshot);
             if (command.Bind is not null)
             {
                 BindUpload.SetLineage(staged, item.Snapshot.Lineage);

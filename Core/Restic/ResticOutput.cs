@@ -93,6 +93,7 @@ internal static partial class ResticOutput
             Owner = host.Owner,
             Series = host.Series,
             Run = ValueOf(SnapshotTags.Run),
+            Ownership = ValueOf(SnapshotTags.Ownership),
             Lineage = ValueOf(SnapshotTags.Lineage),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,

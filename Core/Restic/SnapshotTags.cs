@@ -11,13 +11,15 @@ internal static class SnapshotTags
     public const string Lineage = "lineage=";
     public const string Size = "size=";
     public const string Run = "run=";
+    public const string Ownership = "ownership=";
     public const string SeriesMark = "swarmorleans-series";
 
     public static string OfUpload(BackupSnapshot snapshot)
     {
         var mode = snapshot.Mode == BackupMode.Unspecified ? "" : $",{Mode}{BackupNames.WordOf(snapshot.Mode)}";
         var run = snapshot.Run.Length == 0 ? "" : $",{Run}{snapshot.Run}";
-        return Ours + mode + LineageOf(snapshot) + run;
+        var ownership = snapshot.Ownership.Length == 0 ? "" : $",{Ownership}{snapshot.Ownership}";
+        return Ours + mode + LineageOf(snapshot) + run + ownership;
     }
 
     public static string OfCompletion(Upload upload) => $"{Complete},{Size}{upload.SizeBytes}";

@@ -34,6 +34,11 @@ internal static class BindUpload
             throw new BackupException($"a dump stands for a directory, and {item.Volume} is a file");
         }
 
+        if (item.Snapshot.Mode == BackupMode.Command)
+        {
+            item.Snapshot.Ownership = DirectoryOwnership.Of(source.Status);
+        }
+
         if (isDirectory && !item.Bind.IsReadOnly)
         {
             result.Lineage = LineageOf(source);

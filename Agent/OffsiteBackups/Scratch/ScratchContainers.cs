@@ -84,7 +84,20 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
         await RemoveAllAsync();
 
         // The engine would complete a cancelled request after the clean-up.
-        return (await client.Containers.CreateContainerAsync(parameters, CancellationToken.None)).ID;
+        var id = (await client.Containers.CreateContainerAsync(parameters, CancellationToken.None)).ID;
+        CopyOwnership(task, await client.Containers.InspectContainerAsync(id, cancellationToken));
+        return id;
+    }
+
+    private static void CopyOwnership(ContainerInspectResponse task, ContainerInspectResponse scratch)
+    {
+        foreach (var volume in (scratch.Mounts ?? []).Where(mount => mount.Type == "volume"))
+        {
+            if (task.Mounts?.FirstOrDefault(mount => mount.Destination == volume.Destination) is { } original)
+            {
+                DirectoryOwnership.Apply(volume.Source, DirectoryOwnership.Of(original.Source));
+            }
+        }
     }
 
     private async Task AwaitHealthyAsync(string id, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ public sealed class ResticOutputTests
     {
         var list = ResticOutput.SnapshotsOf("""
             [{"time":"2026-12-27T08:46:28.496587736Z","hostname":"db.1","id":"new",
-              "tags":["swarmorleans","mode=pause","lineage=a","complete","size=3"]},
+              "tags":["swarmorleans","mode=pause","lineage=a","complete","size=3","ownership=70:70:700"]},
              {"time":"2026-12-26T08:46:27Z","hostname":"db.1","id":"old","tags":["swarmorleans","complete"]},
              {"time":"2026-12-27T08:46:29Z","hostname":"db.1","id":"torn","tags":["swarmorleans"]},
              {"time":"2026-12-27T08:46:30Z","hostname":"laptop","id":"foreign"}]
@@ -29,6 +29,7 @@ public sealed class ResticOutputTests
         Assert.Equal("old new", string.Join(' ', list.Complete.Select(snapshot => snapshot.Id)));
         Assert.Equal("torn", Assert.Single(list.IncompleteIds));
         Assert.True(list.Complete[1] is { Owner: "db.1", Lineage: "a", Mode: BackupMode.Pause, SizeBytes: 3 });
+        Assert.Equal("70:70:700", list.Complete[1].Ownership);
     }
 
     [Theory]
