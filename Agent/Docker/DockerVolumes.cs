@@ -65,7 +65,9 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
         return
         [
             .. containers.Select(c => new VolumeUser(
-                c.Names?.FirstOrDefault()?.TrimStart('/') ?? c.ID, c.Labels?.ContainsKey("com.docker.swarm.task.id") == true, c.State is "running" or "paused" or "restarting")
+                c.Names?.FirstOrDefault()?.TrimStart('/') ?? c.ID,
+                c.Labels?.ContainsKey("com.docker.swarm.task.id") == true,
+                c.State is "running" or "paused" or "restarting")
             {
                 OnlyReadsBind = LocalMounts.IsBind(name) && !MountingContainers.Writes(c, name),
             }),

@@ -30,7 +30,8 @@ internal static class NodeRemedies
         var units = view.LocalVolumes.ClaimsOn(nodeId)
             .Where(claim => claim.Role != VolumeClaim.Types.Role.Unpinned && view.Count<BackupTarget>() > 0)
             .GroupBy(
-                claim => claim.Volume, claim => $"{BackupNames.RepositoryOf(claim.Volume)}/{BackupUnits.OwnerOf(claim)}")
+                claim => claim.Volume,
+                claim => $"{BackupNames.RepositoryOf(claim.Volume)}/{BackupUnits.OwnerOf(claim)}")
             .Select(ids => (Volume: ids.Key,
                 Record: ids.Select(view.Find<BackupRecord>).FirstOrDefault(r => r is not null)))
             .OrderBy(unit => unit.Volume, StringComparer.Ordinal)
