@@ -271,7 +271,8 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var engineWatch = new EngineWatch(options.Engine, database, TimeProvider.System);
         var running = lacksEngine
             ? engineWatch.RunAsync(stop => agent.RunAsync(() => options.StopTasksOnExit, stop), cancellationToken)
-            : agent.RunAsync(() => options.StopTasksOnExit, cancellationToken);
+            : docker.RunAgentAsync(
+                stop => agent.RunAsync(() => options.StopTasksOnExit, stop), ingress, cancellationToken);
         if (await Task.WhenAny(agent.Ready, running) == agent.Ready)
         {
             startup.Step = null;

@@ -53,6 +53,13 @@ public sealed partial class IngressAgent : IAsyncDisposable
         IReadOnlySet<string> open, IReadOnlyCollection<string>? changed, CancellationToken cancellationToken) =>
         _config.SetOpen(open, changed) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
 
+    /// <summary>Waits until new requests avoid these tasks, or until a timeout.</summary>
+    public Task SetAvoidedTasksAsync(AvoidedTasks avoided, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(avoided);
+        return _config.SetAvoided(avoided) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
+    }
+
     /// <summary>Whether the proxy may have requests in flight to a task that was dropped.</summary>
     public bool HasRequests(string taskId) => _proxy is not null && _config.HasRequests(taskId);
 
@@ -70,6 +77,19 @@ public sealed partial class IngressAgent : IAsyncDisposable
         await _life.CancelAsync();
         await Task.WhenAny(_running);
         await StopProxyAsync();
+    }
+
+    /// <summary>Makes the proxy close its ports, and waits until it has finished its requests and exited.</summary>
+    public async Task DrainProxyAsync(CancellationToken cancellationToken)
+    {
+        await _life.CancelAsync();
+        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _proxy ??= await ProxyConnection.OpenAsync(_directory, _time, cancellationToken);
+        if (_proxy is { } proxy)
+        {
+            await proxy.StopAsync().WaitAsync(cancellationToken);
+            await proxy.WaitForExitAsync(cancellationToken);
+        }
     }
 
     /// <inheritdoc />
@@ -100,7 +120,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
             var round = Interlocked.Exchange(ref _nextRound, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
             try
             {
-                await (!_config.IsReceived ? Task.CompletedTask : _config.Settings is { } settings ? UpdateAsync(settings, cancellationToken) : StopProxyAsync());
+                await RunRoundAsync(cancellationToken);
                 backoff = TimeSpan.Zero;
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -113,6 +133,37 @@ public sealed partial class IngressAgent : IAsyncDisposable
             }
 
             round.SetResult();
+        }
+    }
+
+    private async Task RunRoundAsync(CancellationToken cancellationToken)
+    {
+        if (!_config.IsReceived)
+        {
+            await SendAvoidedAsync(cancellationToken);
+        }
+        else if (_config.Settings is { } settings)
+        {
+            await UpdateAsync(settings, cancellationToken);
+        }
+        else
+        {
+            await StopProxyAsync();
+        }
+    }
+
+    // Without a manager, a running proxy keeps its routes, but must still avoid nodes that fail.
+    private async Task SendAvoidedAsync(CancellationToken cancellationToken)
+    {
+        if (_config.TakeAvoided() is not { } avoided)
+        {
+            return;
+        }
+
+        using var proxy = await ProxyConnection.OpenAsync(_directory, _time, cancellationToken);
+        if (proxy is not null)
+        {
+            await proxy.CallAsync(new ProxyRequest { Avoided = avoided }, cancellationToken);
         }
     }
 

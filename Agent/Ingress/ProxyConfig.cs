@@ -13,6 +13,8 @@ internal sealed class ProxyConfig
 
     // Null on a node without a router.
     private IReadOnlySet<string>? _open;
+    private AvoidedTasks? _avoided;
+    private bool _isAvoidedSent = true;
 
     /// <summary>False until a manager has sent the state. A running proxy keeps its own until then.</summary>
     public bool IsReceived { get; private set; }
@@ -74,12 +76,36 @@ internal sealed class ProxyConfig
         }
     }
 
+    /// <summary>True if that is a change.</summary>
+    public bool SetAvoided(AvoidedTasks avoided)
+    {
+        lock (_lock)
+        {
+            var hasChanged = !avoided.Equals(_avoided);
+            _avoided = avoided;
+            _isAvoidedSent &= !hasChanged;
+            return hasChanged;
+        }
+    }
+
+    /// <summary>The avoided tasks, if they have changed since they were last taken.</summary>
+    public AvoidedTasks? TakeAvoided()
+    {
+        lock (_lock)
+        {
+            var unsent = _isAvoidedSent ? null : _avoided;
+            _isAvoidedSent = true;
+            return unsent;
+        }
+    }
+
     /// <summary>The changes since the last call, or everything.</summary>
     public ProxyRequest TakeRequest(bool isComplete)
     {
         lock (_lock)
         {
             var request = new ProxyRequest { IsComplete = isComplete, Items = { (isComplete ? _items.Keys : _unsent.AsEnumerable()).Select(Resolve) } };
+            request.Avoided = TakeAvoided() ?? (isComplete ? _avoided : null);
             _busy.UnionWith(_unsent);
             _unsent.Clear();
             return request;

@@ -62,5 +62,18 @@ internal sealed class ProxyConnection(Socket socket, TimeProvider time) : IDispo
     /// <summary>Tells the proxy to stop. It may exit before it replies.</summary>
     public Task StopAsync() => Task.WhenAny(CallAsync(new ProxyRequest { Stop = true }, CancellationToken.None));
 
+    /// <summary>The proxy closes its end only when it exits.</summary>
+    public async Task WaitForExitAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _stream.CopyToAsync(Stream.Null, cancellationToken);
+        }
+        catch (IOException)
+        {
+            // It has exited with a request unread.
+        }
+    }
+
     public void Dispose() => _stream.Dispose();
 }

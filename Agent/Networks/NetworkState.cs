@@ -21,6 +21,7 @@ internal sealed class NetworkState
     // As the managers list them.
     private readonly Dictionary<string, NetworkTask> _withdrawn = [];
     private readonly Dictionary<string, StandaloneContainers> _standalone = [];
+    private readonly Dictionary<string, NodeAvoidance> _avoided = [];
 
     // Null if anything may have changed.
     private ChangedIds? _changed;
@@ -89,6 +90,30 @@ internal sealed class NetworkState
 
     /// <summary>True if the task's node is known and not down.</summary>
     public bool IsReachable(NetworkTask task) => Nodes.GetValueOrDefault(task.NodeId) is { IsDown: false };
+
+    /// <summary>True if the managers list the task as a backend, whatever this node knows.</summary>
+    public bool IsListedAsOpen(string taskId) =>
+        (_withdrawn.GetValueOrDefault(taskId) ?? _tasks.GetValueOrDefault(taskId))?.IsOpen == true;
+
+    public NodeAvoidance AvoidanceOf(string nodeId) => _avoided.GetValueOrDefault(nodeId);
+
+    /// <summary>True if that is a change.</summary>
+    public bool Avoid(string nodeId, NodeAvoidance avoidance)
+    {
+        if (avoidance == AvoidanceOf(nodeId))
+        {
+            return false;
+        }
+
+        _avoided.Remove(nodeId);
+        if (avoidance != default)
+        {
+            _avoided.Add(nodeId, avoidance);
+        }
+
+        _changed?.Nodes.Add(nodeId);
+        return true;
+    }
 
     /// <summary>Takes the task out of load balancing and DNS until its next start. True if that is a change.</summary>
     public bool Withdraw(string taskId)
@@ -176,6 +201,7 @@ internal sealed class NetworkState
         if (_withdrawn.ContainsKey(taskId))
         {
             var closed = new NetworkTask { Id = task.Id, ServiceId = task.ServiceId, NodeId = task.NodeId };
+            closed.IsStopping = task.IsStopping;
             closed.Addresses.AddRange(task.Addresses);
             SetTask(taskId, closed);
         }

@@ -19,15 +19,35 @@ public sealed partial class OverlayNetworking
             return;
         }
 
-        var others = _state.Read((state, _) => state.Nodes.Values.Where(n => !n.IsDown && n.Id != _options.NodeId).ToDictionary(n => n.Number));
-        var links = Neighbours.Of(self.Number, others.Keys, seed).ToDictionary(n => n, n => new Way { NodeId = others[n].Id, Addr = $"{others[n].Address}:{others[n].Port}" });
         var checks = _state.Read((state, tasks) => TaskProbe.Choose(state, tasks, _processes.ToArray().ToDictionary(), seed)).ConvertAll(probe => probe.RunAsync(Time));
-        await Task.WhenAll(links.Select(link => peers.Links.MeasureAsync(link.Key, self.Mtu, link.Value, cancellationToken)));
+        report.Links.AddRange(await MeasureLinksAsync(peers, self, seed, cancellationToken));
         (report.CarriesNetworks, report.UsesMacvlan) = (true, self.IsMacvlan);
-        report.Links.AddRange(links.Values);
         report.LacksOutboundNat = !self.IsMacvlan && await OutboundNat.IsMissingAsync(_shell, cancellationToken);
 
         // A task that has ended meanwhile proves nothing.
         report.TaskChecks.AddRange((await Task.WhenAll(checks)).Where(check => HasTask(check.TaskId)));
+    }
+
+    // The suspected links, and a sample of the others.
+    private async Task<Way[]> MeasureLinksAsync(
+        PeerProtocols peers, RouterSelf self, ulong seed, CancellationToken cancellationToken)
+    {
+        var others = _state.Read((state, _) =>
+            state.Nodes.Values.Where(n => !n.IsDown && n.Id != _options.NodeId).ToDictionary(n => n.Number));
+        var suspected = _monitor.ListSuspected().FindAll(link => others.ContainsKey(link.Number));
+        var sample = Neighbours.Of(self.Number, others.Keys, seed)
+            .Select(number => PeerLink.To(others[number], isEncrypted: false));
+        using var router = NetworkNamespace.Open(HostNames.RouterPath);
+        using var echoes = new LinkProbe(new EchoPeerSocket(router), Time);
+        return await Task.WhenAll(suspected.Take(Neighbours.Max).Union(sample).Select(MeasureAsync));
+
+        async Task<Way> MeasureAsync(PeerLink link)
+        {
+            var path = new Way { NodeId = link.NodeId, Addr = link.Endpoint, IsEncrypted = link.IsEncrypted };
+            var probe = others[link.Number].AnswersProbes ? echoes : peers.Links;
+            var mtu = link.IsEncrypted ? self.Mtu - Mesh.EncryptionOverhead : self.Mtu;
+            await probe.MeasureAsync(link.Hop, mtu, path, cancellationToken);
+            return path;
+        }
     }
 }

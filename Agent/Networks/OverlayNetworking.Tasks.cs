@@ -20,16 +20,27 @@ public sealed partial class OverlayNetworking
     /// <summary>Registers the stored tasks before the router is first configured, so that it never drops their traffic.</summary>
     internal void Adopt(IEnumerable<SwarmTask> tasks)
     {
+        var running = new List<string>();
         foreach (var task in tasks)
         {
             try
             {
-                Join(task);
+                if (Join(task) is not null && task.Status?.State == TaskState.Running && !task.IsGuestRange())
+                {
+                    running.Add(task.Id);
+                }
             }
             catch (TaskException)
             {
                 // Its controller reports the same error.
             }
+        }
+
+        // That file is on tmpfs.
+        var isFirstStartSinceBoot = Macvlan is null && !File.Exists(HostNames.ConfigFile);
+        if (isFirstStartSinceBoot)
+        {
+            _state.ChangeWithdrawal(withdrawal => withdrawal.NoteBoot(running));
         }
     }
 
@@ -113,7 +124,14 @@ public sealed partial class OverlayNetworking
     }
 
     /// <summary>The task runs, so diagnostic checks may use its network namespace.</summary>
-    internal void SetRunning(string taskId, long processId) => _processes[taskId] = processId;
+    internal void SetRunning(string taskId, long processId)
+    {
+        _processes[taskId] = processId;
+        if (processId > 0)
+        {
+            _state.ChangeWithdrawal(withdrawal => withdrawal.NoteStarted(taskId));
+        }
+    }
 
     internal void SetStandalone(string taskId, StandaloneContainers containers) => _state.SetStandalone(taskId, containers);
 

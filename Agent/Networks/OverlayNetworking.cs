@@ -23,6 +23,8 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     private readonly OverlayStorage _storage;
     private readonly Shell _shell;
     private readonly Router _router;
+    private readonly PeerMonitor _monitor;
+    private IReadOnlyDictionary<string, Avoidance>? _avoided;
     private Task _running = Task.CompletedTask;
     private Attempt _last = new(0, "");
     private uint? _checkedFirewall;
@@ -35,7 +37,11 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         _state = new OverlayState(options.NodeId, _changed.Set);
         _storage = new OverlayStorage(Files, HostNames.ConfigFile, _state.ToMessage, options.Logger);
         _shell = new Shell(Files.Key);
-        _router = new Router(_shell, Time, _state.Withdraw, _state.Readmit);
+        _router = new Router(_shell, Time, _state.Withdraw, _state.Readmit)
+        {
+            OnTasksLost = tasks => _ = ConnectionReset.RunAsync(tasks, options, _life.Token),
+        };
+        _monitor = new PeerMonitor(_state, Time, options.Logger);
         Daemon = new DaemonSupervisor(new DaemonLauncher(Files, _shell), Time);
         Macvlan = MacvlanDevices.Load(Files.MacvlanDevices);
         if (_storage.LoadSnapshot() is { } snapshot)
@@ -49,6 +55,9 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     /// or null if any may have. Other nodes learn that this one has dropped a task only after it returns.
     /// </summary>
     public Func<IReadOnlySet<string>, IReadOnlyCollection<string>?, CancellationToken, Task>? OnBackends { get; set; }
+
+    /// <summary>Gets the routed tasks that new requests should avoid, whenever those change.</summary>
+    public Func<AvoidedTasks, CancellationToken, Task>? OnAvoided { get; set; }
 
     /// <summary>Whether this node's proxy may have requests in flight to a task that it has dropped.</summary>
     public Func<string, bool>? HasRequests { get; set; }
@@ -141,7 +150,8 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     private Task RunAsync(CancellationToken cancellationToken)
     {
         _ = new DropWatch(_shell, () => _router.Applied?.Self.Port ?? DefaultPort, _options).RunAsync(cancellationToken);
-        return Task.WhenAll(ReconcileAsync(cancellationToken), SuperviseAsync(cancellationToken));
+        var probing = _monitor.RunAsync(() => _router.Peers?.Probes, cancellationToken);
+        return Task.WhenAll(ReconcileAsync(cancellationToken), SuperviseAsync(cancellationToken), probing);
     }
 
     private async Task ReconcileAsync(CancellationToken cancellationToken)
@@ -231,10 +241,13 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         }
 
         await _router.ApplyAsync(plan.Router, plan.RouterChange, cancellationToken);
+        _monitor.Follow(_router.Applied, plan.RouterChange);
         _storage.Save(plan, _router.Epoch, Daemon.IsOfThisBuild);
         Macvlan?.Save(_router.Applied);
+        await ReportAvoidedAsync(plan.Avoided, cancellationToken);
         await (OnBackends?.Invoke(plan.Open, plan.Change?.OpenedOrClosed, cancellationToken) ?? Task.CompletedTask);
         _router.Peers?.Removal.HasRequests = HasRequests;
+        _router.Peers?.Removal.AvoidNode = AvoidNodeAsync;
         _router.Peers?.Removal.Open = plan.Open;
         Publish(new Attempt(plan.Version, ""));
     }

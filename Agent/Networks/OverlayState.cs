@@ -9,6 +9,7 @@ internal sealed class OverlayState(string nodeId, Action changed)
 {
     private readonly NetworkState _state = new();
     private readonly Dictionary<string, LocalTask> _tasks = [];
+    private readonly NodeWithdrawal _withdrawal = new();
     private readonly Lock _lock = new();
     private OverlayPlanner? _planner;
     private bool _isReceived;
@@ -20,12 +21,26 @@ internal sealed class OverlayState(string nodeId, Action changed)
     /// <summary>This node as the others know it.</summary>
     public NetworkNode? Self => Read((state, _) => state.Nodes.GetValueOrDefault(nodeId));
 
+    public int NodeCount => Read((state, _) => state.Nodes.Count);
+
     /// <summary>Applies one message of the assignment stream.</summary>
     public void Apply(AssignmentsMessage message) => Change(() =>
     {
         var isFirst = !_isReceived;
         _isReceived = true;
-        return _state.Apply(message) || isFirst;
+        var hasChanged = _state.Apply(message);
+        _withdrawal.NoteAssignments(_state);
+        return hasChanged || isFirst;
+    });
+
+    public void Avoid(PeerLink link, Avoidance avoidance) =>
+        Change(() => _state.Avoid(link.NodeId, _state.AvoidanceOf(link.NodeId).With(link.IsEncrypted, avoidance)));
+
+    /// <summary>Changes what the withdrawal of this node's backends depends on.</summary>
+    public void ChangeWithdrawal(Action<NodeWithdrawal> change) => Change(() =>
+    {
+        change(_withdrawal);
+        return false;
     });
 
     /// <summary>The task is on this node.</summary>
@@ -137,7 +152,10 @@ internal sealed class OverlayState(string nodeId, Action changed)
     {
         lock (_lock)
         {
-            if (!change())
+            var hasChanged = change();
+            var own = _withdrawal.IsWithdrawn(_state) ? Avoidance.Withdrawn : Avoidance.None;
+            hasChanged |= _state.Avoid(nodeId, new NodeAvoidance(own, own));
+            if (!hasChanged)
             {
                 return;
             }

@@ -10,6 +10,7 @@ using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.DockerApi;
+using SwarmOrleans.Daemon.ShuttingDown;
 using SwarmOrleans.Disks;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
@@ -59,6 +60,7 @@ internal sealed class DockerFeatures(
         _localEngine = docker;
         Overlay = CreateOverlay();
         Overlay.OnBackends = ingress.SetOpenTasksAsync;
+        Overlay.OnAvoided = ingress.SetAvoidedTasksAsync;
         Overlay.HasRequests = ingress.HasRequests;
         plugins.ListManaged = docker.ListCsiPluginsAsync;
     }
@@ -138,6 +140,24 @@ internal sealed class DockerFeatures(
     public Task ServeRestoresAsync(NodeStream stream, CancellationToken cancellationToken) =>
         _backups?.ServeRestoreAsync(stream, cancellationToken)
         ?? throw new NodeStreamException("restores need a Docker engine on a unix socket");
+
+    /// <summary>Runs the agent. If the machine shuts down, it ends only after its requests.</summary>
+    public Task RunAgentAsync(
+        Func<CancellationToken, Task> runAgent, IngressAgent ingress, CancellationToken cancellationToken)
+    {
+        if (Overlay is null)
+        {
+            return runAgent(cancellationToken);
+        }
+
+        var shutdown = new OrderlyShutdown(_time, loggers.CreateLogger<OrderlyShutdown>())
+        {
+            IsMachineShuttingDown = () => MachineState.IsShuttingDownAsync(_time),
+            DrainBackends = Overlay.WithdrawNodeAsync,
+            DrainProxy = ingress.DrainProxyAsync,
+        };
+        return shutdown.RunAsync(runAgent, cancellationToken);
+    }
 
     /// <summary>For a node whose tasks stop with it.</summary>
     public async Task RemoveOverlayAsync()

@@ -17,6 +17,7 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
     private readonly Lazy<HttpMessageInvoker> _grpcClient = new(() => CreateGrpcClient(spec.IsOverlay, time));
     private readonly ConcurrentDictionary<uint, ConnectionPool> _pools = new(concurrencyLevel: 1, capacity: 1);
+    private volatile CancellationTokenSource _abandonment = new();
     private long _failedAt;
 
     // The route table holds one reference, and each request in flight another.
@@ -37,6 +38,9 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
     /// <summary>A connection to it failed recently.</summary>
     public bool IsFailing => _failedAt != 0 && time.GetElapsedTime(_failedAt) < FailurePenalty;
 
+    /// <summary>Cancelled when its node is suspected, and its service has a backend elsewhere.</summary>
+    public CancellationToken Abandoned => _abandonment.Token;
+
     public static string TokenOf(string id) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 12);
 
     public IPEndPoint EndPointFor(uint targetPort) => new(IPAddress.Parse(spec.Address), spec.PortFor(targetPort));
@@ -45,6 +49,28 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
         _pools.GetOrAdd(targetPort, static (port, backend) => backend.CreatePool(port), this);
 
     public void MarkFailing() => _failedAt = time.GetTimestamp();
+
+    /// <summary>For one caller at a time.</summary>
+    public void SetAbandoned(bool isAbandoned)
+    {
+        if (isAbandoned == _abandonment.IsCancellationRequested)
+        {
+            return;
+        }
+
+        if (!isAbandoned)
+        {
+            _abandonment = new CancellationTokenSource();
+            return;
+        }
+
+        foreach (var (_, pool) in _pools)
+        {
+            pool.CloseIdle();
+        }
+
+        _abandonment.Cancel();
+    }
 
     /// <summary>False if the pool is closed.</summary>
     public bool TryAcquire()

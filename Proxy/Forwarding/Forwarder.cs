@@ -103,7 +103,10 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
             }
 
             var pool = backend.PoolFor(exchange.Route!.Spec.TargetPort);
-            return await new Http1Attempt(exchange, pool, time).RunAsync(mayReuse);
+
+            // Only a request that can be sent again is given up.
+            var abandoned = mayReuse && exchange.IsRepeatable ? backend.Abandoned : CancellationToken.None;
+            return await new Http1Attempt(exchange, pool, time, abandoned).RunAsync(mayReuse);
         }
         finally
         {

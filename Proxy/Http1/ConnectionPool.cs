@@ -64,6 +64,14 @@ internal sealed class ConnectionPool(IPEndPoint endpoint, bool isOverlay, TimePr
         connection.Dispose();
     }
 
+    public void CloseIdle()
+    {
+        while (Pop() is { } connection)
+        {
+            connection.Dispose();
+        }
+    }
+
     public void Dispose()
     {
         lock (_lock)

@@ -5,12 +5,19 @@ using Microsoft.AspNetCore.Http;
 namespace SwarmOrleans.Proxy;
 
 /// <summary>Sends a request to one task over HTTP/1.1, exactly once, and passes its response on.</summary>
-internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeProvider time)
+/// <param name="exchange">The request.</param>
+/// <param name="pool">The task's connections.</param>
+/// <param name="time">Clock.</param>
+/// <param name="abandoned">Ends the attempt, unless the response has begun.</param>
+internal sealed class Http1Attempt(
+    Exchange exchange, ConnectionPool pool, TimeProvider time, CancellationToken abandoned)
 {
     private const int MaxInterimResponses = 100;
 
     private static readonly Failure Unanswered =
         Failure.Unanswered("the task closed the connection without a response");
+
+    private static readonly Failure Abandoned = Failure.Unanswered("the task's node does not answer probes");
 
     private bool _hasReceived;
 
@@ -73,6 +80,11 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
         if (_hasReceived)
         {
             return failure with { Stage = FailureStage.Final };
+        }
+
+        if (ReferenceEquals(failure, Abandoned))
+        {
+            return failure;
         }
 
         if (isReused)
@@ -155,6 +167,8 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ResponseHead> ReceiveHeadAsync(BackendConnection connection)
     {
+        using var abandoning = abandoned.UnsafeRegister(
+            static state => ((BackendConnection)state!).Abort(Abandoned), connection);
         for (var interim = 0; interim < MaxInterimResponses;)
         {
             if (ResponseHead.Parse(connection.Received.Span, out var length) is not { } head)
@@ -162,6 +176,12 @@ internal sealed class Http1Attempt(Exchange exchange, ConnectionPool pool, TimeP
                 if (!await connection.ReceiveAsync())
                 {
                     throw new ForwardingException(Unanswered);
+                }
+
+                var wasAbandoned = !_hasReceived && abandoned.CanBeCanceled && !abandoning.Unregister();
+                if (wasAbandoned)
+                {
+                    throw new ForwardingException(Abandoned);
                 }
 
                 _hasReceived = true;

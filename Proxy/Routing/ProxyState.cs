@@ -41,6 +41,6 @@ internal sealed class ProxyState(TimeProvider time)
         }
 
         Certificates.Apply(changes);
-        Routes.Apply(changes);
+        Routes.Apply(changes, request.Avoided ?? (request.IsComplete ? new AvoidedTasks() : null));
     }
 }

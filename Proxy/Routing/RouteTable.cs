@@ -11,6 +11,8 @@ internal sealed class RouteTable(TimeProvider time)
     private readonly Dictionary<string, Entry> _services = [];
     private readonly Dictionary<string, Backend> _backends = [];
     private readonly List<Backend> _draining = [];
+    private HashSet<string> _avoided = [];
+    private HashSet<string> _suspected = [];
 
     /// <summary>The host's routes, or else those of its wildcard, longest path first.</summary>
     public Route[] Of(string host) =>
@@ -31,7 +33,9 @@ internal sealed class RouteTable(TimeProvider time)
     }
 
     /// <summary>Each service's backends and each host's routes change in one step.</summary>
-    public void Apply(IEnumerable<ProxyItem> items)
+    /// <param name="items">The items that have changed.</param>
+    /// <param name="avoided">Null if those have not changed.</param>
+    public void Apply(IEnumerable<ProxyItem> items, AvoidedTasks? avoided = null)
     {
         var (changed, closed, hosts) = (new HashSet<string>(), new List<Backend>(), new Dictionary<string, List<Route>>());
         foreach (var item in items)
@@ -50,6 +54,11 @@ internal sealed class RouteTable(TimeProvider time)
             {
                 SetRoutes(item, Change(item.Id), hosts);
             }
+        }
+
+        if (avoided is not null)
+        {
+            changed.UnionWith(SetAvoided(avoided));
         }
 
         Publish(changed, hosts);
@@ -96,12 +105,34 @@ internal sealed class RouteTable(TimeProvider time)
             hosts.GetValueOrDefault(host) ?? (hosts[host] = [.. _hosts.GetValueOrDefault(host) ?? []]);
     }
 
+    // Returns the services that it may change.
+    private List<string> SetAvoided(AvoidedTasks avoided)
+    {
+        var before = _avoided;
+        _suspected = [.. avoided.SuspectedIds];
+        _avoided = [.. avoided.SuspectedIds, .. avoided.WithdrawnIds];
+        var backends = before.Union(_avoided).Select(_backends.GetValueOrDefault).OfType<Backend>();
+        return [.. backends.Select(backend => backend.Spec.ServiceId)];
+    }
+
+    private void Balance(Entry entry)
+    {
+        var preferred = entry.Backends.Where(backend => !_avoided.Contains(backend.TaskId)).ToList();
+        entry.Balancer.Set(preferred.Count > 0 ? preferred : entry.Backends, entry.Spec?.CanaryPercent ?? 0);
+
+        // Only now does a retry find another backend.
+        foreach (var backend in entry.Backends)
+        {
+            backend.SetAbandoned(preferred.Count > 0 && _suspected.Contains(backend.TaskId));
+        }
+    }
+
     private void Publish(HashSet<string> services, Dictionary<string, List<Route>> hosts)
     {
         foreach (var id in services)
         {
             var entry = _services[id];
-            entry.Balancer.Set(entry.Backends, entry.Spec?.CanaryPercent ?? 0);
+            Balance(entry);
             if (entry is { Spec: null, Backends.Count: 0 })
             {
                 _services.Remove(id);

@@ -27,6 +27,7 @@ internal static class NetworkItems
                 Port = offer.UsesClusterPort && clusterPort > 0 ? clusterPort : offer.Port,
                 IsDown = node.Status?.State == NodeStatus.Types.State.Down,
                 EncryptionKey = node.CanEncrypt() ? offer.EncryptionKey : ByteString.Empty,
+                AnswersProbes = NodeCapabilities.PeerProbes.IsSupportedBy(node),
             },
         }
         : null;
@@ -130,6 +131,7 @@ internal static class NetworkItems
             ServiceId = task.ServiceId,
             NodeId = task.NodeId,
             IsOpen = task.IsServing() && task.IsWanted() && !task.DrainsForCommand(),
+            IsStopping = task.DesiredState > TaskState.Complete,
             Starts = task.Lifecycle()?.Starts ?? 0,
             IsRouted = task.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay,
             Addresses =

@@ -4,6 +4,7 @@ namespace SwarmOrleans.Agent.Networks;
 internal enum NameRank
 {
     Service,
+    AvoidedBackend,
     RunningContainer,
     OtherContainer,
 }

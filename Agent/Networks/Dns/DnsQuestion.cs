@@ -14,7 +14,9 @@ internal readonly record struct DnsQuestion(string Name, ushort Type, int End)
 
     private const int Header = 12, RecordHeader = 12, MaxLabel = 63, MaxName = 253, PlainUdp = 512;
     private const ushort Response = 0x8080, Truncated = 0x0200, RecursionDesired = 0x0100, KindBits = 0xf800, ServerFailure = 2;
-    private const byte Edns = 41, TtlSeconds = 2;
+    public const byte TtlSeconds = 2;
+
+    private const byte Edns = 41;
 
     /// <summary>Null for anything but a standard query with one question.</summary>
     public static DnsQuestion? TryParse(ReadOnlySpan<byte> message)

@@ -28,7 +28,7 @@ internal sealed class DnsRecords(LocalNetwork network)
         if (view.Service is { } service)
         {
             var isBackend = view.IsReachable && (task.IsOpen || (task.IsFallback && !view.IsServed));
-            CountServiceNames(service, address, isBackend, count);
+            CountServiceNames(service, address, isBackend, view.IsAvoided(network.IsEncrypted), count);
         }
 
         var names = task.Standalone?.Containers.FirstOrDefault(c => c.Address == address.Address)?.Names ?? task.Names;
@@ -74,14 +74,16 @@ internal sealed class DnsRecords(LocalNetwork network)
         records.Where(r => r.Value == count).GroupBy(r => r.Key.Name, r => r.Key.Address)
             .ToDictionary(name => name.Key, name => name.ToArray());
 
-    private void CountServiceNames(NetworkService service, NetworkAddress address, bool isBackend, int count)
+    private void CountServiceNames(
+        NetworkService service, NetworkAddress address, bool isBackend, bool isAvoided, int count)
     {
+        var rank = isAvoided ? NameRank.AvoidedBackend : NameRank.Service;
         var vip = service.Addresses.FirstOrDefault(a => a.NetworkId == address.NetworkId)?.Address;
         foreach (var name in address.Aliases.Prepend(service.Name))
         {
             if (vip is not null || isBackend)
             {
-                _names.Count(name, vip ?? address.Address, NameRank.Service, count);
+                _names.Count(name, vip ?? address.Address, rank, count);
             }
 
             if (isBackend)

@@ -10,38 +10,116 @@ namespace SwarmOrleans.Agent.Networks;
 /// <param name="Backend">The destination address after NAT.</param>
 internal readonly record struct UdpFlow(uint Destination, ushort Port, uint Backend);
 
-/// <summary>Deletes conntrack entries over netlink with one scan of the table. The <c>conntrack</c> program needs a scan for each port.</summary>
+/// <summary>
+/// Deletes and changes conntrack entries over netlink with one scan of the table. The <c>conntrack</c> program needs a
+/// scan for each port. Its calls block, and throw <see cref="NetworkException"/> if the kernel refuses.
+/// </summary>
 internal static class Conntrack
 {
-    private const string Purpose = "delete conntrack entries";
-    private const int FamilyHeader = 4;
+    private const string Purpose = "change conntrack entries";
+    private const ushort Update = 0x100;
     private const ushort Get = 0x101;
     private const ushort Delete = 0x102;
     private const ushort OriginalTuple = 1, ReplyTuple = 2, Addresses = 1, Protocol = 2, Source = 1, Destination = 2, Number = 1, DestinationPort = 3;
+    private const ushort SourcePort = 2;
+    private const ushort ProtocolInfo = 4;
+    private const ushort Mark = 8;
+    private const ushort Zone = 18;
+    private const ushort TcpInfo = 1;
+    private const ushort TcpState = 1;
+    private const ushort OriginalFlags = 4;
+    private const ushort ReplyFlags = 5;
+    private const byte BeLiberal = 8;
 
-    /// <exception cref="NetworkException">The kernel refused.</exception>
-    public static void DeleteUdp(NetworkNamespace space, Func<UdpFlow, bool> isStale)
+    private static readonly byte[] FamilyHeader = [(byte)AddressFamily.InterNetwork, 0, 0, 0];
+
+    public static void DeleteUdp(NetworkNamespace space, Func<UdpFlow, bool> isStale) =>
+        Change(space, entry => ParseUdp(entry) is { } flow && isStale(flow) ? Deletion(entry) : null);
+
+    public static void DeleteTcp(NetworkNamespace space, Func<TcpFlow, bool> isStale) =>
+        Change(space, entry => ParseTcp(entry) is { } flow && isStale(flow) ? Deletion(entry) : null);
+
+    /// <returns>The chosen flows, with their earlier marks.</returns>
+    public static List<TcpFlow> MarkTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen, int mark) =>
+        UpdateTcp(space, isChosen, BigEndian(Mark, mark));
+
+    /// <summary>Packets outside the window of the chosen flows are no longer invalid.</summary>
+    public static void IgnoreTcpWindow(NetworkNamespace space, Func<TcpFlow, bool> isChosen)
+    {
+        byte[] flagAndMask = [BeLiberal, BeLiberal];
+        var flags = Nested(TcpInfo, Bytes(OriginalFlags, flagAndMask), Bytes(ReplyFlags, flagAndMask));
+        UpdateTcp(space, isChosen, Nested(ProtocolInfo, flags));
+    }
+
+    private static List<TcpFlow> UpdateTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen, byte[] attribute)
+    {
+        var chosen = new List<TcpFlow>();
+        Change(space, entry =>
+        {
+            if (ParseTcp(entry) is not { } flow || !isChosen(flow))
+            {
+                return null;
+            }
+
+            chosen.Add(flow);
+            var tuple = Nested(OriginalTuple, Find(entry, OriginalTuple).ToArray());
+            var zone = Find(entry, Zone).IsEmpty ? [] : Bytes(Zone, Find(entry, Zone));
+            return Message(Update, Join(FamilyHeader, tuple, zone, attribute));
+        });
+        return chosen;
+    }
+
+    private static void Change(NetworkNamespace space, Func<ReadOnlySpan<byte>, NetlinkMessage?> changeOf)
     {
         using var socket = NetlinkSocket.OpenNetfilter(space);
-        var stale = new List<byte[]>();
-        socket.Dump(new(Purpose, Get, NetlinkMessage.Dump, [(byte)AddressFamily.InterNetwork, 0, 0, 0]), entry =>
+        var changes = new List<NetlinkMessage>();
+        socket.Dump(new(Purpose, Get, NetlinkMessage.Dump, FamilyHeader), entry =>
         {
-            if (Parse(entry[FamilyHeader..]) is { } flow && isStale(flow))
+            if (changeOf(entry[FamilyHeader.Length..]) is { } change)
             {
-                stale.Add(entry.ToArray());
+                changes.Add(change);
             }
         });
-        foreach (var entry in stale)
+        foreach (var change in changes)
         {
-            var message = new NetlinkMessage(Purpose, Delete, NetlinkMessage.Acknowledge, entry);
-            socket.Send(message with { ExpectedError = Errno.NoEntry });
+            socket.Send(change);
         }
     }
 
-    private static UdpFlow? Parse(ReadOnlySpan<byte> entry) => Find(entry, OriginalTuple, Protocol, Number) is [(byte)ProtocolType.Udp]
-        ? new UdpFlow(
-            BinaryPrimitives.ReadUInt32BigEndian(Find(entry, OriginalTuple, Addresses, Destination)),
-            BinaryPrimitives.ReadUInt16BigEndian(Find(entry, OriginalTuple, Protocol, DestinationPort)),
-            BinaryPrimitives.ReadUInt32BigEndian(Find(entry, ReplyTuple, Addresses, Source)))
-        : null;
+    private static NetlinkMessage Deletion(ReadOnlySpan<byte> entry) => Message(Delete, [.. FamilyHeader, .. entry]);
+
+    private static NetlinkMessage Message(ushort type, byte[] body) =>
+        new(Purpose, type, NetlinkMessage.Acknowledge, body) { ExpectedError = Errno.NoEntry };
+
+    private static UdpFlow? ParseUdp(ReadOnlySpan<byte> entry)
+    {
+        if (Find(entry, OriginalTuple, Protocol, Number) is not [(byte)ProtocolType.Udp])
+        {
+            return null;
+        }
+
+        var original = ParseTuple(Find(entry, OriginalTuple));
+        return new UdpFlow(original.Destination, original.DestinationPort, ParseTuple(Find(entry, ReplyTuple)).Source);
+    }
+
+    private static TcpFlow? ParseTcp(ReadOnlySpan<byte> entry)
+    {
+        if (Find(entry, ProtocolInfo, TcpInfo, TcpState) is not [var state])
+        {
+            return null;
+        }
+
+        var mark = Find(entry, Mark);
+        return new TcpFlow(
+            ParseTuple(Find(entry, OriginalTuple)),
+            ParseTuple(Find(entry, ReplyTuple)),
+            (TcpFlowState)state,
+            mark.IsEmpty ? 0 : BinaryPrimitives.ReadUInt32BigEndian(mark));
+    }
+
+    private static FlowTuple ParseTuple(ReadOnlySpan<byte> tuple) => new(
+        BinaryPrimitives.ReadUInt32BigEndian(Find(tuple, Addresses, Source)),
+        BinaryPrimitives.ReadUInt16BigEndian(Find(tuple, Protocol, SourcePort)),
+        BinaryPrimitives.ReadUInt32BigEndian(Find(tuple, Addresses, Destination)),
+        BinaryPrimitives.ReadUInt16BigEndian(Find(tuple, Protocol, DestinationPort)));
 }

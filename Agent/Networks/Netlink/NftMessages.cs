@@ -21,6 +21,7 @@ internal static class NftMessages
     private const ushort NewChain = NewTable + 3;
     private const ushort GetChains = NewTable + 4;
     private const ushort NewRule = NewTable + 6;
+    private const ushort GetSetElements = NewTable + 13;
     private const ushort GetGenerationId = NewTable + 16;
     private const ushort GetObject = NewTable + 19;
 
@@ -32,6 +33,11 @@ internal static class NftMessages
     private const ushort HookPriority = 2;
     private const ushort RuleChain = 2;
     private const ushort RuleExpressions = 4;
+    private const ushort ElementsSet = 2;
+    private const ushort Elements = 3;
+    private const ushort ListElement = 1;
+    private const ushort ElementKey = 1;
+    private const ushort DataValue = 1;
     private const ushort GenerationId = 1;
     private const ushort ObjectName = 2;
     private const ushort ObjectType = 3;
@@ -84,6 +90,26 @@ internal static class NftMessages
     /// <summary>From the reply to <see cref="GetCounter"/>.</summary>
     public static long PacketsOf(byte[] reply) =>
         BinaryPrimitives.ReadInt64BigEndian(Find(reply.AsSpan(IpHeader.Length), ObjectData, CounterPackets));
+
+    public static NetlinkMessage GetElements(string table, string set)
+    {
+        var body = Join(IpHeader, Text(Table, table), Text(ElementsSet, set));
+        return new($"read nftables table {table}", GetSetElements, Dump, body);
+    }
+
+    /// <summary>From one reply to <see cref="GetElements"/> for a set of addresses.</summary>
+    public static List<uint> AddressesOf(ReadOnlySpan<byte> reply)
+    {
+        var addresses = new List<uint>();
+        var rest = Find(reply[IpHeader.Length..], Elements);
+        while (!rest.IsEmpty)
+        {
+            addresses.Add(BinaryPrimitives.ReadUInt32BigEndian(Find(rest, ListElement, ElementKey, DataValue)));
+            rest = Skip(rest, BitConverter.ToUInt16(rest));
+        }
+
+        return addresses;
+    }
 
     public static NetlinkMessage GetGeneration() =>
         new("read the nftables generation", GetGenerationId, Acknowledge, IpHeader);

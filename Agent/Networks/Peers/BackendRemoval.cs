@@ -21,10 +21,14 @@ internal sealed class BackendRemoval : IDisposable
     private const byte Readmitted = (byte)'#';
     private const byte Busy = (byte)'~';
 
+    // It carries a node's id. Agents that do not probe ignore it, since they could not tell when it has ended.
+    private const byte ShuttingDown = (byte)'>';
+
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2), RetryInterval = TimeSpan.FromMilliseconds(50);
 
     // A node with requests in flight gets longer, so that a pause of its agent does not cut them.
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(5);
 
     // A manager tells a thousand nodes a second of a change, and may have just begun a round without it (DSP-10).
     private static readonly TimeSpan PropagationPerNode = TimeSpan.FromMilliseconds(2.5);
@@ -49,6 +53,12 @@ internal sealed class BackendRemoval : IDisposable
 
     /// <summary>Called with the id of a task that runs again, and the address of the router that reports it.</summary>
     public Action<string, string>? Readmit { get; init; }
+
+    /// <summary>
+    /// Called with the id of a node that shuts down, and the address of the router that reports it. It completes when
+    /// new connections avoid that node.
+    /// </summary>
+    public Func<string, string, Task>? AvoidNode { get; set; }
 
     /// <summary>Whether this node's proxy has requests in flight to a task.</summary>
     public Func<string, bool>? HasRequests { get; set; }
@@ -80,6 +90,10 @@ internal sealed class BackendRemoval : IDisposable
     public Task AnnounceRestartAsync(string taskId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
         RepeatAsync(Restarted, taskId, nodes, TimeSpan.Zero, cancellationToken);
 
+    /// <summary>Tells the nodes to avoid this one, until they confirm or until the timeout.</summary>
+    public Task AnnounceShutdownAsync(string nodeId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
+        RepeatAsync(ShuttingDown, nodeId, nodes, TimeSpan.Zero, cancellationToken);
+
     public void Dispose() => _socket.Dispose();
 
     /// <summary>How long that many nodes get to hear from their managers that a task is stopping.</summary>
@@ -102,7 +116,12 @@ internal sealed class BackendRemoval : IDisposable
         {
             byte[] message = [kind, .. Encoding.ASCII.GetBytes(taskId)];
             var begin = _time.GetTimestamp();
-            var timeout = kind == Query ? QueryTimeoutOf(exchange.Waiting.Count) : ResponseTimeout;
+            var timeout = kind switch
+            {
+                Query => QueryTimeoutOf(exchange.Waiting.Count),
+                ShuttingDown => ShutdownTimeout,
+                _ => ResponseTimeout,
+            };
             while (Awaited(exchange, _time.GetElapsedTime(begin), timeout, requestLimit) is { Count: > 0 } awaited)
             {
                 foreach (var node in awaited)
@@ -157,6 +176,10 @@ internal sealed class BackendRemoval : IDisposable
             Readmit?.Invoke(taskId, from);
             await _socket.SendAsync([Readmitted, .. Encoding.ASCII.GetBytes(taskId)], from);
         }
+        else if (kind == ShuttingDown)
+        {
+            _ = ConfirmShutdownAsync(taskId, from);
+        }
         else if (kind == Busy)
         {
             _exchanges.GetValueOrDefault(taskId)?.BusyAt[from] = _time.GetTimestamp();
@@ -168,6 +191,15 @@ internal sealed class BackendRemoval : IDisposable
             {
                 exchange.Done.TrySetResult();
             }
+        }
+    }
+
+    private async Task ConfirmShutdownAsync(string nodeId, string from)
+    {
+        if (AvoidNode is { } avoid)
+        {
+            await avoid(nodeId, from);
+            await _socket.SendAsync([Removed, .. Encoding.ASCII.GetBytes(nodeId)], from);
         }
     }
 

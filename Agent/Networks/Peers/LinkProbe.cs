@@ -11,7 +11,10 @@ internal sealed class LinkProbe : IDisposable
     /// <summary>UDP port in each router.</summary>
     public const int Port = 4792;
 
-    private const byte Request = (byte)'?', Reply = (byte)'=';
+    /// <summary>The first byte of a reply. The next ones repeat the request.</summary>
+    public const byte Reply = (byte)'=';
+
+    private const byte Request = (byte)'?';
 
     // Kind, exchange, number of the try.
     private const int MinMessage = 1 + sizeof(ulong) + 1;
@@ -34,13 +37,12 @@ internal sealed class LinkProbe : IDisposable
     }
 
     /// <summary>Probes a node's router.</summary>
-    /// <param name="node">The node's number.</param>
+    /// <param name="to">Its address.</param>
     /// <param name="mtu">The MTU between routers.</param>
     /// <param name="path">Receives the result.</param>
     /// <param name="cancellationToken">Cancels the probe.</param>
-    public async Task MeasureAsync(uint node, int mtu, Way path, CancellationToken cancellationToken)
+    public async Task MeasureAsync(string to, int mtu, Way path, CancellationToken cancellationToken)
     {
-        var to = Mesh.Hop(node);
         if (await PingAsync(to, MinMessage, cancellationToken) is not { } roundTrip)
         {
             path.Problem = $"no response within {Tries * TryTimeout.TotalSeconds:0.0} s";

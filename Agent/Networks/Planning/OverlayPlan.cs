@@ -15,6 +15,9 @@ internal sealed record OverlayPlan(RouterConfig? Router, DaemonPlan? Daemon, IRe
     /// <summary>The difference from the previous plan's router; null unless both have one.</summary>
     public RouterChange? RouterChange { get; init; }
 
+    /// <summary>The routed tasks on avoided nodes. Immutable, and the same object until it changes.</summary>
+    public required IReadOnlyDictionary<string, Avoidance> Avoided { get; init; }
+
     /// <summary>The other differences from the previous plan; null if this one was computed whole.</summary>
     public PlanChange? Change { get; init; }
 }

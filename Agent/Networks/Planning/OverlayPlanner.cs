@@ -23,6 +23,7 @@ internal sealed class OverlayPlanner
     private readonly Dictionary<string, TaskView> _tasks;
     private List<LocalTask> _local;
     private ImmutableHashSet<string> _open;
+    private ImmutableDictionary<string, Avoidance> _avoided = ImmutableDictionary<string, Avoidance>.Empty;
 
     /// <inheritdoc cref="RouterPlan.Of"/>
     public OverlayPlanner(
@@ -40,6 +41,10 @@ internal sealed class OverlayPlanner
         _tasks = state.Tasks.ToDictionary(t => t.Key, t => TaskView.Of(state, t.Value));
         _local = [.. tasks];
         _open = [.. state.Tasks.Values.Where(t => t.IsOpen).Select(t => t.Id)];
+        foreach (var (id, view) in _tasks)
+        {
+            FollowAvoidance(id, view);
+        }
 
         // Changes are recorded from here on.
         _router?.TakeChange();
@@ -52,6 +57,7 @@ internal sealed class OverlayPlanner
     public OverlayPlan First(OverlayPlanner? previous, long version) => new(_router, _daemon, _open, version)
     {
         RouterChange = previous?._router is { } old ? _router?.ChangeFrom(old) : null,
+        Avoided = _avoided,
     };
 
     /// <summary>False if an input has changed on which the claims of all items depend.</summary>
@@ -104,6 +110,7 @@ internal sealed class OverlayPlanner
         return new OverlayPlan(_router, _daemon, _open, version)
         {
             RouterChange = _router?.TakeChange(),
+            Avoided = _avoided,
             Change = new PlanChange(_state.ToChanges(changed), _daemon?.TakeChanges() ?? [], openedOrClosed),
         };
     }
@@ -157,12 +164,19 @@ internal sealed class OverlayPlanner
             Count(old, -1);
         }
 
+        FollowAvoidance(id, _tasks.GetValueOrDefault(id));
         var isOpen = task?.IsOpen == true;
         if (isOpen != _open.Contains(id))
         {
             _open = isOpen ? _open.Add(id) : _open.Remove(id);
             openedOrClosed.Add(id);
         }
+    }
+
+    private void FollowAvoidance(string id, TaskView view)
+    {
+        var isAvoided = view.Task is { IsRouted: true, IsOpen: true } && view.IsAvoided(isEncrypted: false);
+        _avoided = isAvoided ? _avoided.SetItem(id, view.Avoidance.Plain) : _avoided.Remove(id);
     }
 
     private void FollowService(string id)

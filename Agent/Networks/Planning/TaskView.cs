@@ -7,7 +7,9 @@ namespace SwarmOrleans.Agent.Networks;
 /// <param name="Node">Its node, if that is listed.</param>
 /// <param name="Service">Its service, if that is listed.</param>
 /// <param name="IsServed">That service has an open task on a reachable node.</param>
-internal readonly record struct TaskView(NetworkTask Task, NetworkNode? Node, NetworkService? Service, bool IsServed)
+/// <param name="Avoidance">What this node has found out about the task's node.</param>
+internal readonly record struct TaskView(
+    NetworkTask Task, NetworkNode? Node, NetworkService? Service, bool IsServed, NodeAvoidance Avoidance)
 {
     public bool IsReachable => Node is { IsDown: false };
 
@@ -15,6 +17,9 @@ internal readonly record struct TaskView(NetworkTask Task, NetworkNode? Node, Ne
     {
         var service = state.Services.GetValueOrDefault(task.ServiceId);
         var isServed = service is not null && state.IsServed(service.Id);
-        return new TaskView(task, state.Nodes.GetValueOrDefault(task.NodeId), service, isServed);
+        var node = state.Nodes.GetValueOrDefault(task.NodeId);
+        return new TaskView(task, node, service, isServed, state.AvoidanceOf(task.NodeId));
     }
+
+    public bool IsAvoided(bool isEncrypted) => Avoidance.On(isEncrypted) != Networks.Avoidance.None;
 }

@@ -18,7 +18,8 @@ internal static class LoadBalancerPlan
         {
             if ((task.IsOpen || standsIn) && service.Addresses.Any(vip => vip.NetworkId == address.NetworkId))
             {
-                config.CountBackend(VipPool(service, address.NetworkId), address.Address, count);
+                var isAvoided = view.IsAvoided(config.Encrypted.Contains(address.NetworkId));
+                config.CountBackend(VipPool(service, address.NetworkId), address.Address, count, isAvoided);
             }
         }
 
@@ -27,7 +28,7 @@ internal static class LoadBalancerPlan
         {
             foreach (var pool in PortPools(service))
             {
-                config.CountBackend(pool, ingress.Address, count);
+                config.CountBackend(pool, ingress.Address, count, view.IsAvoided(isEncrypted: false));
             }
         }
     }

@@ -22,6 +22,9 @@ internal sealed class Router(
 
     public PeerProtocols? Peers { get; private set; }
 
+    /// <summary>Gets the addresses of tasks whose connections must be reset.</summary>
+    public Action<HashSet<uint>>? OnTasksLost { get; init; }
+
     /// <inheritdoc cref="DaemonConfig.RouterEpoch"/>
     public string Epoch { get; private set; } = "";
 
@@ -54,6 +57,18 @@ internal sealed class Router(
             {
                 Conntrack.DeleteUdp(NetworkNamespace.Host, stale.OnHost);
             }
+        }
+
+        // The client's next SYN passes the load balancer again.
+        if (LostFlows.BackendsToLeave(known, desired) is { Count: > 0 } backends)
+        {
+            using var router = NetworkNamespace.Open(HostNames.RouterPath);
+            Conntrack.DeleteTcp(router, flow => LostFlows.WaitsFor(flow, backends));
+        }
+
+        if (LostFlows.TasksToReset(known, desired) is { Count: > 0 } tasks)
+        {
+            OnTasksLost?.Invoke(tasks);
         }
 
         (Applied, _isKnown) = (desired, true);

@@ -20,4 +20,10 @@ internal sealed class RouterChange
     public required List<Changed<(string Protocol, uint Number), PublishedPort>> Ports { get; init; }
 
     public required List<Changed<string, string>> Peers { get; init; }
+
+    public required List<Changed<string, PeerLink>> Links { get; init; }
+
+    public required List<Changed<string, string>> Unreachable { get; init; }
+
+    public required List<Changed<string, string>> Replaced { get; init; }
 }

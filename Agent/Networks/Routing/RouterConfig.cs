@@ -7,6 +7,10 @@ internal sealed class RouterConfig(RouterSelf self)
 {
     private readonly Dictionary<BackendPool, int> _poolSizes = [];
 
+    // By pool, the number of backends that are not avoided, and the claims of those that are.
+    private readonly Dictionary<BackendPool, int> _preferred = [];
+    private readonly Dictionary<BackendPool, Dictionary<string, int>> _avoided = [];
+
     public RouterSelf Self => self;
 
     public string NodeId { get; init; } = "";
@@ -43,18 +47,37 @@ internal sealed class RouterConfig(RouterSelf self)
     /// <summary>WireGuard peer sections by public key.</summary>
     public Claims<string, string> Peers { get; } = new();
 
+    /// <summary>The links to probe, by next hop.</summary>
+    public Claims<string, PeerLink> Links { get; } = new();
+
+    /// <summary>Addresses of the tasks on other nodes that are avoided or down, as a set.</summary>
+    public Claims<string, string> Unreachable { get; } = new();
+
+    /// <summary>Addresses of the lost tasks that will not continue, as a set.</summary>
+    public Claims<string, string> Replaced { get; } = new();
+
     /// <summary>The scripts that create the devices of an unconverted node.</summary>
     public List<string> MacvlanScripts { get; } = [];
 
     public bool HasBackends(BackendPool pool) => _poolSizes.ContainsKey(pool);
 
-    public void CountBackend(BackendPool pool, string address, int count)
+    /// <summary>Avoided backends are members only while their pool has no others (NET-16).</summary>
+    public void CountBackend(BackendPool pool, string address, int count, bool isAvoided = false)
     {
-        Members.Count((pool, address), "", count);
         _poolSizes.AddCount(pool, count);
-        if (pool.Protocol is "" or "udp")
+        if (isAvoided)
         {
-            UdpBackends.Count(address, "", count);
+            CountAvoided(pool, address, count);
+            return;
+        }
+
+        CountMember(pool, address, count);
+        if (_preferred.AddCount(pool, count) && _avoided.TryGetValue(pool, out var avoided))
+        {
+            foreach (var (other, claims) in avoided)
+            {
+                CountMember(pool, other, -count * claims);
+            }
         }
     }
 
@@ -70,6 +93,9 @@ internal sealed class RouterConfig(RouterSelf self)
         VirtualIps = VirtualIps.ChangesFrom(old.VirtualIps),
         Ports = Ports.ChangesFrom(old.Ports),
         Peers = Peers.ChangesFrom(old.Peers),
+        Links = Links.ChangesFrom(old.Links),
+        Unreachable = Unreachable.ChangesFrom(old.Unreachable),
+        Replaced = Replaced.ChangesFrom(old.Replaced),
     };
 
     /// <summary>The change since the last call; an empty one at the first.</summary>
@@ -84,7 +110,34 @@ internal sealed class RouterConfig(RouterSelf self)
         VirtualIps = VirtualIps.TakeChanges(),
         Ports = Ports.TakeChanges(),
         Peers = Peers.TakeChanges(),
+        Links = Links.TakeChanges(),
+        Unreachable = Unreachable.TakeChanges(),
+        Replaced = Replaced.TakeChanges(),
     };
+
+    private void CountAvoided(BackendPool pool, string address, int count)
+    {
+        _avoided.TryAdd(pool, []);
+        _avoided[pool].AddCount(address, count);
+        if (_avoided[pool].Count == 0)
+        {
+            _avoided.Remove(pool);
+        }
+
+        if (!_preferred.ContainsKey(pool))
+        {
+            CountMember(pool, address, count);
+        }
+    }
+
+    private void CountMember(BackendPool pool, string address, int count)
+    {
+        Members.Count((pool, address), "", count);
+        if (pool.Protocol is "" or "udp")
+        {
+            UdpBackends.Count(address, "", count);
+        }
+    }
 }
 
 /// <summary>Names a set of backends: those of a virtual IP, or of the published ports of one protocol.</summary>

@@ -26,6 +26,12 @@ internal static class RouterPlan
         var self = new RouterSelf(node.Number, node.Address, node.Port, link, encrypted.Count > 0 && node.EncryptionKey.Length > 0, IsMacvlan: macvlan is not null);
         var config = new RouterConfig(self) { NodeId = nodeId, Encrypted = [.. encrypted.Select(n => n.Id)] };
         config.Outside.Count(("port", self.Port.ToString(CultureInfo.InvariantCulture)), "", 1);
+        if (state.AvoidanceOf(nodeId) != default)
+        {
+            config.Inside.Count(("withdrawn", "\"vx0\""), "", 1);
+            config.Inside.Count(("withdrawn", "\"vx1\""), "", 1);
+        }
+
         foreach (var other in state.Nodes.Values)
         {
             CountNode(config, other, 1);
@@ -79,6 +85,7 @@ internal static class RouterPlan
     {
         LoadBalancerPlan.CountTask(config, view, count);
         ProxyAccess.CountTask(config, view, count);
+        LostFlows.CountTask(config, view, count);
         if (view.Node is not { } node || node.Id == config.NodeId)
         {
             return;
@@ -89,11 +96,13 @@ internal static class RouterPlan
             if (!config.Encrypted.Contains(address.NetworkId))
             {
                 CountRoute(config, address.Address, $"via {Mesh.Hop(node.Number)} dev vx0", count);
+                CountLink(config, view, isEncrypted: false, count);
             }
             else if (config.Self.IsEncrypting && node.EncryptionKey.Length > 0)
             {
                 CountPeer(config, node, count);
                 CountRoute(config, address.Address, $"via {Mesh.EncryptedHop(node.Number)} dev vx1", count);
+                CountLink(config, view, isEncrypted: true, count);
             }
         }
     }
@@ -107,12 +116,23 @@ internal static class RouterPlan
         }
     }
 
+    public static string RouteKey(string address) => $"route {address}";
+
+    private static void CountLink(RouterConfig config, TaskView view, bool isEncrypted, int count)
+    {
+        if (view is { Task.IsOpen: true, Service: not null, Node: { AnswersProbes: true, IsDown: false } node })
+        {
+            var link = PeerLink.To(node, isEncrypted);
+            config.Links.Count(link.Hop, link, count);
+        }
+    }
+
     private static void CountRoute(RouterConfig config, string address, string nextHop, int count)
     {
         var part = new RouterPart(
             Ip: $"route replace {address}/32 {nextHop} onlink proto {Mesh.RouteProtocol}",
             Delete: $"route del {address}/32 {nextHop}");
-        config.Parts.Count($"route {address}", part, count);
+        config.Parts.Count(RouteKey(address), part, count);
     }
 
     private static void CountPeer(RouterConfig config, NetworkNode node, int count)

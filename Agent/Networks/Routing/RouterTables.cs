@@ -12,6 +12,12 @@ internal static class RouterTables
     /// <summary>Marks replies to clients that came in through this host. They return there even if an overlay subnet contains the client's address.</summary>
     public const uint HostBit = 0x20000;
 
+    /// <summary>Marks the connections to reset, and the packets that make their local ends send something.</summary>
+    public const int ResetMark = 0x40000;
+
+    /// <summary>The TTL of a probe's reply while the node's backends are <c>withdrawn</c>.</summary>
+    public const int WithdrawnTtl = 1;
+
     /// <summary>The VXLAN id between nodes. The ids of networks begin at 4096.</summary>
     public const int MeshId = 77;
 
@@ -27,6 +33,8 @@ internal static class RouterTables
           set idle { type ipv4_addr; }
           set encrypted { type ipv4_addr; flags interval; }
           set self { type ipv4_addr . ipv4_addr; }
+          set withdrawn { type ifname; }
+          set used { type ipv4_addr; size 65535; flags dynamic, timeout; timeout 1m; }
           map marks { type ether_addr : mark; }
           map zones { typeof ether saddr : ct zone; }
           map backends { typeof numgen random mod 2 : ip daddr; }
@@ -68,6 +76,8 @@ internal static class RouterTables
           chain own_packets {
             type filter hook output priority raw;
             oifname "wg-*" notrack
+            meta mark 0x40000 notrack
+            icmp type echo-reply oifname @withdrawn ip ttl set 1
           }
           chain leaving {
             type filter hook postrouting priority srcnat + 10;
@@ -75,11 +85,14 @@ internal static class RouterTables
             ip daddr @encrypted oifname { "vx0", "ret0" } ct mark & 0x10000 == 0 drop
           }
           chain to_host {
+            iifname @withdrawn drop
             ct state new reject
             drop
           }
           chain transit {
             type filter hook forward priority filter; policy drop;
+            ct mark 0x40000 tcp flags & (syn | rst) == 0 reject with tcp reset
+            ct state new oifname { "vx0", "vx1" } update @used { rt ip nexthop }
             tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu
             oifname "ext0" ct direction original goto to_host
             oifname "ext0" ct mark != 0x20000 goto to_host
@@ -94,6 +107,7 @@ internal static class RouterTables
             type filter hook input priority filter; policy drop;
             ct state established,related accept
             iifname "n*" icmp type echo-request accept
+            iifname { "vx0", "vx1" } icmp type echo-request accept
             iifname { "vx0", "vx1" } udp dport { 4790, 4791, 4792 } accept
             iifname "wg-*" udp dport 4789 accept
           }

@@ -123,6 +123,9 @@ public static class NodeCapabilities
     /// <summary>Managers bind ACME accounts, and keep valid certificates when the directory changes.</summary>
     public static NodeCapability AcmeOptions { get; } = new("acme-options", "external account binding and reissuing");
 
+    /// <summary>The node's router answers the probes of other nodes.</summary>
+    public static NodeCapability PeerProbes { get; } = new("peer-probes", "probes between nodes");
+
     /// <summary>The agent reports node conditions, and managers store them.</summary>
     public static NodeCapability Conditions { get; } = new("node-conditions", "node conditions");
 
@@ -187,6 +190,7 @@ public static class NodeCapabilities
         BindBackups,
         RouteOptions,
         AccessLog,
+        PeerProbes,
         Conditions,
         LogLimit,
         EncryptNetworks,

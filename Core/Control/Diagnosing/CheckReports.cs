@@ -94,6 +94,7 @@ public static class CheckReports
         RoundTrip = path.RoundTrip,
         ClockAhead = path.ClockAhead,
         LosesLongRequests = path.LosesLongRequests,
+        IsEncrypted = path.IsEncrypted,
     };
 
     private static TaskNetworkCheck Reduce(TaskNetworkCheck check) => new()

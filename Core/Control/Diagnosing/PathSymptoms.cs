@@ -84,9 +84,12 @@ internal static class PathSymptoms
         var blocked = links.FindAll(link => link.Path.Problem.Length > 0);
         foreach (var (id, others) in LinkFaults.Of(blocked.Select(link => (link.From, link.Path.NodeId))))
         {
-            var port = PortOf(blocked.Find(link => link.From == id || link.Path.NodeId == id).Path);
-            var cause = $"overlay (VXLAN) traffic is blocked between this node and {Names(others)}";
-            var remedy = Remedy.Manual($"allow UDP port {port} between these nodes, but not from outside the swarm");
+            var paths = blocked.Where(link => link.From == id || link.Path.NodeId == id).Select(link => link.Path);
+            var kinds = paths.DistinctBy(path => path.IsEncrypted).OrderBy(path => path.IsEncrypted).ToList();
+            var traffic = kinds[0].IsEncrypted ? "encrypted overlay (WireGuard)" : "overlay (VXLAN)";
+            var ports = $"{(kinds.Count == 1 ? "port" : "ports")} {string.Join(" and ", kinds.Select(PortOf))}";
+            var cause = $"{traffic} traffic is blocked between this node and {Names(others)}";
+            var remedy = Remedy.Manual($"allow UDP {ports} between these nodes, but not from outside the swarm");
             yield return Warning(ProblemKinds.OverlayBlocked, SubjectOf(routers[id]), cause, remedy);
         }
 

@@ -1,0 +1,80 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>Decides which TCP connections a change of the router moves or resets. Pure.</summary>
+internal static class LostFlows
+{
+    /// <summary>The claims of a task on another node.</summary>
+    public static void CountTask(RouterConfig config, TaskView view, int count)
+    {
+        if (view.Task.NodeId == config.NodeId)
+        {
+            return;
+        }
+
+        foreach (var address in view.Task.Addresses)
+        {
+            if (!view.IsReachable || view.IsAvoided(config.Encrypted.Contains(address.NetworkId)))
+            {
+                config.Unreachable.Count(address.Address, "", count);
+            }
+
+            if (view is { Task.IsStopping: true, Node.IsDown: true })
+            {
+                config.Replaced.Count(address.Address, "", count);
+            }
+        }
+    }
+
+    /// <summary>The unreachable backends that have left a pool, so that waiting handshakes should move.</summary>
+    /// <param name="change">The difference from the previous state; null if that is unknown.</param>
+    /// <param name="now">The new state.</param>
+    public static HashSet<uint> BackendsToLeave(RouterChange? change, RouterConfig now)
+    {
+        var removed = change?.Members.Where(member => member.New is null).Select(member => member.Key.Address);
+        return Parse((removed ?? now.Unreachable.Keys).Where(address => now.Unreachable.Find(address) is not null));
+    }
+
+    /// <summary>The addresses of lost tasks that have been replaced, or removed as with their node (NET-17).</summary>
+    /// <inheritdoc cref="BackendsToLeave" path="/param"/>
+    public static HashSet<uint> TasksToReset(RouterChange? change, RouterConfig now)
+    {
+        if (change is null)
+        {
+            return Parse(now.Replaced.Keys);
+        }
+
+        var replaced = change.Replaced.Where(address => address.New is not null);
+        var removed = change.Unreachable
+            .Where(address => address.New is null && now.Parts.Find(RouterPlan.RouteKey(address.Key)) is null);
+        return Parse(replaced.Concat(removed).Select(address => address.Key));
+    }
+
+    /// <summary>A load balancer has sent its SYN to one of the backends, and nothing has come back.</summary>
+    public static bool WaitsFor(TcpFlow flow, HashSet<uint> backends) =>
+        flow.State == TcpFlowState.SynSent
+        && flow.Reply.Source != flow.Original.Destination
+        && backends.Contains(flow.Reply.Source);
+
+    /// <summary>A packet from the task to the other end, as that end sees it; null if the flow is to stay.</summary>
+    public static FlowTuple? TowardsSurvivor(TcpFlow flow, HashSet<uint> tasks)
+    {
+        if (flow.State is < TcpFlowState.SynReceived or > TcpFlowState.LastAck)
+        {
+            return null;
+        }
+
+        if (tasks.Contains(flow.Reply.Source))
+        {
+            return flow.Original.Reversed;
+        }
+
+        // A client outside the swarm may have the address of a task.
+        var isFromTask = flow.Mark != RouterTables.HostBit && tasks.Contains(flow.Original.Source);
+        return isFromTask ? flow.Reply.Reversed : null;
+    }
+
+    private static HashSet<uint> Parse(IEnumerable<string> addresses) =>
+        [.. addresses.Select(address => Subnet.TryParseAddress(address)).OfType<uint>()];
+}

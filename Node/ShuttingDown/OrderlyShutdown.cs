@@ -1,0 +1,71 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Daemon.ShuttingDown;
+
+/// <summary>
+/// Lets requests finish when the machine shuts down (NET-18). The agent keeps its session meanwhile, or the node would
+/// be DOWN, and its connections reset.
+/// </summary>
+internal sealed partial class OrderlyShutdown(TimeProvider time, ILogger logger)
+{
+    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    // The proxy serves until the backends are idle, but gets at least the rest for its own requests.
+    private static readonly TimeSpan ProxyDelay = TimeSpan.FromSeconds(25);
+
+    public required Func<Task<bool>> IsMachineShuttingDown { get; init; }
+
+    public required Func<CancellationToken, Task> DrainBackends { get; init; }
+
+    public required Func<CancellationToken, Task> DrainProxy { get; init; }
+
+    /// <summary>Runs the agent, and delays its end until the node is drained.</summary>
+    public async Task RunAsync(Func<CancellationToken, Task> runAgent, CancellationToken cancellationToken)
+    {
+        using var ending = new CancellationTokenSource();
+        var agent = runAgent(ending.Token);
+        try
+        {
+            await agent.WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            if (await IsMachineShuttingDown())
+            {
+                await DrainAsync();
+            }
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await agent;
+        }
+    }
+
+    private async Task DrainAsync()
+    {
+        LogDraining(Limit.TotalSeconds);
+        using var deadline = new CancellationTokenSource(Limit, time);
+        try
+        {
+            var backends = DrainBackends(deadline.Token);
+            await backends.WithinAsync(ProxyDelay, time, deadline.Token);
+            await Task.WhenAll(backends, DrainProxy(deadline.Token));
+            LogDrained();
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            LogTimedOut(Limit.TotalSeconds);
+        }
+    }
+
+    [LoggerMessage(7050, LogLevel.Information, "the machine is shutting down: requests have {Seconds} s to finish")]
+    private partial void LogDraining(double seconds);
+
+    [LoggerMessage(7051, LogLevel.Information, "the proxy and the withdrawn backends have no connections left")]
+    private partial void LogDrained();
+
+    [LoggerMessage(7052, LogLevel.Warning, "connections are still open after {Seconds} s; they end with the machine")]
+    private partial void LogTimedOut(double seconds);
+}
