@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Benchmarks.ClusterLoad.Loads;
+using SwarmOrleans.Benchmarks.ClusterLoad.Outages;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
 using SwarmOrleans.Benchmarks.ClusterLoad.Sessions;
 
@@ -53,6 +54,8 @@ return await new RootCommand("Load programs: each starts what it measures, print
         FailoverLoad.RunAsync(
             given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds),
             given.GetValue(faults)!, given.GetValue(disk)!, report)),
+    Load("outages", "failed calls when a machine goes, beside swarm mode, as root", [rounds, swarmd], (given, report) =>
+        OutageLoad.RunAsync(given.GetValue(rounds), given.GetValue(swarmd), report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
         RotationLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(disk)!, report)),
     Load("sessions", "what idle agents cost the managers, and a reconnect storm", sessionOptions, (given, report) =>

@@ -115,6 +115,23 @@ public sealed class Host
     /// <summary>Cuts the power: processes, /run and network devices are gone, and so is unflushed data.</summary>
     public Task PowerOffAsync() => TestLab.PowerOffAsync(this);
 
+    /// <summary>Shuts down in the package's order. A stand-in for systemctl tells swarmd of the shutdown.</summary>
+    public async Task ShutDownAsync()
+    {
+        await StopSwarmdForShutdownAsync();
+        await Engine.Process.StopAsync();
+        await RunAsync("sync", "--file-system", Home);
+        await PowerOffAsync();
+    }
+
+    /// <summary>The first step of <see cref="ShutDownAsync"/>.</summary>
+    public async Task StopSwarmdForShutdownAsync()
+    {
+        await WriteAsync("bin/systemctl", "#!/bin/sh\necho stopping\nexit 1\n", executable: true);
+        await Swarmd.Process.StopAsync();
+        File.Delete(PathOf("bin/systemctl"));
+    }
+
     /// <summary>Boots, and starts the engine and swarmd if they were ever started, in the package's order.</summary>
     public async Task PowerOnAsync()
     {

@@ -51,7 +51,7 @@ public sealed class LinkProbeTests : IDisposable
     private Way Measure(uint node, TimeSpan timeout)
     {
         var way = new Way();
-        var measured = _probe.MeasureAsync(node, mtu: 1500, way, TestContext.Current.CancellationToken);
+        var measured = _probe.MeasureAsync(Mesh.Hop(node), mtu: 1500, way, TestContext.Current.CancellationToken);
         _thread.Advance(timeout);
         _thread.Finish(measured);
         return way;

@@ -1,0 +1,10 @@
+namespace SwarmOrleans.Benchmarks.ClusterLoad.Outages;
+
+/// <summary>What happens to which machine.</summary>
+internal enum Outage
+{
+    LeaderPowerCut,
+    FollowerPowerCut,
+    WorkerPowerCut,
+    Shutdown,
+}
