@@ -9,7 +9,7 @@ namespace SwarmOrleans.Daemon.ShuttingDown;
 /// </summary>
 internal sealed partial class OrderlyShutdown(TimeProvider time, ILogger logger)
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     // The proxy serves until the backends are idle, but gets at least the rest for its own requests.
     private static readonly TimeSpan ProxyDelay = TimeSpan.FromSeconds(25);
@@ -27,7 +27,7 @@ internal sealed partial class OrderlyShutdown(TimeProvider time, ILogger logger)
         var agent = runAgent(ending.Token);
         try
         {
-            await agent.WaitAsync(cancellationToken);
+            await agent.OrCancelledAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -38,7 +38,7 @@ internal sealed partial class OrderlyShutdown(TimeProvider time, ILogger logger)
         }
         finally
         {
-            await ending.CancelAsync();
+            ending.Cancel();
             await agent;
         }
     }

@@ -30,4 +30,11 @@ if (args is ["--overlay-kernel"])
     return;
 }
 
+// In the same way.
+if (args is ["--overlay-probes"])
+{
+    await ProbeFigures.RunAsync();
+    return;
+}
+
 BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);

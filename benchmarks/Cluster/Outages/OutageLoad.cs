@@ -68,10 +68,13 @@ internal static class OutageLoad
         var results = await Task.WhenAll(
             loads.Select(async load => new Result(product, outage, load.Key, await load.Value.StopAsync())));
         report.Line($"{product}, round {round + 1}, {outage} of {victim}: {CallLoad.Now - begin:F0} s");
-        foreach (var result in results.Where(result => result.Calls.Exists(call => call.HasFailed)))
+        foreach (var result in results)
         {
-            var starts = result.Calls.Where(call => call.HasFailed).Select(call => call.Start - begin).Order();
-            report.Line($"  {result.Path}: failed calls began at {string.Join(' ', starts.Select(s => $"{s:F2}"))} s");
+            foreach (var failed in result.Calls.Where(call => call.HasFailed).GroupBy(call => call.Error))
+            {
+                var starts = failed.Select(call => call.Start - begin).Order().Select(start => $"{start:F2}");
+                report.Line($"  {result.Path}: calls that began at {string.Join(' ', starts)} s: {failed.Key}");
+            }
         }
 
         return [.. results];

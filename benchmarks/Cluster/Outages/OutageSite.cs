@@ -47,22 +47,22 @@ internal sealed class OutageSite(TestLab lab, bool isSwarmMode) : IAsyncDisposab
     {
         var host = lab.Hosts[(victim.Number + 1) % HostCount];
         var caller = (await host.Engine.ContainersAsync("rr")).Single();
-        var loads = new Dictionary<string, CallLoad> { [RoundRobin] = Inside("rr") };
+        var loads = new Dictionary<string, CallLoad> { [RoundRobin] = Inside("$(first rr)") };
         if (!isSwarmMode)
         {
-            string[] routed = ["--header", "Host: web.test", $"http://{host.Address}/{Page}"];
+            var routed = $"--header 'Host: web.test' http://{host.Address}/{Page}";
             loads["virtual IP"] = Inside("web");
             loads["virtual IP, encrypted"] = Inside("vault");
-            loads["published port"] = Outside([$"http://{host.Address}:8080/{Page}"]);
+            loads["published port"] = Outside($"http://{host.Address}:8080/{Page}");
             loads["route, GET"] = Outside(routed);
-            loads["route, POST"] = Outside(["--post-data", "x", .. routed]);
+            loads["route, POST"] = Outside($"--post-data x {routed}");
         }
 
         return loads;
 
         CallLoad Inside(string name) => new(host, caller, TimeoutSeconds, $"http://{name}/{Page}");
 
-        CallLoad Outside(string[] arguments) => new(lab.Client, container: null, TimeoutSeconds, arguments);
+        CallLoad Outside(string arguments) => new(lab.Client, container: null, TimeoutSeconds, arguments);
     }
 
     /// <summary>Waits until every host runs every service, and all managers are reachable.</summary>
@@ -92,7 +92,8 @@ internal sealed class OutageSite(TestLab lab, bool isSwarmMode) : IAsyncDisposab
     private Task<string> CreateAsync(string name, string flags) => DockerAsync(
     [
         "service", "create", "--detach", "--no-resolve-image", "--name", name, "--replicas", $"{HostCount}",
-        "--replicas-max-per-node", "1", .. flags.Split(' '), "tiny",
+        "--replicas-max-per-node", "1", "--health-cmd", $"wget -qO- 127.0.0.1/{Page}", "--health-interval", "1h",
+        "--health-start-period", "5m", "--health-start-interval", "1s", .. flags.Split(' '), "tiny",
     ]);
 
     // Its virtual IPs and published ports would need IPVS.

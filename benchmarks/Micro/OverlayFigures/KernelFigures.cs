@@ -13,11 +13,7 @@ internal static class KernelFigures
     /// <summary>Needs root, and a network namespace of its own whose loopback device is up.</summary>
     public static async Task RunAsync(int changes, params int[] sizes)
     {
-        if (NetworkInterface.GetAllNetworkInterfaces().Any(IsConnected))
-        {
-            throw new InvalidOperationException("it builds a router: run it in a network namespace of its own");
-        }
-
+        RequireOwnNamespace();
         var warmUp = new KnownTasks(100, 4, isShared: true);
         await MeasureAsync(warmUp, warmUp.TaskChange, 2 * changes);
         Console.WriteLine("change                           tasks  agent ms  programs ms");
@@ -28,6 +24,14 @@ internal static class KernelFigures
             Print("task of one service", size, await MeasureAsync(large, large.TaskChange, changes));
             Print("task among services of four", size, await MeasureAsync(small, small.TaskChange, changes));
             Print("node", size, await MeasureAsync(large, large.NodeChange, changes));
+        }
+    }
+
+    public static void RequireOwnNamespace()
+    {
+        if (NetworkInterface.GetAllNetworkInterfaces().Any(IsConnected))
+        {
+            throw new InvalidOperationException("it builds a router: run it in a network namespace of its own");
         }
     }
 

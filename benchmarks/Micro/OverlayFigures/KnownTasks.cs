@@ -10,6 +10,8 @@ internal sealed class KnownTasks(int tasks, int replicas, bool isShared)
 {
     public static string NodeId => Id('n', 1);
 
+    public bool AnswersProbes { get; init; }
+
     public static SwarmTask LocalTask => new()
     {
         Id = "local",
@@ -67,7 +69,7 @@ internal sealed class KnownTasks(int tasks, int replicas, bool isShared)
         return new AssignmentsMessage { Type = AssignmentsMessage.Types.Type.Incremental, Changes = { change } };
     }
 
-    private static NetworkItem Node(int number) => new()
+    private NetworkItem Node(int number) => new()
     {
         Node = new NetworkNode
         {
@@ -75,6 +77,7 @@ internal sealed class KnownTasks(int tasks, int replicas, bool isShared)
             Number = (uint)number,
             Address = $"127.0.{number >> 8}.{number & 255}",
             Port = 4789,
+            AnswersProbes = AnswersProbes,
         },
     };
 

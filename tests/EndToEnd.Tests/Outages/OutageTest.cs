@@ -66,9 +66,9 @@ public abstract class OutageTest : LabTest
         await fault();
         foreach (var (index, calls) in (await Task.WhenAll(loads.Select(load => load.StopAsync()))).Index())
         {
-            var failed = calls.Where(call => call.HasFailed).Select(call => $"{call.Start - begin:F2}").ToList();
+            var failed = calls.Where(c => c.HasFailed).Select(c => $"{c.Start - begin:F2} s: {c.Error}").ToList();
             Assert.NotEmpty(calls);
-            Assert.True(failed.Count == 0, $"of load {index}, calls failed at {string.Join(' ', failed)} s");
+            Assert.True(failed.Count == 0, $"of load {index}, calls failed at {string.Join(", ", failed)}");
         }
     }
 
@@ -84,13 +84,13 @@ public abstract class OutageTest : LabTest
     protected async Task<List<CallLoad>> StartCallsAsync(string page = "who")
     {
         var caller = (await Survivor.Engine.ContainersAsync("shop_web")).Single();
-        string[] routed = ["--header", "Host: shop.test", $"http://{Survivor.Address}/cgi-bin/{page}"];
+        var routed = $"--header 'Host: shop.test' http://{Survivor.Address}/cgi-bin/{page}";
         return
         [
             new CallLoad(Survivor, caller, TimeoutSeconds, $"http://web/cgi-bin/{page}"),
             new CallLoad(Client, container: null, TimeoutSeconds, $"http://{Survivor.Address}:8080/cgi-bin/{page}"),
             new CallLoad(Client, container: null, TimeoutSeconds, routed),
-            new CallLoad(Client, container: null, TimeoutSeconds, ["--post-data", "x", .. routed]),
+            new CallLoad(Client, container: null, TimeoutSeconds, $"--post-data x {routed}"),
         ];
     }
 

@@ -107,6 +107,11 @@ public sealed class IncrementalPlanTests
             var restarted = new NetworkState();
             restarted.Apply(_storage.LoadSnapshot()!);
             Assert.Equal(ItemsOf(State.ToMessage()), ItemsOf(restarted.ToMessage()));
+            foreach (var id in restarted.Nodes.Keys.Union(restarted.Tasks.Values.Select(task => task.NodeId)))
+            {
+                restarted.Avoid(id, State.Read((state, _) => state.AvoidanceOf(id)));
+            }
+
             CompareOpen(plan, restarted);
 
             var tasks = State.Read((_, local) => local.ToList());
@@ -160,6 +165,9 @@ public sealed class IncrementalPlanTests
             Assert.Equal(expected.Describe(), _router.Describe());
             Assert.Subset(_router.Neighbours, expected.Neighbours);
             Assert.Equal((whole.Self, whole.IsNeeded), (plan.Router!.Self, plan.Router.IsNeeded));
+            Assert.Empty(plan.Router.Links.ChangesFrom(whole.Links));
+            Assert.Empty(plan.Router.Unreachable.ChangesFrom(whole.Unreachable));
+            Assert.Empty(plan.Router.Replaced.ChangesFrom(whole.Replaced));
 
             // The UDP flows of these are deleted.
             _backends.ExceptWith(whole.UdpBackends.Keys);

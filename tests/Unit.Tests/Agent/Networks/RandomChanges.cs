@@ -35,6 +35,10 @@ internal sealed class RandomChanges(int seed)
             case 4:
                 state.SetStandalone(task, Standalone());
                 break;
+            case 5 or 6:
+                var node = (uint)_random.Next(2, 6);
+                state.Avoid(new PeerLink($"n{node}", node, "", OneIn(2)), (Avoidance)_random.Next(3));
+                break;
             default:
                 state.Apply(Message(isComplete: OneIn(80)));
                 break;
@@ -74,6 +78,7 @@ internal sealed class RandomChanges(int seed)
         var id = OneIn(20) ? 1 : _random.Next(2, 6);
         var item = Node($"n{id}", (uint)Mostly(id), $"192.168.{_random.Next(2)}.{Mostly(id)}", canEncrypt: !OneIn(4));
         item.Node.IsDown = OneIn(4);
+        item.Node.AnswersProbes = !OneIn(4);
         return item;
     }
 
@@ -116,6 +121,7 @@ internal sealed class RandomChanges(int seed)
             Starts = (ulong)_random.Next(2),
             Standalone = OneIn(8) ? Standalone() : null,
         };
+        task.IsStopping = !task.IsOpen && OneIn(2);
         task.IsStarting = !task.IsOpen && OneIn(2);
         task.IsFallback = !task.IsOpen && OneIn(2);
         task.Names.AddRange(OneIn(4) ? [] : new[] { task.Id, Name() });

@@ -63,6 +63,15 @@ public sealed class NodeFindingsTests
     }
 
     [Fact]
+    public void BlockedEncryptedPath_IsNamed()
+    {
+        var node = Node("w1", links: "w2");
+        node.Links.Add(new Way(node.Links[0]) { IsEncrypted = true, Problem = "no response" });
+        const string Expected = "w1: encrypted overlay (WireGuard) traffic is blocked between this node and w2";
+        Assert.Equal([Expected], Of(node, Node("w2")));
+    }
+
+    [Fact]
     public void FullPacketsThatAreLost_AreAWrongMtu_AndNodesWithoutRouterNeedNone()
     {
         var (one, two, three) = (Node("w1", links: ["w2", "w3"]), Node("w2"), Node("w3"));
