@@ -18,6 +18,7 @@ internal static class ServiceSummary
         }
 
         summary.Add("Replicas", replicas).Add("Auto-rebalance", spec.Rebalance is null ? null : "enabled");
+        summary.Add("Min ready", spec.MinReady == 0 ? null : spec.MinReady.ToString(CultureInfo.InvariantCulture));
         if (service.UpdateStatus is { } update)
         {
             summary.Head("Update Status").Add(" State", Format(update.State)).Add(" Started", Text.Time(update.StartedAt))

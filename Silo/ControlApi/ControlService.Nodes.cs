@@ -24,7 +24,8 @@ public sealed partial class ControlService
     {
         var before = services.Current;
         var node = await nodes.UpdateAsync(request.NodeId, request.NodeVersion, request.Spec, context.CancellationToken);
-        return new UpdateNodeResponse { Node = node, Warnings = { VolumeWarnings.OfNode(before, node) } };
+        var ofDrain = DrainWarnings.Of(before, node).SelectMany(warnings => warnings);
+        return new UpdateNodeResponse { Node = node, Warnings = { VolumeWarnings.OfNode(before, node), ofDrain } };
     });
 
     /// <inheritdoc />

@@ -60,6 +60,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
                 (node.Spec.Availability, node.Spec.ForceDrain) = (NodeSpec.Types.Availability.Drain, request.Force);
                 await trial.CommitAsync(new StoreTransaction().Update(node), cancellationToken);
                 var response = new PlanDrainResponse();
+                var warnings = DrainWarnings.Of(view, node);
                 var bounds = Bounds();
                 foreach (var service in view.Tasks.OfNode(node.Id).Where(t => t.IsWanted() && !t.HasEnded()).Select(t => t.ServiceId).Distinct()
                     .Select(view.Find<Service>).OfType<Service>().OrderBy(s => s.Spec.Annotations.Name, StringComparer.Ordinal))
@@ -67,6 +68,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
                     // Each service begins at the same time; what the ones before it have taken is no longer free.
                     clock.Restart();
                     var plan = await RunAsync(trial, clock, service, bounds, cancellationToken);
+                    plan.Warnings.AddRange(warnings[service.Id]);
                     response.Plans.Add(plan);
                     if (plan.CutShort.Length > 0)
                     {

@@ -98,6 +98,7 @@ internal static class ClaimCommands
 
             foreach (var move in moves.Select(m => new LocalVolumeRequest { Volume = m.Volumes[0], FromNodeId = m.SourceNodeId, NodeId = m.TargetNodeId }))
             {
+                move.KeepsMinReady = true;
                 await new OperationWait(globals, result).FinishAsync(await client.MoveLocalVolumeAsync(move, cancellationToken: cancellationToken), cancellationToken);
             }
         }

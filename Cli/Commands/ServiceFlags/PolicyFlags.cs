@@ -12,6 +12,10 @@ internal static class PolicyFlags
     {
         AddRestart(flags);
         AddRebalance(flags);
+        flags.Number(
+            "--min-ready",
+            "replicas that must stay ready during drains and rebalancing; 0 for no minimum",
+            (s, _, v) => s.MinReady = v);
         AddUpdate(flags, "--update", s => s.Update ??= new UpdateConfig { Parallelism = 1 });
         AddUpdate(flags, "--rollback", s => s.Rollback ??= new UpdateConfig { Parallelism = 1 });
     }

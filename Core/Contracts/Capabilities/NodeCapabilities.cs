@@ -199,6 +199,7 @@ public static class NodeCapabilities
         HealthFacts,
         new("autoscale", "autoscaling") { IsUsedByService = spec => spec.Autoscale is not null },
         new("canary", "canary updates") { IsUsedByService = spec => spec.Update?.Canary is not null },
+        new("min-ready", "a minimum of ready replicas") { IsUsedByService = spec => spec.MinReady > 0 },
         new("depends-on", "service dependencies") { IsUsedByService = spec => spec.DependsOn.Count > 0 },
         new("schedule", "scheduled jobs") { IsUsedByService = spec => spec.Schedule is not null },
         new("fixed-address", "fixed task addresses") { IsUsedByService = spec => spec.Task?.Networks.Any(n => n.Addresses.Count > 0) == true },

@@ -27,6 +27,7 @@ public static class ServiceAssessments
         FindNode = view.Find<Node>,
         AllNodes = view.All<Node>,
         FindNetwork = view.Find<Network>,
+        UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         Now = now,
         Ids = RandomIdSource.Secure,
     };

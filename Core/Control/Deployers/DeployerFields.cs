@@ -12,7 +12,7 @@ internal static class DeployerFields
     private static readonly FrozenSet<FieldDescriptor> Allowed = new (MessageDescriptor Message, string Fields)[]
     {
         (Annotations.Descriptor, "name labels"),
-        (ServiceSpec.Descriptor, "annotations task replicated global replicated_job global_job update rollback endpoint rebalance depends_on schedule autoscale routes"),
+        (ServiceSpec.Descriptor, "annotations task replicated global replicated_job global_job update rollback endpoint rebalance depends_on schedule autoscale routes min_ready"),
         (ServiceRoute.Descriptor, "host path target_port sticky strip_prefix allow plain_http redirect compress"),
         (ReplicatedService.Descriptor, "replicas"),
         (ReplicatedJob.Descriptor, "max_concurrent total_completions"),

@@ -39,6 +39,11 @@ internal static class OperationPlans
             AddUsers(operation, view);
         }
 
+        if (request.KeepsMinReady)
+        {
+            RequireMinReady(operation, view);
+        }
+
         return operation;
     }
 
@@ -250,6 +255,28 @@ internal static class OperationPlans
         if (operation.NodeIds.Count() == 2)
         {
             RequireRoom(operation, view, services, users);
+        }
+    }
+
+    private static void RequireMinReady(VolumeOperation operation, StoreView view)
+    {
+        var ready = LocalVolumeQueries.UsersOf(view, operation).Where(task => task.IsWanted() && task.IsServing());
+        foreach (var tasks in ready.GroupBy(task => task.ServiceId))
+        {
+            if (view.Find<Service>(tasks.Key) is not { Spec.MinReady: > 0 } service)
+            {
+                continue;
+            }
+
+            var work = new Workspace(ServiceAssessments.InputOf(view, service, DateTimeOffset.UnixEpoch));
+            var minimum = new ReadyMinimum(work);
+            var reason = minimum.Reason;
+            if (!tasks.All(task => minimum.TryStop(work.KeyOf(task))))
+            {
+                throw UseCaseException.Precondition(
+                    $"service {service.Spec.Annotations.Name} cannot spare a replica: {reason}; "
+                    + "try again later, or use \"swarmctl volume move\", which ignores the minimum");
+            }
         }
     }
 

@@ -60,6 +60,18 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
                 }
             }
 
+            if (request.KeepsMinReady)
+            {
+                // So that it conflicts with other moves, and with a reconciler that stops another replica.
+                foreach (var progress in operation.ServiceIds.Select(view.Find<ServiceProgress>))
+                {
+                    if (progress is not null && view.Find<Service>(progress.Id) is { Spec.MinReady: > 0 })
+                    {
+                        transaction.Update(progress.Clone());
+                    }
+                }
+            }
+
             return transaction;
         }
     }
@@ -143,7 +155,14 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, II
         {
             try
             {
-                var move = OperationPlans.Of(Type.Move, new LocalVolumeRequest { Volume = volume.Name, FromNodeId = volume.NodeId, NodeId = target.Id }, view);
+                var request = new LocalVolumeRequest
+                {
+                    Volume = volume.Name,
+                    FromNodeId = volume.NodeId,
+                    NodeId = target.Id,
+                    KeepsMinReady = true,
+                };
+                var move = OperationPlans.Of(Type.Move, request, view);
                 asked++;
                 await AskAgentsAsync(move, isLive: false, planned.Where(m => m.TargetNodeId == target.Id).Sum(m => m.TotalBytes), cancellationToken);
                 return move;

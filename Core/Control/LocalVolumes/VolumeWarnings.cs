@@ -74,6 +74,21 @@ public static class VolumeWarnings
             .Concat(CanaryWriters(service.Spec));
     }
 
+    /// <summary>Whether the slot's next task would wait for a node that has its data, and not only briefly.</summary>
+    internal static bool WaitsForData(StoreView view, Service service, ulong slot, ExplainInput input)
+    {
+        if (!LocalMounts.Any(service.Spec.Task))
+        {
+            return false;
+        }
+
+        var nodes = new PredictedEligibility(service, input);
+        var demand = VolumeDemand.Of(nodes.Sample(SlotKey.Numbered(slot)), view.Cluster);
+        var table = new ClaimTable();
+        Load(table, view, demand.Volumes.Select(volume => volume.Name).Distinct());
+        return AffinityRules.Decide(demand, table, nodes) is { WaitReason: not null, IsTemporary: false };
+    }
+
     // Placement filters do not depend on the time.
     internal static ExplainInput InputOf(StoreView view) => Explanations.InputOf(view, DateTimeOffset.UnixEpoch);
 
@@ -89,17 +104,23 @@ public static class VolumeWarnings
         where spec.Update?.Canary is not null && LocalMounts.IsLocal(mount) && !mount.Readonly
         select $"update: a canary is an additional task, so it writes to {VolumeLocation.TitleOf(mount.Source)} beside a replica, or to an empty copy; do not use it for a database";
 
+    private static void Load(ClaimTable table, StoreView view, IEnumerable<string> volumes)
+    {
+        foreach (var name in volumes)
+        {
+            foreach (var row in view.LocalVolumes.ClaimsOf(name).Concat<IStoreObject>(view.LocalVolumes.CopiesOf(name)))
+            {
+                table.Apply(null, row);
+            }
+        }
+    }
+
     private static List<string> Predict(StoreView view, Service service, IEnumerable<ulong> slots, ExplainInput input)
     {
         var (nodes, table, loaded, warnings) = (new PredictedEligibility(service, input), new ClaimTable(), new HashSet<string>(), new List<string>());
         foreach (var demand in slots.Select(slot => VolumeDemand.Of(nodes.Sample(SlotKey.Numbered(slot)), view.Cluster)))
         {
-            foreach (var row in demand.Volumes.Select(v => v.Name).Where(loaded.Add)
-                .SelectMany(name => view.LocalVolumes.ClaimsOf(name).Concat<IStoreObject>(view.LocalVolumes.CopiesOf(name))))
-            {
-                table.Apply(null, row);
-            }
-
+            Load(table, view, demand.Volumes.Select(v => v.Name).Where(loaded.Add));
             var decision = AffinityRules.Decide(demand, table, nodes);
             if (decision.WaitReason is { } reason)
             {

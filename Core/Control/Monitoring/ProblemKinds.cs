@@ -34,6 +34,7 @@ internal static class ProblemKinds
     public const string CrashLoop = "crash-loop";
     public const string NoEligibleNode = "no-eligible-node";
     public const string UpdatePaused = "update-paused";
+    public const string MinReady = "min-ready";
     public const string JobFailed = "job-failed";
     public const string ReleaseFailed = "release-failed";
     public const string IngressDisabled = "ingress-disabled";
@@ -43,6 +44,7 @@ internal static class ProblemKinds
     public const string RouteCertificate = "route-certificate";
     public const string VolumeFault = "volume-fault";
     public const string VolumeWarning = "volume-warning";
+    public const string ClusterVolume = "cluster-volume";
     public const string ImageQuota = "image-quota";
     public const string ImageLost = "image-lost";
     public const string ImageCopies = "image-copies";

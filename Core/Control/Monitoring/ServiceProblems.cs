@@ -13,7 +13,7 @@ public static class ServiceProblems
     private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(30);
 
     /// <summary>For how long each task may take to start while others serve, as in a rolling update.</summary>
-    private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(5);
 
     /// <summary>For how long the scheduler may take to use what a stopped task has freed.</summary>
     private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(5);
@@ -33,7 +33,8 @@ public static class ServiceProblems
             return assessment;
         }
 
-        var slots = view.Assess(service, now).Slots.ToList();
+        var assessed = view.Assess(service, now);
+        var slots = assessed.Slots.ToList();
         if (service.IsJob())
         {
             JobProblems.Add(assessment, view, service, slots, now);
@@ -56,6 +57,7 @@ public static class ServiceProblems
 
         AddNoEligibleNode(assessment, view, service, slots);
         AddPausedUpdate(assessment, view, service);
+        MinReadyProblems.Add(assessment, view, assessed, now);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
     }

@@ -53,6 +53,9 @@ public sealed class StoreProblems(ProblemList list)
                 case ObjectKind.Service:
                     NoticeService(batch.View, (Service?)change.Old, (Service?)change.New);
                     break;
+                case ObjectKind.ServiceProgress when RebalanceWaits(change.Old) != RebalanceWaits(change.New):
+                    _dirty.Add(new Subject(Type.Service, change.Id));
+                    break;
                 case ObjectKind.Release:
                     var release = (Release)(change.New ?? change.Old)!;
                     _dirty.Add(new Subject(Type.Stack, release.Stack));
@@ -100,6 +103,9 @@ public sealed class StoreProblems(ProblemList list)
 
         return subjects.Count;
     }
+
+    private static bool RebalanceWaits(IStoreObject? row) =>
+        row is ServiceProgress { Rebalance.WaitsForMinReady: true };
 
     private Assessment Assess(StoreView view, Subject subject, DateTimeOffset now) => subject.Type switch
     {

@@ -48,6 +48,9 @@ internal static class SettingRows
             SettingTable.Boolean),
     ];
 
+    public static ServiceSetting MinReady { get; } =
+        Value<ulong>("min-ready", s => s.MinReady, (s, v) => s.MinReady = v, Quantities.Whole);
+
     public static ServiceSetting Route { get; } = List("route", s => s.Routes, s => s.Routes, Routes.Parse);
 
     public static ServiceSetting SecretEnv { get; } =

@@ -24,6 +24,7 @@ public static class ServiceSpecValidator
         ValidateUpdates(spec);
         ValidateEndpoint(spec.Endpoint);
         ValidateRebalance(spec);
+        ValidateMinReady(spec);
         AutoscaleValidator.Validate(spec);
         CanaryValidator.Validate(spec);
         HostSettingsValidator.Validate(spec);
@@ -98,6 +99,20 @@ public static class ServiceSpecValidator
         if (spec.Task.Placement?.Strategy == Placement.Types.Strategy.Binpack)
         {
             throw UseCaseException.Invalid("rebalance: cannot be combined with placement strategy binpack");
+        }
+    }
+
+    // It may exceed the replicas, or the service could not be scaled down.
+    private static void ValidateMinReady(ServiceSpec spec)
+    {
+        if (spec.MinReady > int.MaxValue)
+        {
+            throw UseCaseException.Invalid($"min-ready: must be at most {int.MaxValue}");
+        }
+
+        if (spec.MinReady > 0 && spec.ModeCase != ServiceSpec.ModeOneofCase.Replicated)
+        {
+            throw UseCaseException.Invalid("min-ready: only replicated services can have a minimum of ready replicas");
         }
     }
 

@@ -39,6 +39,11 @@ public static class ServiceAssessor
         SkippedRuns.Apply(assessment);
         assessment.Holds.AddRange(Holds.Of(service));
         assessment.Holds.AddRange(Holds.OfVolumes(assessment.Slots));
+        if (MinReadyHold.Of(work) is { } waiting)
+        {
+            assessment.Holds.Add(waiting);
+        }
+
         CountLeavingTasks(work, assessment);
         return assessment;
     }

@@ -44,16 +44,21 @@ public sealed class ExplainInput
     /// <summary>The same view with one more task, for what it takes on its node.</summary>
     internal ExplainInput With(SwarmTask task) => Changed(new HashSet<string>(), [task], null);
 
-    private ExplainInput Changed(IReadOnlySet<string> taskIds, SwarmTask[] added, Node? updated) => new()
+    /// <summary>The same view with all three changes, and perhaps with other cluster volumes.</summary>
+    internal ExplainInput Changed(
+        IReadOnlySet<string> taskIds,
+        IReadOnlyList<SwarmTask> added,
+        Node? updated,
+        Func<IEnumerable<Volume>>? volumes = null) => new()
     {
-        AllNodes = AllNodes,
+        AllNodes = () => AllNodes().Select(node => node.Id == updated?.Id ? updated : node),
         FindNode = id => id == updated?.Id ? updated : FindNode(id),
         TasksOnNode = id => TasksOnNode(id).Where(t => !taskIds.Contains(t.Id)).Concat(added.Where(t => t.NodeId == id)),
         TasksOfService = id => [.. TasksOfService(id).Where(t => !taskIds.Contains(t.Id)), .. added.Where(t => t.ServiceId == id)],
         TasksOnNetwork = id => TasksOnNetwork(id).Where(t => !taskIds.Contains(t.Id)),
         FindService = FindService,
         FindProgress = FindProgress,
-        AllVolumes = AllVolumes,
+        AllVolumes = volumes ?? AllVolumes,
         FindNetwork = FindNetwork,
         Cluster = Cluster,
         Now = Now,

@@ -10,7 +10,14 @@ public static class SpecWarnings
     public static IReadOnlyList<string> Of(ServiceSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        string?[] warnings = [EndlessRestarts(spec.Task?.Restart), UselessDelay("update", spec.Update), UselessDelay("rollback", spec.Rollback), EndlessRun(spec)];
+        string?[] warnings =
+        [
+            EndlessRestarts(spec.Task?.Restart),
+            UselessDelay("update", spec.Update),
+            UselessDelay("rollback", spec.Rollback),
+            EndlessRun(spec),
+            EndlessDrain(spec),
+        ];
         return [.. warnings.OfType<string>()];
     }
 
@@ -37,6 +44,19 @@ public static class SpecWarnings
         spec is { Schedule.Overlap: not JobSchedule.Types.Overlap.Replace, Task.Restart: { MaxAttempts: 0, Condition: not RestartPolicy.Types.RestartCondition.None } }
             ? "restart: a failing run restarts indefinitely, and no later run starts meanwhile; set a maximum of restart attempts"
             : null;
+
+    private static string? EndlessDrain(ServiceSpec spec)
+    {
+        var replicas = spec.Replicated?.Replicas ?? 0;
+        var isStartFirst = spec.Update?.Order == UpdateConfig.Types.UpdateOrder.StartFirst;
+        if (replicas == 0 || spec.MinReady < replicas || isStartFirst)
+        {
+            return null;
+        }
+
+        return $"min-ready: {spec.MinReady} of {replicas} replicas must stay ready, so drains and rebalancing wait "
+            + "indefinitely; add replicas, lower the minimum, or use the update order start-first";
+    }
 
     private static string? UselessDelay(string field, UpdateConfig? config) =>
         config is { Parallelism: 0 } && config.Delay.Or(TimeSpan.Zero) is var delay && delay > TimeSpan.Zero

@@ -6,6 +6,7 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>
 /// Moves a replicated service's tasks off draining nodes in the order and at the parallelism of its updates; a slot's turn ends when it runs elsewhere. A
 /// drain by force is the restart step's, which moves all at once as SwarmKit does (NOD-1).
+/// A task keeps running while its stop would leave too few replicas ready (NOD-4).
 /// </summary>
 internal static class DrainStep
 {
@@ -20,6 +21,7 @@ internal static class DrainStep
         _ = moving.RemoveWhere(k => config.Order != Order.StartFirst && OverlapStep.WaitsForCapacity(work, k));
         var busy = moving.Count + work.Moves.All.Count(m => !moving.Contains(SlotKey.Numbered(m.Slot)))
             + (work.Progress.Update?.Slots.Count(s => s.SettledAt is null && !moving.Contains(SlotKey.Numbered(s.Slot_))) ?? 0);
+        var minimum = new ReadyMinimum(work);
         foreach (var (key, _) in slots)
         {
             if (TaskToMove(work, key, config.Order == Order.StartFirst) is not { } task)
@@ -34,7 +36,12 @@ internal static class DrainStep
                 continue;
             }
 
-            Move(work, task, config.Order == Order.StartFirst);
+            if (StopsReadyTask(work, task) && !minimum.TryStop(key))
+            {
+                continue;
+            }
+
+            Move(work, task);
             moving.Add(key);
             hasMoved = true;
             busy += isRunning ? 1 : 0;
@@ -44,6 +51,37 @@ internal static class DrainStep
         work.Progress.MovingSlots.AddRange(moving.Select(k => k.Slot).Order());
         return hasMoved;
     }
+
+    /// <summary>The tasks that stay on draining nodes because of the service's minimum of ready replicas.</summary>
+    public static List<SwarmTask> WaitingForMinimum(Workspace work)
+    {
+        if (work.Service.Spec.MinReady == 0)
+        {
+            return [];
+        }
+
+        var minimum = new ReadyMinimum(work);
+        var waiting = new List<SwarmTask>();
+        foreach (var key in work.Slots)
+        {
+            var task = TaskToMove(work, key, work.Service.Spec.Update?.Order == Order.StartFirst);
+            if (task is not null && !task.IsCanary() && StopsReadyTask(work, task) && !minimum.AllowsStop(key))
+            {
+                waiting.Add(task);
+            }
+        }
+
+        return waiting;
+    }
+
+    /// <summary>Whether a drain without force lets the task run until its replacement is ready.</summary>
+    public static bool StartsFirst(Workspace work, SwarmTask task) =>
+        work.Service.Spec.Update?.Order == Order.StartFirst && RestartStep.IsDue(work, task);
+
+    // A move stops all tasks that the slot has on draining nodes.
+    private static bool StopsReadyTask(Workspace work, SwarmTask task) =>
+        work.InSlot(work.KeyOf(task)).Any(t => t.IsWanted() && t.IsServing() && TaskFacts.IsDraining(work.NodeOf(t)))
+        && !StartsFirst(work, task);
 
     private static HashSet<SlotKey> Moving(Workspace work, HashSet<SlotKey> present) =>
         [.. work.Progress.MovingSlots.Select(SlotKey.Numbered).Where(k => present.Contains(k) && IsInProgress(work, k))];
@@ -70,11 +108,11 @@ internal static class DrainStep
             && !Array.Exists(elsewhere, t => t.Observed() == TaskState.Running && OverlapStep.IsStaying(work, t));
     }
 
-    private static void Move(Workspace work, SwarmTask task, bool isStartFirst)
+    private static void Move(Workspace work, SwarmTask task)
     {
         var key = work.KeyOf(task);
         var isDue = RestartStep.IsDue(work, task);
-        var keepsRunning = isStartFirst && isDue;
+        var keepsRunning = StartsFirst(work, task);
         if (!keepsRunning && OverlapStep.NextWithoutNode(work, key) is { } next)
         {
             work.SetDesired(next, TaskState.Shutdown);

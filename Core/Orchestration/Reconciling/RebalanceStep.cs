@@ -30,6 +30,7 @@ internal static class RebalanceStep
         }
 
         var run = work.Progress.Rebalance ??= new RebalanceRun();
+        run.WaitsForMinReady = false;
         foreach (var move in work.Moves.All.ToList())
         {
             Observe(work, run, move);
@@ -142,21 +143,33 @@ internal static class RebalanceStep
                 MayMove = t => !work.IsDirty(t) && RestartStep.IsDue(work, t),
             },
             (int)Math.Min(budget, int.MaxValue));
+        var minimum = new ReadyMinimum(work);
+        var isStartFirst = work.Service.Spec.Update?.Order == Order.StartFirst;
+        var begun = 0;
         foreach (var move in plan.Moves)
         {
-            Begin(work, move);
+            // Each move of a plan counts on those before it.
+            if (!isStartFirst && !minimum.TryStop(work.KeyOf(move.Task)))
+            {
+                break;
+            }
+
+            Begin(work, move, isStartFirst);
+            begun++;
         }
+
+        run.WaitsForMinReady = plan.Moves.Count > 0 && work.Moves.Count == 0;
 
         if (plan.RetryAt is { } at)
         {
             work.Wake(at);
         }
 
-        if (plan.Moves.Count > 0)
+        if (begun > 0)
         {
             Announce(work, isAsked);
         }
-        else if (work.Moves.Count == 0)
+        else if (work.Moves.Count == 0 && !run.WaitsForMinReady)
         {
             Complete(work, run, plan.Reason);
         }
@@ -173,11 +186,10 @@ internal static class RebalanceStep
     private static bool IsSettled(Workspace work, SlotView slot) => slot.Updatable is [var only]
         && (!only.IsWanted() || (only.Observed() == TaskState.Running && OverlapStep.IsStaying(work, only)));
 
-    private static void Begin(Workspace work, BalanceMove move)
+    private static void Begin(Workspace work, BalanceMove move, bool isStartFirst)
     {
         var leaving = work.Find(move.Task.Id)!;
         var key = work.KeyOf(leaving);
-        var isStartFirst = work.Service.Spec.Update?.Order == Order.StartFirst;
         if (!isStartFirst)
         {
             work.SetDesired(leaving, TaskState.Shutdown);

@@ -102,6 +102,8 @@ internal sealed class Workspace
 
     public Func<SwarmTask, bool> HasLostItsClaim => _input.HasLostItsClaim;
 
+    public Func<SwarmTask, bool>? UsesLockedVolume => _input.UsesLockedVolume;
+
     public Func<string, Network?> FindNetwork => _input.FindNetwork;
 
     public Func<ServiceSpec, string?> FindRouteConflict => _input.FindRouteConflict;

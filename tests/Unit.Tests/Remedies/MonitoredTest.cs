@@ -128,14 +128,15 @@ public abstract class MonitoredTest : IManagerHealth
         return output.ToString();
     }
 
-    /// <summary>Runs a command, which must succeed. A second passes with each of its calls.</summary>
-    private protected async Task CtlAsync(string line)
+    /// <summary>Runs a command, which must succeed, and returns its output. A second passes with each call.</summary>
+    private protected async Task<string> CtlAsync(string line)
     {
         using var output = new StringWriter();
         using var planner = new ServicePlanner(Store, _ids, Swarm.Time);
         var manager = new LoopbackInvoker(Api(planner)) { Before = _ => PassAsync(1) };
         var status = await SwarmctlCommand.Create(output, output, _ => manager).RunAsync(line.Split(' '));
         Assert.True(status == 0, $"swarmctl {line}: {output}");
+        return output.ToString();
     }
 
     private protected void Commit(StoreTransaction transaction) =>

@@ -44,6 +44,7 @@ services:
         - swarmorleans.keep-unhealthy=true
         - swarmorleans.rebalance-max-moving=2
         - swarmorleans.rebalance-cool-down=1s
+        - swarmorleans.min-ready=1
         - swarmorleans.update-progress-deadline=1m
         - swarmorleans.rollback-progress-deadline=1m
         - swarmorleans.placement-strategy=spread

@@ -47,6 +47,9 @@ internal sealed class ClaimWorld : IVolumeAgents
     /// <summary>The warnings that were predicted for the last change.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
 
+    /// <summary>What the last change of a node was predicted to do to the ready replicas.</summary>
+    public IReadOnlyList<string> WarningsOfDrain { get; private set; } = [];
+
     /// <summary>A mount is a volume name or a bind path, optionally with ":ro".</summary>
     public static ServiceSpec Spec(string name, string mounts, ulong replicas = 1, VolumeAffinity affinity = default) => new()
     {
@@ -105,8 +108,21 @@ internal sealed class ClaimWorld : IVolumeAgents
         var node = View.Find<Node>(id)!.Clone();
         change(node);
         Warnings = VolumeWarnings.OfNode(View, node);
+        WarningsOfDrain = [.. DrainWarnings.Of(View, node).SelectMany(warnings => warnings)];
         Commit(new StoreTransaction().Update(node));
         return SettleAsync();
+    }
+
+    /// <summary>Every node gets the volume's plugin.</summary>
+    public async Task AddClusterVolumeAsync(Volume volume)
+    {
+        foreach (var id in View.All<Node>().Select(node => node.Id))
+        {
+            var plugin = new NodeCSIInfo { PluginName = volume.Spec.Driver.Name, NodeId = id };
+            await ChangeNodeAsync(id, node => node.Description.CsiInfo.Add(plugin));
+        }
+
+        Commit(new StoreTransaction().Create(volume));
     }
 
     public Task DrainAsync(string id) => ChangeNodeAsync(id, n => n.Spec.Availability = NodeSpec.Types.Availability.Drain);
