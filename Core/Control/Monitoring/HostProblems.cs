@@ -57,17 +57,25 @@ public static class HostProblems
         var owner = node is null ? "a node that was removed" : $"node {node.DisplayName()}, which is down";
         var isOutage = dead.Count == records.Addresses;
         var effect = isOutage ? "no visitor reaches it" : "some visitors wait or fail";
+        if (view.Find<HostCertificate>(route.Host) is { Directory.Length: > 0 })
+        {
+            effect += ", and its certificate orders can fail";
+        }
+
         var cause = $"{effect}: {subject.Id} resolves to {dead[0].Address}, the address of {owner}";
         var proxy = view.All<Node>()
             .Where(other => view.IsConnected(other.Id) && ProxyItems.IsProxyNode(view.IngressConfig, other))
             .MinBy(other => other.Id);
         var example = proxy is null ? "" : $", such as {proxy.DisplayName()}";
         var repoint = Remedy.Manual($"point the {Describe(dead)} of {subject.Id} at a proxy node that is up{example}");
-        Remedy[] remedies = node is null ? [repoint] : [NodeRemedies.Start(view, node), repoint.If(proxy is not null)];
+        var mend = isOutage
+            ? repoint.If(node is null || proxy is not null)
+            : Remedy.Manual($"remove the {Describe(dead)} of {subject.Id}");
+        Remedy[] remedies = node is null ? [mend] : [NodeRemedies.Start(view, node), mend];
         var severity = isOutage ? Severity.Critical : Severity.Warning;
         return new Symptom(ProblemKinds.RouteAddress, severity, subject, cause, remedies)
         {
-            Id = $"{ProblemKinds.RouteAddress}/{subject.Name}",
+            Id = ProblemIds.OfRouteAddress(subject.Name),
             CausedBy = [ProblemIds.OfDownNode(dead[0].NodeId)],
         };
     }
@@ -83,7 +91,8 @@ public static class HostProblems
         }
 
         var remedy = Remedy.Manual(
-            "point its DNS records at proxy nodes and open the port; behind NAT or a CDN, check from outside");
+            "point its DNS records at proxy nodes, remove those of dead machines, and open the port; "
+            + "behind NAT or a CDN, check from outside");
         return new Symptom(ProblemKinds.RouteHost, Severity.Advice, subject, cause, remedy) { IsFinding = true };
     }
 

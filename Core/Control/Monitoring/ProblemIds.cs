@@ -15,5 +15,7 @@ internal static class ProblemIds
 
     public static string OfRelease(string stack) => $"{ProblemKinds.ReleaseFailed}/{stack}";
 
+    public static string OfRouteAddress(string route) => $"{ProblemKinds.RouteAddress}/{route}";
+
     public static string OfVolume(string volume, string nodeId) => $"volume/{volume}/{nodeId}";
 }

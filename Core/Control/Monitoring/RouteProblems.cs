@@ -13,6 +13,7 @@ public static class RouteProblems
 {
     private const int SampleSize = 5;
     private const int MinErrors = 3;
+    private const int MaxNames = 5;
 
     private static readonly TimeSpan RequestWindow = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan QuietAfter = TimeSpan.FromSeconds(30);
@@ -166,6 +167,20 @@ public static class RouteProblems
         });
     }
 
+    // A CA may try only one of the name's addresses. Behind NAT, the swarm cannot tell whose it is.
+    private static Remedy RemoveDeadRecords(StoreView view, RouteCertificate certificate, string host)
+    {
+        var nodes = certificate.RetryAt is null ? [] : view.All<Node>();
+        var dead = nodes.Where(node => TaskFacts.IsDown(node) && ProxyItems.IsProxyNode(view.IngressConfig, node))
+            .Select(node => node.DisplayName())
+            .Order(StringComparer.Ordinal)
+            .Take(MaxNames)
+            .ToList();
+        var purpose = $"remove any DNS record of {host} that leads to a node that is down "
+            + $"({string.Join(", ", dead)}), and order it again";
+        return Remedy.Run(purpose, $"route retry {CommandWords.Quote(host)}").If(dead.Count > 0);
+    }
+
     private static Symptom? OfCertificate(StoreView view, Service service, ServiceRoute route, DateTimeOffset now)
     {
         var certificate = RouteQueries.CertificateOf(view, route.Host);
@@ -198,10 +213,12 @@ public static class RouteProblems
             cause = $"its certificate expired at {end:u}";
         }
 
-        var remedy = RemedyOf(certificate, route.Host);
+        Remedy[] remedies = [RemedyOf(certificate, route.Host), RemoveDeadRecords(view, certificate, route.Host)];
+        var subject = ProblemObjects.Of(service, route);
         var text = hasError ? $"{cause}: {certificate.LastError}" : cause;
-        return new Symptom(ProblemKinds.RouteCertificate, severity, ProblemObjects.Of(service, route), text, remedy)
+        return new Symptom(ProblemKinds.RouteCertificate, severity, subject, text, remedies)
         {
+            CausedBy = hasError ? [ProblemIds.OfRouteAddress(subject.Name)] : [],
             Delay = end is null && !hasError ? IssueDelay : TimeSpan.Zero,
             IsFinding = hasError,
         };

@@ -77,19 +77,29 @@ public sealed class RouteRemedyTests : RemedyTest
     public async Task RouteCertificate_EndsWithARetry()
     {
         await ServeAsync();
-        var tomorrow = Now.AddDays(1).ToTimestamp();
-        Create(new HostCertificate { Id = Host, LastError = "refused", RetryAt = tomorrow, EarliestRetryAt = new() });
-        EachSecond = () =>
-        {
-            if (View.Find<HostCertificate>(Host)!.RetryAt?.ToDateTimeOffset() <= Now)
-            {
-                Change<HostCertificate>(Host, Issue);
-            }
+        FailOrder(succeedsOnRetry: () => true);
 
-            return Task.CompletedTask;
-        };
+        var problem = await RemedyAsync("fix that error, and order it again");
 
-        await RemedyAsync("fix that error, and order it again");
+        Assert.Single(problem.Remedies);
+    }
+
+    [Fact]
+    public async Task RouteCertificate_WithTheRecordOfADeadNode_EndsWithItsRemoval()
+    {
+        await ServeAsync();
+        Machines.Records = ["10.0.0.2", "203.0.113.1"];
+        SetState("b", State.Down);
+        FailOrder(succeedsOnRetry: () => !Machines.Records.Contains("10.0.0.2"));
+        var address = await UntilListedAsync("route-address");
+        Assert.Contains("its certificate orders can fail", address.Cause, StringComparison.Ordinal);
+
+        var problem = await RemedyAsync(
+            $"remove any DNS record of {Host} that leads to a node that is down (b)",
+            () => Task.FromResult(Machines.Records = ["203.0.113.1"]),
+            choice: 1);
+
+        Assert.Equal(address.Id, problem.CausedBy);
     }
 
     [Fact]
@@ -132,7 +142,7 @@ public sealed class RouteRemedyTests : RemedyTest
         await PassAsync(60);
         Machines.Records = null;
 
-        var problem = await RemedyAsync("point the A record 10.0.0.2", () => Machines.Records = ["203.0.113.1"]);
+        var problem = await RemedyAsync("remove the A record 10.0.0.2", () => Machines.Records = ["203.0.113.1"]);
 
         Assert.Equal(Severity.Warning, problem.Severity);
         Assert.DoesNotContain("203.0.113.1", Machines.Lookups);
@@ -159,6 +169,27 @@ public sealed class RouteRemedyTests : RemedyTest
         await CtlAsync($"ingress enable -d --acme-directory {Staging}");
         await CtlAsync($"service create --name shop_web --image good --route {Host}:80 --constraint node.hostname==a");
         await PassAsync(30);
+    }
+
+    private void FailOrder(Func<bool> succeedsOnRetry)
+    {
+        Create(new HostCertificate
+        {
+            Id = Host,
+            Directory = Staging,
+            LastError = "refused",
+            RetryAt = Now.AddDays(1).ToTimestamp(),
+            EarliestRetryAt = new(),
+        });
+        EachSecond = () =>
+        {
+            if (View.Find<HostCertificate>(Host)!.RetryAt?.ToDateTimeOffset() <= Now && succeedsOnRetry())
+            {
+                Change<HostCertificate>(Host, Issue);
+            }
+
+            return Task.CompletedTask;
+        };
     }
 
     private void Issue(HostCertificate row)
