@@ -31,14 +31,22 @@ internal static class VolumeCommands
     private static Command List(GlobalOptions globals) => ListCommand.Create<Volume>(
         globals,
         "cluster volumes, or local ones with --local",
-        new TextTable("ID", "Name", "Group", "Driver", "Availability"),
+        new TextTable("ID", "Name", "Group", "Driver", "Availability", "State"),
         async (result, cancellationToken) =>
         {
             var all = await globals.Client(result).ListVolumesAsync(new ListVolumesRequest(), cancellationToken: cancellationToken);
             return all.Volumes.OrderBy(v => v.Spec.Annotations.Name, StringComparer.Ordinal);
         },
         v => v.Id,
-        v => [v.Id, v.Spec.Annotations.Name, v.Spec.Group, v.Spec.Driver?.Name ?? "", Text.Upper(v.Spec.Availability)]);
+        v =>
+        [
+            v.Id,
+            v.Spec.Annotations.Name,
+            v.Spec.Group,
+            v.Spec.Driver?.Name ?? "",
+            Text.Upper(v.Spec.Availability),
+            ClusterVolumeCommands.StateOf(v),
+        ]);
 
     private static Command CreateVolume(GlobalOptions globals)
     {
@@ -75,7 +83,7 @@ internal static class VolumeCommands
             storage.Apply(result, spec);
             await AddSecretsAsync(client, spec, result.GetValue(secrets) ?? [], cancellationToken);
             var created = (await client.CreateVolumeAsync(new CreateVolumeRequest { Spec = spec }, cancellationToken: cancellationToken)).Volume;
-            await ClusterVolumeCommands.WarnOfMissingPluginAsync(globals, client, created, cancellationToken);
+            created = await ClusterVolumeCommands.AwaitCreationAsync(globals, client, created, cancellationToken);
             globals.WriteResult(result, created, created.Id);
         });
         return command;

@@ -9,7 +9,8 @@ internal sealed class CsiConnection(CsiEndpoint endpoint, TimeProvider time) : I
 {
     private const int MaxErrorLength = 1024;
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
+    // The NFS and SMB plugins give up a mount after 110 seconds, and only their own error says why.
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(3);
 
     public CsiEndpoint Endpoint => endpoint;
 

@@ -1,6 +1,8 @@
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.ClusterVolumes;
@@ -23,7 +25,7 @@ internal sealed partial class ClusterVolumeReconciler(ISwarmStore store, ICsiPlu
             catch (CsiException e)
             {
                 isDone = false;
-                await StoreErrorAsync(id, step, step.ErrorOf(e.Message), cancellationToken);
+                await StoreErrorAsync(id, step, e, cancellationToken);
             }
         }
 
@@ -50,7 +52,8 @@ internal sealed partial class ClusterVolumeReconciler(ISwarmStore store, ICsiPlu
         {
             case ControllerCall.Create:
                 var info = await controller.CreateAsync(volume.Spec, secrets, cancellationToken);
-                return await CommitAsync(id, step, v => (v.VolumeInfo, v.Error) = (info, ""), cancellationToken);
+                RequireTopology(volume.Spec, info);
+                return await CommitAsync(id, step, v => SetCreated(v, info), cancellationToken);
             case ControllerCall.Publish:
                 var context = await controller.PublishAsync(volume, volume.StatusOn(step.NodeId)!.CsiNodeId, secrets, cancellationToken);
                 return await CommitAsync(id, step, v => SetPublished(v.StatusOn(step.NodeId)!, context), cancellationToken);
@@ -78,18 +81,52 @@ internal sealed partial class ClusterVolumeReconciler(ISwarmStore store, ICsiPlu
         await controller.DeleteAsync(volume, secrets, cancellationToken);
     }
 
+    // As when storage of that name exists elsewhere. Not checked for a deletion, which needs the id all the same.
+    private static void RequireTopology(VolumeSpec spec, VolumeInfo info)
+    {
+        if (!VolumeTopology.Satisfies(spec.AccessibilityRequirements?.Requisite ?? [], info.AccessibleTopology))
+        {
+            var segments = info.AccessibleTopology[0].Segments.Select(segment => $"{segment.Key}={segment.Value}");
+            throw new CsiException(
+                $"CSI plugin {spec.Driver.Name} returned volume {info.VolumeId} in "
+                + $"{string.Join(',', segments.Order(StringComparer.Ordinal))}, outside the required topology",
+                StatusCode.OutOfRange);
+        }
+    }
+
+    private static void SetCreated(Volume volume, VolumeInfo info)
+    {
+        volume.VolumeInfo = info;
+        volume.Error = "";
+        volume.IsRejected = false;
+    }
+
     private static void SetPublished(VolumePublishStatus status, IDictionary<string, string> context)
     {
         (status.State, status.Message) = (VolumePublishStatus.Types.State.Published, "");
         status.PublishContext.MergeFrom(context);
     }
 
-    private async Task StoreErrorAsync(string id, ControllerStep step, string error, CancellationToken cancellationToken)
+    private async Task StoreErrorAsync(
+        string id, ControllerStep step, CsiException cause, CancellationToken cancellationToken)
     {
+        var error = step.ErrorOf(cause.Message);
         if (Pending(id, step) is { } volume && (volume.StatusOn(step.NodeId)?.Message ?? volume.Error) != error)
         {
             LogFailed(logger, volume.Spec.Annotations.Name, error);
-            await CommitAsync(id, step, step.NodeId.Length == 0 ? v => v.Error = error : v => v.StatusOn(step.NodeId)!.Message = error, cancellationToken);
+            await CommitAsync(id, step, SetError, cancellationToken);
+        }
+
+        void SetError(Volume next)
+        {
+            if (step.NodeId.Length > 0)
+            {
+                next.StatusOn(step.NodeId)!.Message = error;
+                return;
+            }
+
+            next.Error = error;
+            next.IsRejected = cause.IsRejection;
         }
     }
 

@@ -4,7 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Monitoring;
 
-/// <summary>Assesses the cluster's settings and the certificates of routes, which age without a change.</summary>
+/// <summary>Assesses the cluster's settings and volumes, and the certificates of routes.</summary>
 internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IProblemProbe
 {
     public TimeSpan Interval => TimeSpan.FromSeconds(10);
@@ -18,6 +18,7 @@ internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IPro
                 .. ClusterProblems.Of(view, now),
                 .. CredentialProblems.Of(view.Cluster, now),
                 .. GossipFault.Of(view),
+                .. ClusterVolumeProblems.Of(view),
                 .. RouteProblems.OfSettings(view, now),
             ]);
     }

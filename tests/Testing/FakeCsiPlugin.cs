@@ -14,6 +14,9 @@ public sealed class FakeCsiPlugin(string nodeId, Func<CsiCall, CancellationToken
 {
     public CsiEndpoint Endpoint { get; } = new("loop", "", "/csi");
 
+    /// <summary>From where the volumes that it creates are accessible.</summary>
+    public IReadOnlyList<Topology> Topologies { get; init; } = [];
+
     public Task<IReadOnlyList<NodeCSIInfo>> DescribeAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<NodeCSIInfo>>([new() { PluginName = Endpoint.Name, NodeId = nodeId }]);
 
@@ -25,7 +28,7 @@ public sealed class FakeCsiPlugin(string nodeId, Func<CsiCall, CancellationToken
     {
         var id = $"vol-{spec.Annotations.Name}";
         await handle(new("create", id), cancellationToken);
-        return new VolumeInfo { VolumeId = id };
+        return new VolumeInfo { VolumeId = id, AccessibleTopology = { Topologies } };
     }
 
     public Task DeleteAsync(Volume volume, IDictionary<string, string> secrets, CancellationToken cancellationToken) =>

@@ -7,6 +7,7 @@ namespace SwarmOrleans.Cli.Commands;
 internal static class ClusterVolumeCommands
 {
     private const int MaxPolls = 360;
+    private const int MaxCreationPolls = 120;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -48,15 +49,61 @@ internal static class ClusterVolumeCommands
         return command;
     }
 
-    /// <summary>Creation runs in the background, so a misspelled driver would otherwise go unnoticed.</summary>
-    public static async Task WarnOfMissingPluginAsync(GlobalOptions globals, Contracts.Control.ControlClient client, Volume volume, CancellationToken cancellationToken)
+    /// <summary>Waits briefly for the plugin's first answer: the leader calls it in the background.</summary>
+    public static async Task<Volume> AwaitCreationAsync(
+        GlobalOptions globals,
+        Contracts.Control.ControlClient client,
+        Volume volume,
+        CancellationToken cancellationToken)
     {
-        var managers = (await client.ListNodesAsync(new() { Filters = new() { Roles = { NodeRole.Manager } } }, cancellationToken: cancellationToken)).Nodes;
-        if (string.Join(", ", managers.Where(n => volume.PluginOn(n) is null).Select(Lookup.NameOf)) is { Length: > 0 } names)
+        var name = volume.Spec.Annotations.Name;
+        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        var managers = (await client.ListNodesAsync(request, cancellationToken: cancellationToken)).Nodes;
+        var lacking = managers.Where(node => volume.PluginOn(node) is null).Select(Lookup.NameOf).ToList();
+        if (lacking.Count > 0)
         {
-            globals.Error.WriteLine($"Warning: CSI plugin {volume.Spec.Driver.Name} is not reported by manager {names}; check swarmctl volume inspect {volume.Spec.Annotations.Name}");
+            await globals.Error.WriteLineAsync(
+                $"Warning: CSI plugin {volume.Spec.Driver.Name} is not reported by manager "
+                + $"{string.Join(", ", lacking)}; check swarmctl volume inspect {name}");
         }
+
+        if (lacking.Count == managers.Count)
+        {
+            return volume;
+        }
+
+        for (var poll = 0; poll < MaxCreationPolls && volume is { VolumeInfo: null, Error: "" }; poll++)
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+            var query = new GetVolumeRequest { VolumeId = volume.Id };
+            volume = (await client.GetVolumeAsync(query, cancellationToken: cancellationToken)).Volume;
+        }
+
+        if (volume.IsRejected)
+        {
+            throw new CommandException(
+                $"volume {name} was rejected: {volume.Error}; "
+                + $"the leader retries until you run \"swarmctl volume rm {name}\"");
+        }
+
+        if (volume.VolumeInfo is null)
+        {
+            var cause = volume.Error.Length > 0 ? volume.Error : "its plugin has not answered";
+            await globals.Error.WriteLineAsync(
+                $"Warning: volume {name} is not created yet: {cause}; check swarmctl volume inspect {name}");
+        }
+
+        return volume;
     }
+
+    /// <summary>How far its plugin has come with it.</summary>
+    public static string StateOf(Volume volume) => volume switch
+    {
+        { PendingDelete: true } => "REMOVING",
+        { VolumeInfo: not null } => "CREATED",
+        { Error.Length: > 0 } => "FAILED",
+        _ => "CREATING",
+    };
 
     private static async Task<Volume> DetachedAsync(Contracts.Control.ControlClient client, string volumeId, string nodeId, CancellationToken cancellationToken)
     {

@@ -172,7 +172,8 @@ internal sealed class VolumeSet
         }
     }
 
-    private static IEnumerable<string> SourcesOf(Volume? volume)
+    /// <summary>The mount sources that select the volume.</summary>
+    public static IEnumerable<string> SourcesOf(Volume? volume)
     {
         if (volume?.Spec?.Annotations?.Name is { Length: > 0 } name)
         {

@@ -16,4 +16,14 @@ public static class VolumeTopology
         return node is null || node.Segments.Count == 0 || accessible.Count == 0
             || accessible.Any(t => t.Segments.All(s => node.Segments.TryGetValue(s.Key, out var value) && value == s.Value));
     }
+
+    /// <summary>
+    /// False if a volume is accessible from none of its required topologies. Either side may name more segments, so
+    /// only two values for one key tell two topologies apart.
+    /// </summary>
+    public static bool Satisfies(IReadOnlyCollection<Topology> required, IReadOnlyCollection<Topology> accessible) =>
+        required.Count == 0 || accessible.Count == 0 || required.Any(one => accessible.Any(t => Overlap(one, t)));
+
+    private static bool Overlap(Topology left, Topology right) =>
+        left.Segments.All(segment => !right.Segments.TryGetValue(segment.Key, out var value) || value == segment.Value);
 }

@@ -1,4 +1,6 @@
+using SwarmOrleans.Cli;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
@@ -9,11 +11,27 @@ public sealed class ClusterVolumeCommandTests : CommandLineTest
     [InlineData("lopo", true)]
     public async Task Create_WarnsIfAManagerLacksThePlugin(string driver, bool warns)
     {
-        var description = new NodeDescription { Hostname = "m1", Capabilities = { NodeCapabilities.ClusterVolumes.Name } };
-        description.CsiInfo.Add(new NodeCSIInfo { PluginName = "loop", NodeId = "m1" });
-        await World.CreateAsync(new Node { Id = "m1", Role = NodeRole.Manager, Spec = new(), Description = description });
+        await StartPluginAsync(volume => volume.VolumeInfo = new VolumeInfo { VolumeId = "vol-data" });
         await DoAsync("volume", "create", "data", "--driver", driver);
         Assert.Equal(warns, LastError.Contains("not reported by manager m1", StringComparison.Ordinal));
+        Assert.EndsWith(warns ? "CREATING" : "CREATED", await DoAsync("volume", "ls"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, SwarmctlCommand.Failure, "Error: volume data was rejected: too large")]
+    [InlineData(false, 0, "Warning: volume data is not created yet: too large")]
+    public async Task Create_FailsForARejection_AndWarnsOfOtherErrors(bool isRejected, int status, string message)
+    {
+        await StartPluginAsync(volume =>
+        {
+            volume.Error = "too large";
+            volume.IsRejected = isRejected;
+        });
+
+        await RunAsync("", status, ["volume", "create", "data", "--driver", "loop"]);
+
+        Assert.StartsWith(message, LastError, StringComparison.Ordinal);
+        Assert.EndsWith("FAILED", await DoAsync("volume", "ls"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -50,5 +68,22 @@ public sealed class ClusterVolumeCommandTests : CommandLineTest
         await World.CreateAsync(VolumeSamples.On(default));
         await DoAsync("volume", "update", "data", "--availability", "drain");
         Assert.Equal(VolumeSpec.Types.VolumeAvailability.Drain, World.Store.Current.Find<Volume>("v1")!.Spec.Availability);
+    }
+
+    private async Task StartPluginAsync(Action<Volume> answer)
+    {
+        var node = new Node { Id = "m1", Role = NodeRole.Manager, Spec = new() };
+        node.Description = new() { Hostname = "m1", Capabilities = { NodeCapabilities.ClusterVolumes.Name } };
+        node.Description.CsiInfo.Add(new NodeCSIInfo { PluginName = "loop", NodeId = "m1" });
+        await World.CreateAsync(node);
+        BeforeCall = async method =>
+        {
+            if (method == "GetVolume")
+            {
+                var volume = World.Store.Current.All<Volume>().Single().Clone();
+                answer(volume);
+                await World.Store.CommitAsync(new StoreTransaction().Update(volume), CancellationToken.None);
+            }
+        };
     }
 }

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 using SwarmOrleans.CsiPlugin;
@@ -75,6 +76,19 @@ public sealed class CsiPluginsTests : IDisposable, IDisks
 
         Assert.Equal((id, capacity, "ssd"), (info.VolumeId, info.CapacityBytes, info.VolumeContext["tier"]));
         Assert.Equal(topology, info.AccessibleTopology);
+    }
+
+    [Fact]
+    public async Task Call_OutlastsTheMountTimeoutOfNfsAndSmb()
+    {
+        await using var server = await StartAsync(_plugin);
+
+        // By this clock, each call began 115 seconds ago.
+        var late = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddSeconds(-115));
+        using var plugins = new CsiPlugins([_endpoint], late);
+        var controller = await plugins.ControllerAsync("loop", Stop);
+
+        Assert.Equal("vol-data", (await controller.CreateAsync(VolumeSamples.Spec(), Secrets, Stop)).VolumeId);
     }
 
     [Fact]

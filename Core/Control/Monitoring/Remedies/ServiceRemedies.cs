@@ -31,6 +31,13 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             return OfData(data);
         }
 
+        if (slot?.Obstacle == SlotObstacle.NoSuitableNode && LostAttachments.Of(view, slot.Task) is { } attached)
+        {
+            assessment.Recheck(now + VolumeRemedies.RecheckInterval);
+            var node = view.Find<Node>(attached.NodeId);
+            return node is null ? new([], attached.Detach) : OfLostNode(node, attached.Detach);
+        }
+
         var lost = view.Find<Node>(slot?.LostNodeId ?? "");
         return slot?.Obstacle switch
         {

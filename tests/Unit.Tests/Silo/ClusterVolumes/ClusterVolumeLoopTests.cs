@@ -61,6 +61,7 @@ public sealed class ClusterVolumeLoopTests : IDisposable
         Fail("create vol-data", code);
         Start(new Volume { Id = "v1", Spec = VolumeSamples.Spec() });
         Assert.Equal("error creating volume: broken", Stored!.Error);
+        Assert.Equal(!mayExist, Stored.IsRejected);
         Remove("v1");
         Assert.Equal(mayExist, Stored is not null);
 
@@ -68,6 +69,25 @@ public sealed class ClusterVolumeLoopTests : IDisposable
         _thread.Advance(TimeSpan.FromSeconds(1));
         Assert.Null(Stored);
         Assert.Equal(mayExist, _calls.Contains("delete vol-data"));
+    }
+
+    [Theory]
+    [InlineData("zone", "a", true)]
+    [InlineData("region", "r", true)]
+    [InlineData("zone", "b", false)]
+    public void Volume_IsAcceptedOnlyInItsRequiredTopology_AndIsDeletedAnyway(string key, string value, bool isAccepted)
+    {
+        var spec = VolumeSamples.Spec();
+        spec.AccessibilityRequirements = new() { Requisite = { new Topology { Segments = { [key] = value } } } };
+
+        Start(new Volume { Id = "v1", Spec = spec });
+
+        Assert.Equal(isAccepted, Stored!.VolumeInfo is not null);
+        Assert.Equal(!isAccepted, Stored.IsRejected);
+        Assert.Equal(!isAccepted, Stored.Error.EndsWith("in region=r,zone=a, outside the required topology"));
+        Remove("v1");
+        _thread.Advance(TimeSpan.FromSeconds(1));
+        Assert.Contains("delete vol-data", _calls);
     }
 
     [Fact]
@@ -90,7 +110,10 @@ public sealed class ClusterVolumeLoopTests : IDisposable
         {
             _calls.Add($"{call}");
             return _outcomes.GetValueOrDefault($"{call}", Task.CompletedTask);
-        });
+        })
+        {
+            Topologies = [new Topology { Segments = { ["region"] = "r", ["zone"] = "a" } }],
+        };
         _ = new ClusterVolumeLoop(_test.Store, plugin, _thread.Time, NullLogger.Instance).RunAsync(term, CancellationToken.None);
         _thread.Settle();
     }
