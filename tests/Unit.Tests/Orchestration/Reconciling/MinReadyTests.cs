@@ -159,7 +159,9 @@ public sealed class MinReadyTests
     {
         var world = World(replicas: 3, minReady, new UpdateConfig { Order = order });
 
-        Assert.Equal(warns, SpecWarnings.Of(world.Service!.Spec).Any(text => text.Contains("wait indefinitely")));
+        var warnings = SpecWarnings.Of(world.Service!.Spec);
+
+        Assert.Equal(warns, warnings.Any(text => text.Contains("wait indefinitely", StringComparison.Ordinal)));
     }
 
     private static List<string> NodesOfReady(ServiceWorld world) =>

@@ -84,7 +84,7 @@ public sealed class ClusterVolumeLoopTests : IDisposable
 
         Assert.Equal(isAccepted, Stored!.VolumeInfo is not null);
         Assert.Equal(!isAccepted, Stored.IsRejected);
-        Assert.Equal(!isAccepted, Stored.Error.EndsWith("in region=r,zone=a, outside the required topology"));
+        Assert.Matches(isAccepted ? "^$" : "in region=r,zone=a, outside the required topology$", Stored.Error);
         Remove("v1");
         _thread.Advance(TimeSpan.FromSeconds(1));
         Assert.Contains("delete vol-data", _calls);

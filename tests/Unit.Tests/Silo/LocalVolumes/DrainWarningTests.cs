@@ -78,7 +78,8 @@ public sealed class DrainWarningTests
 
         await _world.DrainAsync("a");
 
-        Assert.StartsWith($"{warning}scheduling constraints", Assert.Single(_world.WarningsOfDrain));
+        var said = Assert.Single(_world.WarningsOfDrain);
+        Assert.StartsWith($"{warning}scheduling constraints", said, StringComparison.Ordinal);
         Assert.Equal(nodes, SortedNodesOf("web"));
     }
 
