@@ -22,9 +22,12 @@ internal static class Conntrack
     private const ushort Delete = 0x102;
     private const ushort OriginalTuple = 1, ReplyTuple = 2, Addresses = 1, Protocol = 2, Source = 1, Destination = 2, Number = 1, DestinationPort = 3;
     private const ushort SourcePort = 2;
+    private const ushort Status = 3;
     private const ushort ProtocolInfo = 4;
     private const ushort Mark = 8;
     private const ushort Zone = 18;
+    private const ushort StatusMask = 26;
+    private const int SeenReply = 2;
     private const ushort TcpInfo = 1;
     private const ushort TcpState = 1;
     private const ushort OriginalFlags = 4;
@@ -36,8 +39,11 @@ internal static class Conntrack
     public static void DeleteUdp(NetworkNamespace space, Func<UdpFlow, bool> isStale) =>
         Change(space, entry => ParseUdp(entry) is { } flow && isStale(flow) ? Deletion(entry) : null);
 
-    public static void DeleteTcp(NetworkNamespace space, Func<TcpFlow, bool> isStale) =>
-        Change(space, entry => ParseTcp(entry) is { } flow && isStale(flow) ? Deletion(entry) : null);
+    /// <summary>From Linux 5.15 on, the kernel passes only the flows without a reply.</summary>
+    public static void DeleteUnansweredTcp(NetworkNamespace space, Func<TcpFlow, bool> isStale) => Change(
+        space,
+        entry => ParseTcp(entry) is { } flow && isStale(flow) ? Deletion(entry) : null,
+        Join(BigEndian(Status, 0), BigEndian(StatusMask, SeenReply)));
 
     /// <returns>The chosen flows, with their earlier marks.</returns>
     public static List<TcpFlow> MarkTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen, int mark) =>
@@ -69,11 +75,12 @@ internal static class Conntrack
         return chosen;
     }
 
-    private static void Change(NetworkNamespace space, Func<ReadOnlySpan<byte>, NetlinkMessage?> changeOf)
+    private static void Change(
+        NetworkNamespace space, Func<ReadOnlySpan<byte>, NetlinkMessage?> changeOf, byte[]? filter = null)
     {
         using var socket = NetlinkSocket.OpenNetfilter(space);
         var changes = new List<NetlinkMessage>();
-        socket.Dump(new(Purpose, Get, NetlinkMessage.Dump, FamilyHeader), entry =>
+        socket.Dump(new(Purpose, Get, NetlinkMessage.Dump, Join(FamilyHeader, filter ?? [])), entry =>
         {
             if (changeOf(entry[FamilyHeader.Length..]) is { } change)
             {

@@ -18,7 +18,8 @@ internal readonly record struct TaskView(
         var service = state.Services.GetValueOrDefault(task.ServiceId);
         var isServed = service is not null && state.IsServed(service.Id);
         var node = state.Nodes.GetValueOrDefault(task.NodeId);
-        return new TaskView(task, node, service, isServed, state.AvoidanceOf(task.NodeId));
+        var avoidance = node?.AnswersProbes == true ? state.AvoidanceOf(node.Id) : default;
+        return new TaskView(task, node, service, isServed, avoidance);
     }
 
     public bool IsAvoided(bool isEncrypted) => Avoidance.On(isEncrypted) != Networks.Avoidance.None;

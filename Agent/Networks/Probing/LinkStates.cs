@@ -17,6 +17,9 @@ internal sealed class LinkStates(Action<PeerLink, Avoidance> changed)
     private readonly Dictionary<string, Entry> _byHop = [];
     private readonly HashSet<Entry> _avoided = [];
 
+    // By hop, the links that were avoided when they were removed.
+    private readonly Dictionary<string, Entry> _dormant = [];
+
     // Their last result contradicts their avoidance.
     private readonly HashSet<Entry> _changing = [];
     private List<Entry> _awaited = [];
@@ -34,15 +37,37 @@ internal sealed class LinkStates(Action<PeerLink, Avoidance> changed)
 
     public bool Contains(PeerLink link) => _byHop.ContainsKey(link.Hop);
 
-    /// <summary>A link is used until it misses probes.</summary>
-    public void Add(PeerLink link) => _byHop.TryAdd(link.Hop, new Entry(link));
+    /// <summary>A new link is used until it misses probes. One that was avoided has to recover first.</summary>
+    public void Add(PeerLink link)
+    {
+        if (_dormant.Remove(link.Hop, out var earlier) && earlier.Link == link)
+        {
+            _byHop.Add(link.Hop, earlier);
+            _avoided.Add(earlier);
+            return;
+        }
 
+        if (earlier is not null)
+        {
+            Settle(earlier, Avoidance.None);
+        }
+
+        _byHop.Add(link.Hop, new Entry(link));
+    }
+
+    /// <summary>It stays avoided: when its node returns, the managers first list the tasks from before.</summary>
     public void Remove(PeerLink link)
     {
-        if (_byHop.Remove(link.Hop, out var entry))
+        if (!_byHop.Remove(link.Hop, out var entry))
         {
-            entry.IsAwaited = false;
-            Settle(entry, Avoidance.None);
+            return;
+        }
+
+        entry.IsAwaited = false;
+        Settle(entry, entry.Avoidance);
+        if (_avoided.Remove(entry))
+        {
+            _dormant.Add(link.Hop, entry);
         }
     }
 

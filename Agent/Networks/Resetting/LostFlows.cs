@@ -27,13 +27,13 @@ internal static class LostFlows
         }
     }
 
-    /// <summary>The unreachable backends that have left a pool, so that waiting handshakes should move.</summary>
+    /// <summary>The backends that have left a pool, so that waiting handshakes should move.</summary>
     /// <param name="change">The difference from the previous state; null if that is unknown.</param>
     /// <param name="now">The new state.</param>
     public static HashSet<uint> BackendsToLeave(RouterChange? change, RouterConfig now)
     {
         var removed = change?.Members.Where(member => member.New is null).Select(member => member.Key.Address);
-        return Parse((removed ?? now.Unreachable.Keys).Where(address => now.Unreachable.Find(address) is not null));
+        return Parse(removed ?? now.Unreachable.Keys);
     }
 
     /// <summary>The addresses of lost tasks that have been replaced, or removed as with their node (NET-17).</summary>

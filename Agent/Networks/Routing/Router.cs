@@ -63,7 +63,7 @@ internal sealed class Router(
         if (LostFlows.BackendsToLeave(known, desired) is { Count: > 0 } backends)
         {
             using var router = NetworkNamespace.Open(HostNames.RouterPath);
-            Conntrack.DeleteTcp(router, flow => LostFlows.WaitsFor(flow, backends));
+            Conntrack.DeleteUnansweredTcp(router, flow => LostFlows.WaitsFor(flow, backends));
         }
 
         if (LostFlows.TasksToReset(known, desired) is { Count: > 0 } tasks)

@@ -132,17 +132,21 @@ public sealed class LinkStatesTests
     }
 
     [Fact]
-    public void RemovedLink_IsNoLongerAvoided()
+    public void RemovedLink_IsNotProbed_AndStaysAvoided_UntilItsNodeRecoversOrIsReplaced()
     {
         AddPeers(1, used: 1);
         _dead.UnionWith(_used);
         Run(10);
-        foreach (var link in _links.Links.ToList())
-        {
-            _links.Remove(link);
-        }
-
+        var links = _links.Links.ToList();
+        links.ForEach(_links.Remove);
+        _dead.Clear();
         Assert.Equal(0, Run(10));
+        Assert.Empty(_links.Suspected);
+
+        _links.Add(links[0]);
+        _links.Add(links[1] with { NodeId = "another" });
+        Assert.Equal([links[0].Hop], _avoided.Keys);
+        Run(LinkStates.RepliesToRecover);
         Assert.Empty(_avoided);
     }
 
