@@ -27,17 +27,23 @@ internal static class LostFlows
         }
     }
 
-    /// <summary>The backends that have left a pool, so that waiting handshakes should move.</summary>
+    /// <summary>Matches the handshakes that wait for a backend that has left its pool; null if none can.</summary>
     /// <param name="change">The difference from the previous state; null if that is unknown.</param>
     /// <param name="now">The new state.</param>
-    public static HashSet<uint> BackendsToLeave(RouterChange? change, RouterConfig now)
+    public static Func<TcpFlow, bool>? StaleHandshakes(RouterChange? change, RouterConfig now)
     {
-        var removed = change?.Members.Where(member => member.New is null).Select(member => member.Key.Address);
-        return Parse(removed ?? now.Unreachable.Keys);
+        if (change is null)
+        {
+            var members = Parse(now.Members.Keys.Select(member => member.Address));
+            return flow => IsWaiting(flow) && !members.Contains(flow.Reply.Source);
+        }
+
+        var removed = Parse(change.Members.Where(member => member.New is null).Select(member => member.Key.Address));
+        return removed.Count == 0 ? null : flow => IsWaiting(flow) && removed.Contains(flow.Reply.Source);
     }
 
     /// <summary>The addresses of lost tasks that have been replaced, or removed as with their node (NET-17).</summary>
-    /// <inheritdoc cref="BackendsToLeave" path="/param"/>
+    /// <inheritdoc cref="StaleHandshakes" path="/param"/>
     public static HashSet<uint> TasksToReset(RouterChange? change, RouterConfig now)
     {
         if (change is null)
@@ -50,12 +56,6 @@ internal static class LostFlows
             .Where(address => address.New is null && now.Parts.Find(RouterPlan.RouteKey(address.Key)) is null);
         return Parse(replaced.Concat(removed).Select(address => address.Key));
     }
-
-    /// <summary>A load balancer has sent its SYN to one of the backends, and nothing has come back.</summary>
-    public static bool WaitsFor(TcpFlow flow, HashSet<uint> backends) =>
-        flow.State == TcpFlowState.SynSent
-        && flow.Reply.Source != flow.Original.Destination
-        && backends.Contains(flow.Reply.Source);
 
     /// <summary>A packet from the task to the other end, as that end sees it; null if the flow is to stay.</summary>
     public static FlowTuple? TowardsSurvivor(TcpFlow flow, HashSet<uint> tasks)
@@ -74,6 +74,10 @@ internal static class LostFlows
         var isFromTask = flow.Mark != RouterTables.HostBit && tasks.Contains(flow.Original.Source);
         return isFromTask ? flow.Reply.Reversed : null;
     }
+
+    // A load balancer has chosen a backend for the SYN, and nothing has come back.
+    private static bool IsWaiting(TcpFlow flow) =>
+        flow.State == TcpFlowState.SynSent && flow.Reply.Source != flow.Original.Destination;
 
     private static HashSet<uint> Parse(IEnumerable<string> addresses) =>
         [.. addresses.Select(address => Subnet.TryParseAddress(address)).OfType<uint>()];

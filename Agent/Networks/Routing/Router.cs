@@ -59,11 +59,11 @@ internal sealed class Router(
             }
         }
 
-        // The client's next SYN passes the load balancer again.
-        if (LostFlows.BackendsToLeave(known, desired) is { Count: > 0 } backends)
+        // The next SYN from that port, of this connection or a later one, passes the load balancer again.
+        if (LostFlows.StaleHandshakes(known, desired) is { } isStale)
         {
             using var router = NetworkNamespace.Open(HostNames.RouterPath);
-            Conntrack.DeleteUnansweredTcp(router, flow => LostFlows.WaitsFor(flow, backends));
+            Conntrack.DeleteUnansweredTcp(router, isStale);
         }
 
         if (LostFlows.TasksToReset(known, desired) is { Count: > 0 } tasks)

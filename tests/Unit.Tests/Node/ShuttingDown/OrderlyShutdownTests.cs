@@ -23,11 +23,11 @@ public sealed class OrderlyShutdownTests
         var shutdown = new OrderlyShutdown(thread.Time, NullLogger.Instance)
         {
             IsMachineShuttingDown = () => Task.FromResult(isShutdown),
-            DrainBackends = token => thread.Time.DelayAsync(TimeSpan.FromSeconds(backendSeconds), token),
+            DrainBackends = token => WaitAsync(backendSeconds, token),
             DrainProxy = token =>
             {
                 closedAt = Seconds();
-                return thread.Time.DelayAsync(TimeSpan.FromSeconds(proxySeconds), token);
+                return WaitAsync(proxySeconds, token);
             },
         };
         var running = shutdown.RunAsync(RunAgentAsync, stop.Token);
@@ -39,6 +39,9 @@ public sealed class OrderlyShutdownTests
         Assert.Equal((expectedClose, expectedEnd), (closedAt, endedAt));
 
         int Seconds() => (int)Math.Round((thread.Time.GetUtcNow() - begin).TotalSeconds);
+
+        async Task WaitAsync(int seconds, CancellationToken token) =>
+            await thread.Time.DelayAsync(TimeSpan.FromSeconds(seconds), token);
 
         Task RunAgentAsync(CancellationToken ending)
         {

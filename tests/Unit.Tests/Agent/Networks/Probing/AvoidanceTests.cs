@@ -16,8 +16,9 @@ public sealed class AvoidanceTests
         var plan = Avoid(2);
 
         Assert.Equal(["10.0.0.3", "10.1.0.3"], MembersOf(plan));
-        Assert.Equal(["10.0.0.2", "10.1.0.2"], Texts(LostFlows.BackendsToLeave(plan.RouterChange, plan.Router!)));
-        Assert.Empty(LostFlows.TasksToReset(plan.RouterChange, plan.Router!));
+        Assert.Equal(["10.0.0.2", "10.1.0.2"], MovedFrom(plan.RouterChange, plan));
+        Assert.Equal(["10.0.0.2", "10.1.0.2"], MovedFrom(change: null, plan));
+        Assert.Empty(ResetBy(plan));
         Assert.Equal([KeyValuePair.Create("t2", Avoidance.Suspected)], plan.Avoided);
         Assert.Contains("t2", plan.Open);
     }
@@ -31,7 +32,7 @@ public sealed class AvoidanceTests
 
         var plan = Avoid(2, Avoidance.None);
         Assert.Equal(["10.0.0.2", "10.1.0.2"], MembersOf(plan));
-        Assert.Equal(["10.0.0.3", "10.1.0.3"], Texts(LostFlows.BackendsToLeave(plan.RouterChange, plan.Router!)));
+        Assert.Equal(["10.0.0.3", "10.1.0.3"], MovedFrom(plan.RouterChange, plan));
     }
 
     [Fact]
@@ -161,10 +162,23 @@ public sealed class AvoidanceTests
 
     private static Dictionary<string, string[]> NamesOf(OverlayPlan plan) => plan.Daemon!.ToConfig().Networks[0].Names;
 
-    private static List<string> Texts(HashSet<uint> addresses) => [.. addresses.Order().Select(Subnet.Format)];
+    // The backends whose waiting handshakes move. Established connections never do.
+    private static List<string> MovedFrom(RouterChange? change, OverlayPlan plan)
+    {
+        var isStale = LostFlows.StaleHandshakes(change, plan.Router!)!;
+        string[] backends = ["10.0.0.2", "10.0.0.3", "10.1.0.2", "10.1.0.3"];
+        Assert.DoesNotContain(backends, backend => isStale(FlowTo(backend, TcpFlowState.Established)));
+        return [.. backends.Where(backend => isStale(FlowTo(backend, TcpFlowState.SynSent)))];
+
+        static TcpFlow FlowTo(string backend, TcpFlowState state)
+        {
+            var reply = new FlowTuple(Subnet.TryParseAddress(backend)!.Value, 80, 1, 1000);
+            return new TcpFlow(new FlowTuple(1, 1000, 2, 80), reply, state, Mark: 0);
+        }
+    }
 
     private static List<string> ResetBy(OverlayPlan plan) =>
-        Texts(LostFlows.TasksToReset(plan.RouterChange, plan.Router!));
+        [.. LostFlows.TasksToReset(plan.RouterChange, plan.Router!).Order().Select(Subnet.Format)];
 
     private OverlayPlan Start(bool hasVip, bool isEncrypted = false)
     {
