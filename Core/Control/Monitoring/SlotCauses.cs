@@ -19,7 +19,7 @@ internal static class SlotCauses
                 $"the engine on {node} is not responding, so the state of its task is unknown",
             _ when task.NodeId.Length > 0 && TaskFacts.IsDown(view.Find<Node>(task.NodeId)) => $"node {node} is down",
             SlotObstacle.Predecessor or SlotObstacle.StartCommand => null,
-            SlotObstacle.NoSuitableNode => LostAttachments.Of(view, task)?.Cause ?? task.Status.Err,
+            SlotObstacle.NoSuitableNode => slot.AwaitedVolumes(view)?.Cause ?? task.Status.Err,
             SlotObstacle.Network => task.Status.Err,
             SlotObstacle.VolumeLock => task.Status.Err,
             SlotObstacle.VolumeData or SlotObstacle.VolumeGuard => SlotData.Of(view, slot)?.Cause ?? task.Status.Err,
@@ -31,6 +31,12 @@ internal static class SlotCauses
             _ => failure.Length > 0 ? $"its task has failed{failure}" : null,
         };
     }
+
+    /// <summary>The cluster volumes of a lost node that keep its task from being placed; null for none.</summary>
+    public static LostAttachments? AwaitedVolumes(this SlotAssessment slot, StoreView view) =>
+        slot.Obstacle == SlotObstacle.NoSuitableNode
+            ? LostAttachments.Of(slot.Task, VolumeWarnings.InputOf(view))
+            : null;
 
     /// <summary>What a task that starts is doing.</summary>
     public static string Progress(this SlotAssessment slot, StoreView view)

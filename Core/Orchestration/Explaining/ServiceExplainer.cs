@@ -55,6 +55,11 @@ public static class ServiceExplainer
         }
 
         explanation.Holds.AddRange(CapacityHold.Of(work, input));
+        if (pending.Count > 0 && LostAttachments.Of(pending[0], input) is { } attached)
+        {
+            explanation.Holds.Add(attached.HoldOn(pending[0]));
+        }
+
         AddPending(explanation, pending, input);
         explanation.Summary = Summarize(explanation, service.IsPerNode(), NoEligibleNodeReason(service, explanation, input));
         return explanation;

@@ -16,7 +16,7 @@ public sealed class ClusterVolumeRemedyTests : RemedyTest
 
     [Theory]
     [InlineData(0, "fix that error of CSI plugin loop")]
-    [InlineData(1, "forget the volume")]
+    [InlineData(1, "leave its storage as it is, and forget it")]
     public async Task ClusterVolume_ThatIsRejected_EndsWithAFix_OrItsRemoval(int choice, string text)
     {
         _rejects = true;
@@ -27,16 +27,26 @@ public sealed class ClusterVolumeRemedyTests : RemedyTest
         Assert.Equal("error creating volume: over quota", problem.Cause);
     }
 
+    [Fact]
+    public async Task ClusterVolume_ThatIsNotAttached_EndsWithAFix()
+    {
+        var swarm = await StartAsync();
+        _rejects = true;
+        await DeployAsync(swarm);
+
+        var problem = await RemedyAsync("fix that error of CSI plugin loop", () => _rejects = false);
+
+        Assert.Equal($"on node {swarm.NodesOf("db")}: error publishing volume: over quota", problem.Cause);
+        Assert.Single(problem.Remedies);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task BelowReplicas_WhoseVolumeADeadNodeHas_EndsWithADetach(bool isRemoved)
     {
         var swarm = await StartAsync();
-        var spec = ClaimWorld.Spec("db", "data");
-        spec.Task.Container.Mounts[0].Type = Mount.Types.Type.Cluster;
-        await swarm.DeployAsync(spec);
-        await PassAsync(2);
+        await DeployAsync(swarm);
         var dead = swarm.NodesOf("db");
         await swarm.SetNodeAsync(dead, NodeStatus.Types.State.Down);
         if (isRemoved)
@@ -44,11 +54,20 @@ public sealed class ClusterVolumeRemedyTests : RemedyTest
             await CtlAsync($"node rm {dead}");
         }
 
-        var problem = await RemedyAsync($"power {dead} off, and only then detach it", choice: isRemoved ? 0 : 1);
+        Assert.Matches($"LOST_TASKS .*volume detach data --node {dead}", await CtlAsync("service explain db"));
+        var problem = await RemedyAsync($"power {dead} off, and only then detach", choice: isRemoved ? 0 : 1);
 
         Assert.EndsWith("still has cluster volume data", problem.Cause, StringComparison.Ordinal);
         Assert.Equal([$"swarmctl volume detach data --node {dead}"], problem.Remedies[^1].Commands);
         Assert.DoesNotMatch($"[-{dead}]", swarm.NodesOf("db"));
+    }
+
+    private async Task DeployAsync(ClaimWorld swarm)
+    {
+        var spec = ClaimWorld.Spec("db", "data");
+        spec.Task.Container.Mounts[0].Type = Mount.Types.Type.Cluster;
+        await swarm.DeployAsync(spec);
+        await PassAsync(2);
     }
 
     private async Task<ClaimWorld> StartAsync()

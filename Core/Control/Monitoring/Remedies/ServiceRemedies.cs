@@ -31,11 +31,10 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             return OfData(data);
         }
 
-        if (slot?.Obstacle == SlotObstacle.NoSuitableNode && LostAttachments.Of(view, slot.Task) is { } attached)
+        if (slot?.AwaitedVolumes(view) is { } attached)
         {
             assessment.Recheck(now + VolumeRemedies.RecheckInterval);
-            var node = view.Find<Node>(attached.NodeId);
-            return node is null ? new([], attached.Detach) : OfLostNode(node, attached.Detach);
+            return OfAttachments(attached);
         }
 
         var lost = view.Find<Node>(slot?.LostNodeId ?? "");
@@ -121,6 +120,15 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
         return node is not null && NodeConditions.OfEngine(node) is not null
             ? OfLostNode(node)
             : new([ProblemIds.OfDownNode(claim.NodeId)], [.. volumes.OfUnusableNode(node)]);
+    }
+
+    private ServiceHelp OfAttachments(LostAttachments attached)
+    {
+        var node = CommandWords.OfNode(view, attached.NodeId);
+        var commands = attached.Volumes.Select(volume => $"volume detach {CommandWords.Quote(volume)} --node {node}");
+        var detach = Remedy.Run($"power {attached.NodeName} off, and only then detach its volume", commands)
+            .Losing($"the volume's consistency if {attached.NodeName} still writes to it");
+        return attached.Node is null ? new([], detach) : OfLostNode(attached.Node, detach);
     }
 
     private ServiceHelp OfLostNode(Node node, params Remedy[] others) => NodeConditions.OfEngine(node) is null
