@@ -39,7 +39,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         _shell = new Shell(Files.Key);
         _router = new Router(_shell, Time, _state.Withdraw, _state.Readmit)
         {
-            OnTasksLost = tasks => _ = ConnectionReset.RunAsync(tasks, options, _life.Token),
+            Resets = new ConnectionReset(Time, options.Logger, _life.Token),
         };
         _monitor = new PeerMonitor(_state, Time, options.Logger);
         Daemon = new DaemonSupervisor(new DaemonLauncher(Files, _shell), Time);

@@ -45,6 +45,9 @@ internal static class Conntrack
         entry => ParseTcp(entry) is { } flow && isStale(flow) ? Deletion(entry) : null,
         Join(BigEndian(Status, 0), BigEndian(StatusMask, SeenReply)));
 
+    public static List<TcpFlow> ListTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen) =>
+        UpdateTcp(space, isChosen, attribute: null);
+
     /// <returns>The chosen flows, with their earlier marks.</returns>
     public static List<TcpFlow> MarkTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen, int mark) =>
         UpdateTcp(space, isChosen, BigEndian(Mark, mark));
@@ -57,7 +60,7 @@ internal static class Conntrack
         UpdateTcp(space, isChosen, Nested(ProtocolInfo, flags));
     }
 
-    private static List<TcpFlow> UpdateTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen, byte[] attribute)
+    private static List<TcpFlow> UpdateTcp(NetworkNamespace space, Func<TcpFlow, bool> isChosen, byte[]? attribute)
     {
         var chosen = new List<TcpFlow>();
         Change(space, entry =>
@@ -70,7 +73,7 @@ internal static class Conntrack
             chosen.Add(flow);
             var tuple = Nested(OriginalTuple, Find(entry, OriginalTuple).ToArray());
             var zone = Find(entry, Zone).IsEmpty ? [] : Bytes(Zone, Find(entry, Zone));
-            return Message(Update, Join(FamilyHeader, tuple, zone, attribute));
+            return attribute is null ? null : Message(Update, Join(FamilyHeader, tuple, zone, attribute));
         });
         return chosen;
     }

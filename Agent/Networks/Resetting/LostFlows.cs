@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>Decides which TCP connections a change of the router moves or resets. Pure.</summary>
+/// <summary>Decides which TCP connections a change of the router moves, resets or checks. Pure.</summary>
 internal static class LostFlows
 {
     /// <summary>The claims of a task on another node.</summary>
@@ -52,9 +52,16 @@ internal static class LostFlows
         }
 
         var replaced = change.Replaced.Where(address => address.New is not null);
-        var removed = change.Unreachable
-            .Where(address => address.New is null && now.Parts.Find(RouterPlan.RouteKey(address.Key)) is null);
+        var removed = change.Unreachable.Where(address => address.New is null && !HasRoute(now, address.Key));
         return Parse(replaced.Concat(removed).Select(address => address.Key));
+    }
+
+    /// <summary>The addresses of tasks whose node is back. A reboot has ended their connections unannounced.</summary>
+    /// <inheritdoc cref="StaleHandshakes" path="/param"/>
+    public static HashSet<uint> TasksToCheck(RouterChange? change, RouterConfig now)
+    {
+        var reachable = (change?.Unreachable ?? []).Where(address => address.New is null);
+        return Parse(reachable.Select(address => address.Key).Where(address => HasRoute(now, address)));
     }
 
     /// <summary>A packet from the task to the other end, as that end sees it; null if the flow is to stay.</summary>
@@ -74,6 +81,9 @@ internal static class LostFlows
         var isFromTask = flow.Mark != RouterTables.HostBit && tasks.Contains(flow.Original.Source);
         return isFromTask ? flow.Reply.Reversed : null;
     }
+
+    private static bool HasRoute(RouterConfig config, string address) =>
+        config.Parts.Find(RouterPlan.RouteKey(address)) is not null;
 
     // A load balancer has chosen a backend for the SYN, and nothing has come back.
     private static bool IsWaiting(TcpFlow flow) =>

@@ -22,8 +22,7 @@ internal sealed class Router(
 
     public PeerProtocols? Peers { get; private set; }
 
-    /// <summary>Gets the addresses of tasks whose connections must be reset.</summary>
-    public Action<HashSet<uint>>? OnTasksLost { get; init; }
+    public required ConnectionReset Resets { get; init; }
 
     /// <inheritdoc cref="DaemonConfig.RouterEpoch"/>
     public string Epoch { get; private set; } = "";
@@ -66,11 +65,8 @@ internal sealed class Router(
             Conntrack.DeleteUnansweredTcp(router, isStale);
         }
 
-        if (LostFlows.TasksToReset(known, desired) is { Count: > 0 } tasks)
-        {
-            OnTasksLost?.Invoke(tasks);
-        }
-
+        _ = Resets.ResetAsync(LostFlows.TasksToReset(known, desired));
+        _ = Resets.CheckAsync(LostFlows.TasksToCheck(known, desired));
         (Applied, _isKnown) = (desired, true);
         if (Peers is null)
         {

@@ -86,6 +86,7 @@ internal static class RouterTables
           }
           chain to_host {
             iifname @withdrawn drop
+            ct state new meta l4proto tcp reject with tcp reset
             ct state new reject
             drop
           }

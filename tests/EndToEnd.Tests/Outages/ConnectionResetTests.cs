@@ -26,6 +26,28 @@ public sealed class ConnectionResetTests : OutageTest
         Assert.Equal("2", (await Survivor.InsideAsync("shop_rr", Established)).Trim());
 
         await Survivor.ShellAsync("swarmctl service update shop_web --replicas-max-per-node 2 --detach");
+        await UntilResetAsync(outside);
+    }
+
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
+    public async Task IdleConnections_OfAContainerThatRestartsInPlace_EndAfterItsMachinesReboot()
+    {
+        await DeployAsync(new LabOptions { Hosts = 2 });
+        var containers = await Victim.Engine.ContainersAsync();
+        using var outside = await ConnectToReplicaAsync(Victim);
+        await HoldConnectionsAsync();
+
+        await Victim.PowerOffAsync();
+        await Victim.PowerOnAsync();
+
+        await UntilResetAsync(outside);
+        await UntilUsesAsync(replicas: 2);
+        Assert.Equal(containers, await Victim.Engine.ContainersAsync());
+    }
+
+    private async Task UntilResetAsync(Socket outside)
+    {
         var read = outside.ReceiveAsync(new byte[1], Stop).AsTask().WaitAsync(TimeSpan.FromMinutes(2), Stop);
         var error = await Assert.ThrowsAsync<SocketException>(() => read);
         Assert.Equal(SocketError.ConnectionReset, error.SocketErrorCode);

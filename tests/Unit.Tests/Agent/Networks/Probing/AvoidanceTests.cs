@@ -72,7 +72,9 @@ public sealed class AvoidanceTests
         var stopping = TaskOn(2, isOpen: false);
         stopping.Task.IsStopping = true;
         Assert.Empty(ResetBy(Apply(down, TaskOn(2, isOpen: false))));
-        Assert.Empty(ResetBy(Apply(Peer(2), TaskOn(2))));
+        var back = Apply(Peer(2), TaskOn(2));
+        Assert.Empty(ResetBy(back));
+        Assert.Equal(2, LostFlows.TasksToCheck(back.RouterChange, back.Router!).Count);
         Assert.Empty(ResetBy(Apply(stopping)));
         Assert.Equal(["10.0.0.2", "10.1.0.2"], ResetBy(Apply(down)));
         Assert.Empty(ResetBy(Apply(TaskOn(3, isOpen: false))));
