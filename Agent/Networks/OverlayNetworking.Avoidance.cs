@@ -21,7 +21,7 @@ public sealed partial class OverlayNetworking
 
         _state.ChangeWithdrawal(withdrawal => withdrawal.IsShuttingDown = true);
         await AppliedAsync(cancellationToken);
-        var tasks = TasksWithOtherReplicas();
+        var tasks = _state.Read((state, _) => NodeWithdrawal.TasksWithOtherReplicas(state, _options.NodeId));
         if (tasks.Count == 0 || _router.Peers?.Removal is not { } removal)
         {
             return;
@@ -30,17 +30,11 @@ public sealed partial class OverlayNetworking
         var nodes = tasks.SelectMany(_state.LoadBalancersOf).Distinct();
         await removal.AnnounceShutdownAsync(_options.NodeId, nodes, cancellationToken);
         await Time.DelayAsync(DnsTtl, cancellationToken);
-        while (CountDrainingConnections() > 0)
+        while (tasks.Exists(id => Connections.CountIncoming(_processes.GetValueOrDefault(id)) > 0))
         {
             await Time.DelayAsync(ConnectionPollInterval, cancellationToken);
         }
     }
-
-    private int CountDrainingConnections() =>
-        TasksWithOtherReplicas().Sum(id => Connections.CountIncoming(_processes.GetValueOrDefault(id)));
-
-    private List<string> TasksWithOtherReplicas() =>
-        _state.Read((state, _) => NodeWithdrawal.TasksWithOtherReplicas(state, _options.NodeId));
 
     private async Task AvoidNodeAsync(string nodeId, string sender)
     {

@@ -117,13 +117,15 @@ internal sealed class RouteTable(TimeProvider time)
 
     private void Balance(Entry entry)
     {
-        var preferred = entry.Backends.Where(backend => !_avoided.Contains(backend.TaskId)).ToList();
-        entry.Balancer.Set(preferred.Count > 0 ? preferred : entry.Backends, entry.Spec?.CanaryPercent ?? 0);
+        var alive = entry.Backends.Where(backend => !_suspected.Contains(backend.TaskId)).ToList();
+        var preferred = alive.FindAll(backend => !_avoided.Contains(backend.TaskId));
+        IReadOnlyCollection<Backend>[] ranks = [preferred, alive, entry.Backends];
+        entry.Balancer.Set(Array.Find(ranks, rank => rank.Count > 0) ?? [], entry.Spec?.CanaryPercent ?? 0);
 
         // Only now does a retry find another backend.
         foreach (var backend in entry.Backends)
         {
-            backend.SetAbandoned(preferred.Count > 0 && _suspected.Contains(backend.TaskId));
+            backend.SetAbandoned(alive.Count > 0 && _suspected.Contains(backend.TaskId));
         }
     }
 

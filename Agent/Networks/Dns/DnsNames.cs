@@ -4,7 +4,8 @@ namespace SwarmOrleans.Agent.Networks;
 internal enum NameRank
 {
     Service,
-    AvoidedBackend,
+    WithdrawnBackend,
+    SuspectedBackend,
     RunningContainer,
     OtherContainer,
 }

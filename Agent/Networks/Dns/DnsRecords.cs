@@ -28,7 +28,7 @@ internal sealed class DnsRecords(LocalNetwork network)
         if (view.Service is { } service)
         {
             var isBackend = view.IsReachable && (task.IsOpen || (task.IsFallback && !view.IsServed));
-            CountServiceNames(service, address, isBackend, view.IsAvoided(network.IsEncrypted), count);
+            CountServiceNames(service, address, isBackend, view.Avoidance.On(network.IsEncrypted), count);
         }
 
         var names = task.Standalone?.Containers.FirstOrDefault(c => c.Address == address.Address)?.Names ?? task.Names;
@@ -75,9 +75,14 @@ internal sealed class DnsRecords(LocalNetwork network)
             .ToDictionary(name => name.Key, name => name.ToArray());
 
     private void CountServiceNames(
-        NetworkService service, NetworkAddress address, bool isBackend, bool isAvoided, int count)
+        NetworkService service, NetworkAddress address, bool isBackend, Avoidance avoidance, int count)
     {
-        var rank = isAvoided ? NameRank.AvoidedBackend : NameRank.Service;
+        var rank = avoidance switch
+        {
+            Avoidance.Withdrawn => NameRank.WithdrawnBackend,
+            Avoidance.Suspected => NameRank.SuspectedBackend,
+            _ => NameRank.Service,
+        };
         var vip = service.Addresses.FirstOrDefault(a => a.NetworkId == address.NetworkId)?.Address;
         foreach (var name in address.Aliases.Prepend(service.Name))
         {

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Agent.Networks;
 
-/// <summary>Why new connections avoid a node's backends while their service has others (NET-16).</summary>
+/// <summary>Why new connections avoid a node's backends (NET-16), from the best state to the worst.</summary>
 internal enum Avoidance
 {
     None,

@@ -18,8 +18,8 @@ internal static class LoadBalancerPlan
         {
             if ((task.IsOpen || standsIn) && service.Addresses.Any(vip => vip.NetworkId == address.NetworkId))
             {
-                var isAvoided = view.IsAvoided(config.Encrypted.Contains(address.NetworkId));
-                config.CountBackend(VipPool(service, address.NetworkId), address.Address, count, isAvoided);
+                var avoidance = view.Avoidance.On(config.Encrypted.Contains(address.NetworkId));
+                config.CountBackend(VipPool(service, address.NetworkId), address.Address, count, avoidance);
             }
         }
 
@@ -28,7 +28,7 @@ internal static class LoadBalancerPlan
         {
             foreach (var pool in PortPools(service))
             {
-                config.CountBackend(pool, ingress.Address, count, view.IsAvoided(isEncrypted: false));
+                config.CountBackend(pool, ingress.Address, count, view.Avoidance.Plain);
             }
         }
     }

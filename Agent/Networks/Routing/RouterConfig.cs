@@ -5,11 +5,7 @@ namespace SwarmOrleans.Agent.Networks;
 /// <summary>The desired state of a node's router: what <see cref="RouterPlan"/> claims for all items.</summary>
 internal sealed class RouterConfig(RouterSelf self)
 {
-    private readonly Dictionary<BackendPool, int> _poolSizes = [];
-
-    // By pool, the number of backends that are not avoided, and the claims of those that are.
-    private readonly Dictionary<BackendPool, int> _preferred = [];
-    private readonly Dictionary<BackendPool, Dictionary<string, int>> _avoided = [];
+    private readonly Dictionary<BackendPool, PoolRanks> _pools = [];
 
     public RouterSelf Self => self;
 
@@ -59,25 +55,28 @@ internal sealed class RouterConfig(RouterSelf self)
     /// <summary>The scripts that create the devices of an unconverted node.</summary>
     public List<string> MacvlanScripts { get; } = [];
 
-    public bool HasBackends(BackendPool pool) => _poolSizes.ContainsKey(pool);
+    public bool HasBackends(BackendPool pool) => _pools.ContainsKey(pool);
 
-    /// <summary>Avoided backends are members only while their pool has no others (NET-16).</summary>
-    public void CountBackend(BackendPool pool, string address, int count, bool isAvoided = false)
+    public void CountBackend(BackendPool pool, string address, int count, Avoidance avoidance = Avoidance.None)
     {
-        _poolSizes.AddCount(pool, count);
-        if (isAvoided)
+        if (!_pools.TryGetValue(pool, out var ranks))
         {
-            CountAvoided(pool, address, count);
-            return;
+            ranks = new PoolRanks();
+            _pools.Add(pool, ranks);
         }
 
-        CountMember(pool, address, count);
-        if (_preferred.AddCount(pool, count) && _avoided.TryGetValue(pool, out var avoided))
+        foreach (var (member, claims) in ranks.Count(address, avoidance, count))
         {
-            foreach (var (other, claims) in avoided)
+            Members.Count((pool, member), "", claims);
+            if (pool.Protocol is "" or "udp")
             {
-                CountMember(pool, other, -count * claims);
+                UdpBackends.Count(member, "", claims);
             }
+        }
+
+        if (ranks.IsEmpty)
+        {
+            _pools.Remove(pool);
         }
     }
 
@@ -114,30 +113,6 @@ internal sealed class RouterConfig(RouterSelf self)
         Unreachable = Unreachable.TakeChanges(),
         Replaced = Replaced.TakeChanges(),
     };
-
-    private void CountAvoided(BackendPool pool, string address, int count)
-    {
-        _avoided.TryAdd(pool, []);
-        _avoided[pool].AddCount(address, count);
-        if (_avoided[pool].Count == 0)
-        {
-            _avoided.Remove(pool);
-        }
-
-        if (!_preferred.ContainsKey(pool))
-        {
-            CountMember(pool, address, count);
-        }
-    }
-
-    private void CountMember(BackendPool pool, string address, int count)
-    {
-        Members.Count((pool, address), "", count);
-        if (pool.Protocol is "" or "udp")
-        {
-            UdpBackends.Count(address, "", count);
-        }
-    }
 }
 
 /// <summary>Names a set of backends: those of a virtual IP, or of the published ports of one protocol.</summary>

@@ -76,6 +76,21 @@ public sealed class SteeringTests : OutageTest
 
     [Fact]
     [Trait(Tier.Trait, Tier.Extended)]
+    public async Task Shutdown_KeepsWaiting_IfTheOtherReplicaGoesToo()
+    {
+        await DeployAsync(new LabOptions { Hosts = 2 });
+        using var connection = await ConnectToReplicaAsync(Victim);
+        var stopping = Victim.StopSwarmdForShutdownAsync();
+        await UntilUsesAsync(replicas: 1);
+
+        await Survivor.PowerOffAsync();
+        await stopping;
+
+        Assert.Contains("connections are still open after 30 s", Victim.Swarmd.Process.Log);
+    }
+
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task BlockedEncryptedPath_IsAvoidedAlone_AndListed()
     {
         const string Encrypted = "networks: {default: {driver_opts: {encrypted: ''}}}";

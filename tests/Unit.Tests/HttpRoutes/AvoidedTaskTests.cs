@@ -24,6 +24,8 @@ public sealed class AvoidedTaskTests : ProxyWorld
         Assert.Equal(["b"], await AnswersAsync());
         Avoid(new AvoidedTasks { WithdrawnIds = { "b" } });
         Assert.Equal(["a"], await AnswersAsync());
+        Avoid(new AvoidedTasks { SuspectedIds = { "a" }, WithdrawnIds = { "b" } });
+        Assert.Equal(["b"], await AnswersAsync());
         Avoid(new AvoidedTasks { SuspectedIds = { "a", "b" } });
         Assert.Equal(["a", "b"], await AnswersAsync());
     }

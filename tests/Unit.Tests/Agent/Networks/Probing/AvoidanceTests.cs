@@ -36,6 +36,16 @@ public sealed class AvoidanceTests
     }
 
     [Fact]
+    public void WithdrawnBackend_IsBetterThanASuspectedOne()
+    {
+        Start(hasVip: false);
+        Avoid(2);
+        var plan = Avoid(3, Avoidance.Withdrawn);
+        Assert.Equal(["10.0.0.3"], MembersOf(plan));
+        Assert.Equal(["10.1.0.3"], NamesOf(plan)["web"]);
+    }
+
+    [Fact]
     public void RoundRobin_IsFiltered_ButNotTheNamesOfTasks()
     {
         Start(hasVip: false);
