@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
@@ -57,7 +58,7 @@ public sealed class SteeringTests : OutageTest
         await Swarm.UntilNodeAsync(Hosts[2], NodeStatus.Types.State.Down);
 
         await Victim.Swarmd.RestartAsync();
-        await Swarm.UntilReadyAsync(Victim);
+        await Wait.UntilAsync("it is ready again", () => Regex.Count(Victim.Swarmd.Process.Log, "node is ready") == 2);
         Assert.DoesNotContain("withdrawn its backends", Survivor.Swarmd.Process.Log);
         await Victim.StopSwarmdForShutdownAsync();
         await UntilUsesAsync(replicas: 1);
