@@ -41,12 +41,20 @@ public sealed record LabOptions
     /// </summary>
     public int DiskMegabytes { get; init; }
 
+    /// <summary>The CPU of each host, such as 0.25; 0 for no limit.</summary>
+    public double Cores { get; init; }
+
+    /// <summary>The memory of each host; 0 for no limit.</summary>
+    public int MemoryMegabytes { get; init; }
+
     /// <summary>The build of swarmd that hosts start with.</summary>
     public string Swarmd { get; init; } = BuiltPrograms.Swarmd;
 
     public IReadOnlyList<string> SwarmdFlags { get; init; } = [];
 
     public IReadOnlyList<string> EngineFlags { get; init; } = [];
+
+    internal bool HasLimits => Cores > 0 || MemoryMegabytes > 0;
 
     /// <summary>Says why this machine cannot run such a lab, or returns null.</summary>
     /// <param name="moreTools">Other programs that the caller needs.</param>
@@ -60,6 +68,11 @@ public sealed record LabOptions
         if (BuiltPrograms.Repository.StartsWith("/var/lib/", StringComparison.Ordinal))
         {
             return "test hosts have their own /var/lib, which hides this checkout";
+        }
+
+        if (HasLimits && !SwarmOrleans.Lab.Hosts.HostLimits.AreSupported)
+        {
+            return "limits for hosts need the cpu and memory controllers of cgroup v1";
         }
 
         List<string> tools = ["bash", "dnsmasq", "flock", "ip", "nsenter", "setsid", "unshare", .. moreTools];

@@ -17,6 +17,8 @@ var managers = new Option<int>("--managers")
 };
 var noEngines = new Option<bool>("--no-engines") { Description = "start no engine; tasks are processes" };
 var disk = new Option<int>("--disk") { Description = "give each host a file system of this many MiB" };
+var cores = new Option<double>("--cores") { Description = "limit each host's CPU, as in 0.25" };
+var memory = new Option<int>("--memory") { Description = "limit each host's memory to this many MiB" };
 var postgres = new Option<bool>("--postgres") { Description = "import the image postgres besides tiny" };
 var swarmd = new Option<FileInfo>("--swarmd") { Description = "another build of swarmd" }.AcceptExistingOnly();
 var flags = new Option<string[]>("--swarmd-flag") { Description = "flag for swarmd, --FLAG=VALUE (repeatable)" };
@@ -33,7 +35,7 @@ var logHost = new Argument<string?>("HOST") { Description = "all hosts by defaul
 
 var up = new Command("up", "Start hosts with an engine each, a swarm on them, and a client")
 {
-    hosts, managers, noEngines, disk, postgres, swarmd, flags, foreground, bare, until,
+    hosts, managers, noEngines, disk, cores, memory, postgres, swarmd, flags, foreground, bare, until,
 };
 up.SetAction((result, cancellationToken) =>
 {
@@ -43,6 +45,8 @@ up.SetAction((result, cancellationToken) =>
         Hosts = result.GetValue(hosts),
         Managers = result.GetValue(managers),
         DiskMegabytes = result.GetValue(disk),
+        Cores = result.GetValue(cores),
+        MemoryMegabytes = result.GetValue(memory),
         IsBare = result.GetValue(bare),
         Engines = !result.GetValue(noEngines),
         ClientEngine = !result.GetValue(noEngines),

@@ -26,8 +26,7 @@ public sealed class Engine
     /// <summary>More flags for the next start.</summary>
     public List<string> Flags { get; }
 
-    // The watchdog finds the cgroups by the name of the lab's directory.
-    private string Cgroup => $"/{Path.GetFileName(_host.Lab.Directory)}.{_host.Name}";
+    private string Cgroup => _host.Cgroup;
 
     /// <summary>Starts the engine, and waits until it answers.</summary>
     public async Task StartAsync()

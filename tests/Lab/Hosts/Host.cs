@@ -47,6 +47,10 @@ public sealed class Host
         Disk = new Disk(this, diskMegabytes);
         Engine = new Engine(this);
         Swarmd = new Swarmd(this);
+        if (lab.Options.HasLimits && number < lab.Options.Hosts)
+        {
+            Limits = new HostLimits(Cgroup, lab.Options.Cores, lab.Options.MemoryMegabytes);
+        }
     }
 
     public string Name { get; }
@@ -63,7 +67,13 @@ public sealed class Host
 
     public Swarmd Swarmd { get; }
 
+    /// <summary>Null unless the lab's options set a limit.</summary>
+    public HostLimits? Limits { get; }
+
     internal TestLab Lab { get; }
+
+    // The watchdog finds the cgroups by the name of the lab's directory.
+    internal string Cgroup => $"/{Path.GetFileName(Lab.Directory)}.{Name}";
 
     internal string Directory { get; }
 
@@ -86,8 +96,17 @@ public sealed class Host
     }
 
     /// <summary>A command on the host, for a caller that adds pipes. swarmctl and swarmd are on the PATH.</summary>
-    public Command Command(string program, params IEnumerable<string> arguments) =>
-        HostCommand.Create(Namespaces.InitId, program, arguments);
+    public Command Command(string program, params IEnumerable<string> arguments)
+    {
+        if (Limits is null)
+        {
+            return HostCommand.Create(Namespaces.InitId, program, arguments);
+        }
+
+        const string Enter = """echo 0 > "$1" && echo 0 > "$2" && shift 2 && exec "$@" """;
+        return HostCommand.Create(
+            Namespaces.InitId, "sh", ["-c", Enter, "sh", .. Limits.ProcessFiles, program, .. arguments]);
+    }
 
     /// <summary>Runs a program, which must succeed, and returns its standard output.</summary>
     public Task<string> RunAsync(string program, params IEnumerable<string> arguments) =>
