@@ -37,12 +37,13 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
         for (var attempt = 1; ; attempt++)
         {
             var view = await ReadAsync(context.CancellationToken);
-            var node = isRenewal ? Known(view, caller!.NodeId) : NewNode(view.Cluster!, newId, request, context);
+            var node = isRenewal ? Known(view, caller!.NodeId) : Joining(view, newId, request, context);
             node.Certificate = Certify(view.Cluster!, node, request.Csr, isRenewal);
 
             // The signer must be unchanged when this commits, or a CA rotation would miss the node.
             var transaction = new StoreTransaction().RequireUnchanged(view.Cluster!);
-            var result = await store.CommitAsync(isRenewal ? transaction.Update(node) : transaction.Create(node), context.CancellationToken);
+            transaction = view.Find<Node>(node.Id) is null ? transaction.Create(node) : transaction.Update(node);
+            var result = await store.CommitAsync(transaction, context.CancellationToken);
             if (result.IsCommitted)
             {
                 return new IssueNodeCertificateResponse { NodeId = node.Id, NodeMembership = node.Spec.Membership };
@@ -77,8 +78,10 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
         }
     }
 
-    private static Node NewNode(Cluster cluster, string id, IssueNodeCertificateRequest request, ServerCallContext context)
+    private static Node Joining(
+        StoreView view, string randomId, IssueNodeCertificateRequest request, ServerCallContext context)
     {
+        var cluster = view.Cluster!;
         var tokens = cluster.RootCa.JoinTokens;
         var isManager = JoinToken.AreEqual(request.Token, tokens.Manager);
         if (!isManager && !JoinToken.AreEqual(request.Token, tokens.Worker))
@@ -92,7 +95,8 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
         }
 
         var role = isManager ? NodeRole.Manager : NodeRole.Worker;
-        return new Node
+        var id = RepeatedJoins.NodeIdOf(view, request.Csr, role) ?? randomId;
+        return view.Find<Node>(id)?.Clone() ?? new Node
         {
             Id = id,
             Role = role,

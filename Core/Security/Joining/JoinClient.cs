@@ -8,7 +8,11 @@ namespace SwarmOrleans.Security;
 /// <summary>Joins a new node to the cluster (CA-3): fetches the root CA, checks it against the token, and asks for a certificate.</summary>
 public sealed class JoinClient(TimeProvider time)
 {
-    private static readonly TimeSpan CallDeadline = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+
+    // Once a manager has accepted the connection, either machine may only be slow. Each timeout doubles the next one.
+    private static readonly TimeSpan FirstCallTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LastCallTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private const int Attempts = 5;
 
@@ -27,9 +31,10 @@ public sealed class JoinClient(TimeProvider time)
         StateDirectory state, IReadOnlyList<string> addresses, string token, NodeSpec.Types.Availability availability, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(state);
+        var keyFile = new JoinKeyFile(state.Path);
         if (!state.HasIdentity)
         {
-            var joined = await JoinAsync(addresses, token, availability, cancellationToken);
+            var joined = await JoinAsync(addresses, token, availability, keyFile.LoadOrCreate, cancellationToken);
 
             // Before the identity: a node that restarts without join addresses must still find its managers.
             if (!new ManagersFile(state.ManagersFile).TrySave(addresses.Select(a => ("", a))))
@@ -47,6 +52,8 @@ public sealed class JoinClient(TimeProvider time)
                 + "use another directory, or run swarmd leave first",
                 isFinal: true);
         }
+
+        keyFile.Delete();
     }
 
     /// <summary>Joins and gives what is to be stored.</summary>
@@ -55,8 +62,32 @@ public sealed class JoinClient(TimeProvider time)
     /// <param name="availability">The node's initial availability.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="JoinException">The token is wrong, or no attempt succeeded.</exception>
-    public async Task<JoinResult> JoinAsync(
+    public Task<JoinResult> JoinAsync(
         IReadOnlyList<string> addresses, string token, NodeSpec.Types.Availability availability, CancellationToken cancellationToken)
+    {
+        var request = CertificateSigningRequest.Create();
+        return JoinAsync(addresses, token, availability, () => request, cancellationToken);
+    }
+
+    private static bool IsTimeout(RpcException failure) => failure.StatusCode == StatusCode.DeadlineExceeded;
+
+    private static string CauseOf(RpcException failure, TimeSpan timeout)
+    {
+        if (IsTimeout(failure))
+        {
+            return $"it has accepted the connection, but not answered within {timeout.TotalSeconds} s";
+        }
+
+        var cause = failure.Status.DebugException?.GetBaseException().Message ?? failure.Status.Detail;
+        return cause.Length > 0 ? cause : $"the call ended with the status {failure.StatusCode}";
+    }
+
+    private async Task<JoinResult> JoinAsync(
+        IReadOnlyList<string> addresses,
+        string token,
+        NodeSpec.Types.Availability availability,
+        Func<CertificateSigningRequest> requestOf,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(addresses);
         try
@@ -68,6 +99,7 @@ public sealed class JoinClient(TimeProvider time)
             throw new JoinException(e.Message, isFinal: true, e);
         }
 
+        var timeout = FirstCallTimeout;
         for (var attempt = 1; ; attempt++)
         {
             var failures = new List<RpcException>();
@@ -75,7 +107,7 @@ public sealed class JoinClient(TimeProvider time)
             {
                 try
                 {
-                    return await TryAsync(address, token, availability, cancellationToken);
+                    return await TryAsync(address, token, availability, requestOf, timeout, cancellationToken);
                 }
                 catch (RpcException e) when (e.StatusCode == StatusCode.InvalidArgument)
                 {
@@ -87,20 +119,23 @@ public sealed class JoinClient(TimeProvider time)
                 }
             }
 
-            if (attempt == Attempts)
+            var hasTimedOut = failures.Exists(IsTimeout);
+            if (attempt == Attempts || (hasTimedOut && timeout >= LastCallTimeout))
             {
-                throw new JoinException(
-                    string.Join("; ", addresses.Zip(failures, (a, e) => $"manager {a} cannot be reached: {e.Status.Detail}")), isFinal: false, failures[0]);
+                var causes = addresses.Zip(failures, (a, e) => $"manager {a} cannot be reached: {CauseOf(e, timeout)}");
+                throw new JoinException(string.Join("; ", causes), isFinal: false, failures[0]);
             }
 
+            timeout *= hasTimedOut ? 2 : 1;
             await Task.Delay(Pause, time, cancellationToken);
         }
     }
 
     // The cluster's roots, which must be those that the token pins.
-    private async Task<byte[]> DownloadRootAsync(GrpcChannel channel, string token, CancellationToken cancellationToken)
+    private async Task<byte[]> DownloadRootAsync(
+        GrpcChannel channel, string token, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var deadline = time.GetUtcNow().UtcDateTime + CallDeadline;
+        var deadline = time.GetUtcNow().UtcDateTime + timeout;
         var response = await new CA.CAClient(channel).GetRootCACertificateAsync(
             new GetRootCACertificateRequest(), deadline: deadline, cancellationToken: cancellationToken);
         var root = response.Certificate.ToByteArray();
@@ -121,20 +156,26 @@ public sealed class JoinClient(TimeProvider time)
     }
 
     private async Task<JoinResult> TryAsync(
-        string address, string token, NodeSpec.Types.Availability availability, CancellationToken cancellationToken)
+        string address,
+        string token,
+        NodeSpec.Types.Availability availability,
+        Func<CertificateSigningRequest> requestOf,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
     {
-        using var contact = new TrustBootstrap(address, CallDeadline, time);
-        var root = await DownloadRootAsync(contact.Channel, token, cancellationToken);
+        using var contact = new TrustBootstrap(address, ConnectTimeout, time);
+        var root = await DownloadRootAsync(contact.Channel, token, timeout, cancellationToken);
         if (!contact.Trust(root))
         {
             throw new RpcException(new Status(StatusCode.Unavailable, "the server is not a manager of the cluster"));
         }
 
-        var request = CertificateSigningRequest.Create();
+        var request = requestOf();
         var client = new CertificateClient(
             new OneManager(address, contact.Channel.CreateCallInvoker()), time, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)))
         {
             OnApprovalNeeded = OnApprovalNeeded,
+            CallDeadline = timeout,
         };
         return new JoinResult(await client.RequestAsync(request, token, availability, remoteOnly: true, cancellationToken), request.KeyPem, root);
     }
@@ -148,7 +189,15 @@ public sealed class JoinClient(TimeProvider time)
 
         public CallInvoker Invoker => invoker;
 
-        public IAuthorityLink? PickAuthority(bool remoteOnly) => _left-- > 0 ? this : null;
+        public IAuthorityLink PickAuthority(bool remoteOnly)
+        {
+            if (_left-- <= 0)
+            {
+                throw new RpcException(new Status(StatusCode.Unavailable, "it took the request, then went away"));
+            }
+
+            return this;
+        }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

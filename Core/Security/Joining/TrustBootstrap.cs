@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Net.Client;
@@ -17,6 +19,9 @@ internal sealed class TrustBootstrap : IDisposable
     private readonly TimeProvider _time;
     private X509Certificate2Collection? _roots;
 
+    /// <param name="address">host:port.</param>
+    /// <param name="timeout">For the TCP connection. The TLS handshake has the deadline of its call.</param>
+    /// <param name="time">Clock.</param>
     public TrustBootstrap(string address, TimeSpan timeout, TimeProvider time)
     {
         _time = time;
@@ -29,7 +34,12 @@ internal sealed class TrustBootstrap : IDisposable
         };
         Channel = GrpcChannel.ForAddress($"https://{address}", new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler { SslOptions = tls, ConnectTimeout = timeout, UseProxy = false },
+            HttpHandler = new SocketsHttpHandler
+            {
+                SslOptions = tls,
+                UseProxy = false,
+                ConnectCallback = (context, stop) => ConnectAsync(context.DnsEndPoint, timeout, stop),
+            },
             DisposeHttpClient = true,
         });
     }
@@ -56,6 +66,26 @@ internal sealed class TrustBootstrap : IDisposable
         foreach (var certificate in _unproven.SelectMany(c => c))
         {
             certificate.Dispose();
+        }
+    }
+
+    private async ValueTask<Stream> ConnectAsync(EndPoint server, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(server, cancellationToken).AsTask().WaitAsync(timeout, _time, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (TimeoutException)
+        {
+            socket.Dispose();
+            throw new IOException($"no TCP connection within {timeout.TotalSeconds} s; check the address and firewall");
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
         }
     }
 

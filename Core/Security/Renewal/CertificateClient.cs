@@ -7,12 +7,14 @@ namespace SwarmOrleans.Security;
 /// <summary>Asks managers to certify a key, and waits for the certificate: with an external authority that may take a while (CA-3).</summary>
 public sealed class CertificateClient(IAuthoritySource managers, TimeProvider time, Random random)
 {
-    private static readonly TimeSpan CallDeadline = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(30);
 
     /// <summary>Called with the node's id when it has to wait for approval.</summary>
     public Action<string>? OnApprovalNeeded { get; init; }
+
+    /// <summary>The timeout of each call.</summary>
+    public TimeSpan CallDeadline { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The certificate for the key of <paramref name="request"/>, with the intermediates above it, PEM.</summary>
     /// <param name="request">The key and its request.</param>

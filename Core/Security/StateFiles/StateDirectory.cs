@@ -251,6 +251,7 @@ public sealed partial class StateDirectory : IDisposable
         // The identity last: until then the node can be erased again.
         File.Delete(ManagersFile);
         File.Delete(MigratedFileOf(Path));
+        new JoinKeyFile(Path).Delete();
         DeleteLog();
         foreach (var directory in new[] { WorkerDirectory, System.IO.Path.GetDirectoryName(CertificateFile)! }.Where(Directory.Exists))
         {

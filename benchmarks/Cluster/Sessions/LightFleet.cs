@@ -17,7 +17,6 @@ internal sealed class LightFleet(ManagerProcesses managers, bool isReleased) : I
 {
     private const int JoiningAtOnce = 16;
 
-    private readonly CertificateSigningRequest _request = CertificateSigningRequest.Create();
     private readonly CancellationTokenSource _ending = new();
     private readonly ConcurrentQueue<(LightAgent Agent, Task Running)> _agents = [];
 
@@ -38,8 +37,9 @@ internal sealed class LightFleet(ManagerProcesses managers, bool isReleased) : I
         var parallelism = new ParallelOptions { MaxDegreeOfParallelism = JoiningAtOnce };
         await Parallel.ForAsync(0, count, parallelism, async (index, _) =>
         {
-            var certificate = await IssueAsync(authority);
-            var identity = NodeIdentity.Create(certificate, _request.KeyPem, managers.Security.Current.RootPem);
+            var request = CertificateSigningRequest.Create();
+            var certificate = await IssueAsync(authority, request);
+            var identity = NodeIdentity.Create(certificate, request.KeyPem, managers.Security.Current.RootPem);
             var agent = new LightAgent(index, this, new SecurityConfig(identity), Describe(index, identity));
             _agents.Enqueue((agent, agent.RunAsync(_ending.Token)));
             await agent.Ready;
@@ -80,9 +80,9 @@ internal sealed class LightFleet(ManagerProcesses managers, bool isReleased) : I
         return ManagerDialer.Open(Managers[0], new SocketsHttpHandler { SslOptions = tls, UseProxy = false });
     }
 
-    private async Task<byte[]> IssueAsync(NodeCA.NodeCAClient authority)
+    private async Task<byte[]> IssueAsync(NodeCA.NodeCAClient authority, CertificateSigningRequest request)
     {
-        var csr = ByteString.CopyFrom(_request.CsrPem);
+        var csr = ByteString.CopyFrom(request.CsrPem);
         var issued = await authority.IssueNodeCertificateAsync(
             new IssueNodeCertificateRequest { Csr = csr, Token = managers.WorkerToken });
         var status = await authority.NodeCertificateStatusAsync(

@@ -31,6 +31,45 @@ public sealed class NodeCertificateTests : IAsyncDisposable
         Assert.Equal("cluster1", worker.Self.ClusterId);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task RepeatedJoin_MakesOneNode_AndNeedsAValidToken(bool needsApproval)
+    {
+        await _world.StartAsync(cluster => cluster.Spec.JoinApproval = needsApproval);
+        var token = _world.Cluster.RootCa.JoinTokens.Worker;
+        var first = CertificateSigningRequest.Create();
+        var second = CertificateSigningRequest.For(first.KeyPem);
+
+        var id = await _world.IssueAsync(first.CsrPem, token, caller: null);
+        Assert.Equal(id, await _world.IssueAsync(second.CsrPem, token, caller: null));
+        await Assert.ThrowsAsync<RpcException>(() => _world.IssueAsync(first.CsrPem, "wrong", caller: null));
+
+        var node = Assert.Single(_world.Store.Current.All<Node>());
+        Assert.Matches("^[0-9a-z]{25}$", node.Id);
+        Assert.Equal(second.CsrPem, node.Certificate.Csr.ToByteArray());
+        Assert.Equal(needsApproval, node.Certificate.Certificate_.IsEmpty);
+    }
+
+    [Fact]
+    public async Task RepeatedJoin_NeverTakesOverANode_ThatIsInUseOrRemoved()
+    {
+        await _world.StartAsync();
+        var tokens = _world.Cluster.RootCa.JoinTokens;
+        var request = CertificateSigningRequest.Create();
+        var worker = await _world.IssueAsync(request.CsrPem, tokens.Worker, caller: null);
+        var manager = await _world.IssueAsync(request.CsrPem, tokens.Manager, caller: null);
+        Assert.Equal((NodeRole.Worker, NodeRole.Manager), (_world.Node(worker).Role, _world.Node(manager).Role));
+
+        await _world.ChangeAsync(worker, node => node.Description = new NodeDescription());
+        Assert.NotEqual(worker, await _world.IssueAsync(request.CsrPem, tokens.Worker, caller: null));
+
+        var cluster = _world.Cluster.Clone();
+        cluster.BlacklistedCertificates.Add(manager, new BlacklistedCertificate());
+        await _world.CommitAsync(new StoreTransaction().Update(cluster));
+        Assert.NotEqual(manager, await _world.IssueAsync(request.CsrPem, tokens.Manager, caller: null));
+    }
+
     [Fact]
     [Covers("TestIssueNodeCertificateWorkerRenewal", "TestIssueNodeCertificateManagerRenewal")]
     public async Task Renewal_KeepsIdAndRole()

@@ -70,5 +70,20 @@ public sealed class JoinClientTests : IAsyncLifetime
         Assert.True(JoinToken.Matches(_api.WorkerToken, joined.RootPem));
     }
 
+    [Fact]
+    public async Task JoinThatCouldNotBeStored_ContinuesWithTheSameNode()
+    {
+        var nodes = _api.Store.Current.Count<Node>();
+        var obstacle = Directory.CreateDirectory(_state.ManagersFile);
+        await Assert.ThrowsAsync<IOException>(() => EnsureAsync(_api.WorkerToken));
+        obstacle.Delete();
+
+        await EnsureAsync(_api.WorkerToken);
+
+        Assert.Equal(nodes + 1, _api.Store.Current.Count<Node>());
+        Assert.NotNull(_api.Store.Current.Find<Node>(_state.LoadIdentity().Self.NodeId));
+        Assert.Empty(Directory.GetFiles(_directory, "*.key"));
+    }
+
     private Task EnsureAsync(string token) => new JoinClient(TimeProvider.System).EnsureIdentityAsync(_state, [_api.Address], token, NodeSpec.Types.Availability.Active, Stop);
 }
