@@ -119,8 +119,9 @@ public abstract class BackupLabTest : LabTest
         Assert.True(result.IsSuccess, result.StandardOutput);
     }
 
-    protected string RecoverCommand(Host host) => $"swarmd recover {Access} --state-dir {Swarmd.StateDirectory} "
-        + $"--advertise-remote-api {host.Swarmd.Address} --node-wait 0s";
+    protected string RecoverCommand(Host host, string nodeWait = "0s") =>
+        $"swarmd recover {Access} --state-dir {Swarmd.StateDirectory} "
+        + $"--advertise-remote-api {host.Swarmd.Address} --node-wait {nodeWait}";
 
     /// <summary>Recovers the swarm on an empty host, starts it, and makes it the contact.</summary>
     protected async Task<string> RecoverAsync(Host host, string flags = "")

@@ -1,0 +1,137 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
+using SwarmOrleans.Lab.Swarms;
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
+namespace SwarmOrleans.Tests.EndToEnd;
+
+/// <summary>examples/patroni after machines are lost for good.</summary>
+[Trait(Tier.Trait, Tier.Extended)]
+[Collection(typeof(Exclusive))]
+public sealed class PatroniRecoveryTests : PatroniLabTest
+{
+    [Fact]
+    public async Task AcknowledgedCommits_SurviveAReplacementAndARecovery()
+    {
+        await DeployExampleAsync();
+        await ReplaceThePrimarysMachineAsync();
+
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await EnableAsync();
+        await RecoverWithOneDiskAsync();
+        await RecoverWithoutDisksAsync();
+    }
+
+    private static int SlotOf(string member) => member[^1] - '0';
+
+    /// <summary>Boots a host that is off as a new machine, with only its engine.</summary>
+    private static async Task BootEmptyAsync(Host host)
+    {
+        await host.BootAsync();
+        await host.RunAsync("rm", "-rf", "/var/lib/docker", Swarmd.StateDirectory);
+        await host.Engine.StartAsync();
+    }
+
+    private async Task ReplaceThePrimarysMachineAsync()
+    {
+        var lost = await MachineOfAsync(Primary);
+        var spare = Hosts[3];
+        var postgres = await MemberOnAsync(lost);
+        var etcd = await MemberOnAsync(lost, Etcd);
+        Machines.Remove(lost);
+        Swarm.Contact = Machines[0];
+        var start = Writers.Now;
+        await lost.PowerOffAsync();
+        await Swarm.UntilNodeAsync(lost, NodeStatus.Types.State.Down);
+        await Writers.UntilWritingAsync(Machines);
+        await TryAsync(Swarm.Contact, "swarmctl status");
+
+        await CtlAsync($"node demote {lost}");
+        await CtlAsync($"node remove --force {lost}");
+        await spare.Engine.StartAsync();
+        await Swarm.JoinAsync(spare, asManager: true);
+        Machines.Add(spare);
+        await CtlAsync("volume ls --local");
+        await CtlAsync($"volume release patroni_{etcd}");
+        await CtlAsync($"volume release patroni_{postgres}");
+        await UntilWholeAsync();
+
+        await ComposeAsync("exec postgres patronictl list");
+        Assert.Equal(3, (await ComposeAsync("exec etcd etcdctl member list")).Lines().Length);
+        await AssertNothingIsLostAsync("replacement");
+        Assert.InRange(ReportGap("replacement", Machines.Take(2), start), 0, 60);
+    }
+
+    /// <summary>The two restored copies lack the commits since the backup, and must not take over.</summary>
+    private async Task RecoverWithOneDiskAsync()
+    {
+        await UntilWholeAsync();
+        var survivor = await MachineOfAsync(Primary);
+        var member = await MemberOnAsync(survivor);
+        var others = Machines.FindAll(host => host != survivor);
+        await TestLab.PowerOffAsync(Machines);
+
+        await Task.WhenAll(others.Select(BootEmptyAsync));
+        await survivor.BootAsync();
+        await survivor.Engine.StartAsync();
+        await RunAsync(survivor, $"swarmd leave --force --state-dir {Swarmd.StateDirectory}");
+        await RecoverSwarmAsync(others[0]);
+        await StartFromAsync(member);
+
+        await AssertNothingIsLostAsync("recovery with one disk");
+    }
+
+    private async Task RecoverWithoutDisksAsync()
+    {
+        var backedUp = Writers.Now;
+        await CtlAsync("backup run");
+        await UntilIdleAsync();
+        var member = await MemberOnAsync(await MachineOfAsync(Replica));
+        await TestLab.PowerOffAsync(Machines);
+
+        await Task.WhenAll(Machines.Select(BootEmptyAsync));
+        await RecoverSwarmAsync(Machines[0]);
+        await StartFromAsync(member);
+
+        await AssertNothingIsLostAsync("recovery without disks", before: backedUp);
+    }
+
+    /// <summary>Recovers the swarm on all machines, whose members must then wait for the operator.</summary>
+    private async Task RecoverSwarmAsync(Host first)
+    {
+        var start = Writers.Now;
+        await RunAsync(first, RecoverCommand(first, nodeWait: "30m"));
+        await first.Swarmd.StartAsync();
+        Swarm.Contact = first;
+        await Swarm.UntilReadyAsync(first);
+        foreach (var host in Machines.Where(host => host != first))
+        {
+            await Swarm.JoinAsync(host, asManager: true);
+        }
+
+        foreach (var host in Machines)
+        {
+            await Wait.UntilAsync(
+                $"the member on {host} waits with its data",
+                async () => await host.InsideAsync(Postgres, "ls /tmp/waiting /data/postgres/PG_VERSION") != "",
+                seconds: 600);
+        }
+
+        await CtlAsync("backup ls");
+        await CtlAsync("volume ls --local");
+        Assert.DoesNotContain(Writers.Acknowledged(), commit => commit.Began > start);
+    }
+
+    private async Task StartFromAsync(string member)
+    {
+        await ComposeAsync("stop postgres");
+        await ComposeAsync("down -v etcd");
+        await ComposeAsync("up -d");
+        await BootstrapAsync(SlotOf(member));
+        await UntilWholeAsync();
+
+        await ComposeAsync("exec postgres patronictl list");
+        await CtlAsync("status");
+        Assert.Equal(member, await MemberOnAsync(await MachineOfAsync(Primary)));
+    }
+}
