@@ -25,10 +25,12 @@ for package in *.deb; do
   printf 'Filename: ./%s.deb\nSize: %s\nSHA256: %s\n\n' "$sum" "$(stat -c %s "$sum.deb")" "$sum"
 done > Packages
 
-# Like the image, it starts no servers and has no manuals.
+# Like the image, it starts no servers and has no manuals. PostgreSQL's JIT compiler is left out for its size.
 printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
-printf '%s\n' force-unsafe-io 'path-exclude /usr/share/doc/*' 'path-exclude /usr/share/locale/*/*' \
-  > "$root/etc/dpkg/dpkg.cfg.d/slim"
+{
+  echo force-unsafe-io
+  printf 'path-exclude %s\n' '/usr/share/doc/*' '/usr/share/locale/*/*' '/usr/lib/*/libLLVM*' '/usr/lib/*/libz3*' '*.bc'
+} > "$root/etc/dpkg/dpkg.cfg.d/slim"
 echo 'deb [trusted=yes] http://client ./' > "$root/etc/apt/sources.list"
 rm -rf "$root"/{usr/share/{doc,locale},var/cache/apt,var/lib/apt/lists}/*
 tar -C "$root" -cf "$target/root.tar" .

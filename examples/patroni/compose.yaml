@@ -51,6 +51,7 @@ services:
       <<: *members
       labels:
         swarmorleans.keep-unhealthy: "true"
+        swarmorleans.min-ready: "2"
 
   # etcd records which member is the primary, and which standby has every commit.
   etcd:
@@ -64,6 +65,7 @@ services:
       <<: *members
       labels:
         swarmorleans.keep-unhealthy: "true"
+        swarmorleans.min-ready: "2"
         swarmorleans.backup: "off" # An old record could make an old copy the primary.
 
 networks:

@@ -16,6 +16,7 @@ public sealed class PatroniFailoverTests : PatroniLabTest
     [Fact]
     public async Task AcknowledgedCommits_SurviveAPowerCutAndAPartitionOfEachMachine()
     {
+        await StartLabAsync();
         await DeployExampleAsync();
         await FailEachMachineAsync("power cut", (host, _) => host.PowerOffAsync(), host => host.PowerOnAsync());
         await FailEachMachineAsync("partition", PartitionAsync, _ => Lab.Network.HealAsync());
@@ -41,7 +42,6 @@ public sealed class PatroniFailoverTests : PatroniLabTest
             await fail(victim, role);
             await UntilGivenUpAsync(victim);
             await Writers.UntilWritingAsync(survivors);
-            await ComposeAsync("ps");
             await RunAsync(Swarm.Contact, $"docker exec $(docker ps -qf name={Postgres}) patronictl list");
             await repair(victim);
             await UntilWholeAsync();
@@ -63,7 +63,7 @@ public sealed class PatroniFailoverTests : PatroniLabTest
             return roles.Contains(Primary) && roles.Contains(SynchronousStandby) && !roles.Contains(Replica)
                 && roles.Sum(members => members.Count()) == 2;
         });
-        await Swarm.UntilRunningAsync("patroni_db", 2);
+        await UntilHealthyAsync(Proxy, 2);
     }
 
     private async Task PartitionAsync(Host host, string role)
@@ -128,6 +128,8 @@ public sealed class PatroniFailoverTests : PatroniLabTest
         await victim.PowerOnAsync();
         await victim.UntilPrintsAsync($"docker logs $(docker ps -qf name={Postgres})", "has already been removed");
         await ComposeAsync("exec postgres patronictl list");
+        await RunAsync(victim, $"docker inspect -f '{{{{json .State.Health}}}}' $(docker ps -qf name={Postgres})");
+        await UntilHealthyAsync(Postgres, 2);
         await TryAsync(Client, "swarmctl status");
         await ComposeAsync($"exec postgres patronictl reinit db {member} --force");
         await UntilWholeAsync();

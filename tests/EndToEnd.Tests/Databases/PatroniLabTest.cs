@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
@@ -15,6 +16,7 @@ public abstract class PatroniLabTest : BackupLabTest
     protected const string Replica = "replica";
     protected const string Postgres = "patroni_postgres";
     protected const string Etcd = "patroni_etcd";
+    protected const string Proxy = "patroni_db";
 
     private static readonly string Example = Path.Combine(BuiltPrograms.Repository, "examples", "patroni");
 
@@ -29,7 +31,7 @@ public abstract class PatroniLabTest : BackupLabTest
     protected static async Task<string> MemberOnAsync(Host host, string service = Postgres) =>
         (await host.InsideAsync(service, "hostname")).Trim();
 
-    protected async Task DeployExampleAsync()
+    protected async Task StartLabAsync()
     {
         Assert.SkipUnless(File.Exists($"{Debian}/root.tar"), "run tests/unpack-debian.sh artifacts/debian");
         var options = new LabOptions
@@ -43,12 +45,15 @@ public abstract class PatroniLabTest : BackupLabTest
         };
         await StartAsync(options, "busybox", "docker-init", "restic");
         Machines.AddRange(Hosts.Take(3));
-        await Task.WhenAll(Machines.Select(host => host.Engine.StartAsync()));
+        await Task.WhenAll(Hosts.Select(host => host.Engine.StartAsync()));
         await Swarm.Contact.Swarmd.StartAsync();
         await Swarm.UntilReadyAsync(Swarm.Contact);
         await Task.WhenAll(Machines.Skip(1).Select(host => Swarm.JoinAsync(host, asManager: true)));
         await PrepareClientAsync();
+    }
 
+    protected async Task DeployExampleAsync()
+    {
         await ComposeAsync("up -d");
         await BootstrapAsync(index: 1);
         await Writers.QueryAsync(Machines[0], Writers.Table);
@@ -84,12 +89,17 @@ public abstract class PatroniLabTest : BackupLabTest
     protected async Task UntilWholeAsync()
     {
         await Swarm.UntilReadyAsync(Machines);
-        await Swarm.UntilRunningAsync(Etcd, 3, seconds: 300);
-        await Swarm.UntilRunningAsync(Postgres, 3, seconds: 300);
-        await Swarm.UntilRunningAsync("patroni_db", 2, seconds: 300);
+        await UntilHealthyAsync(Etcd, 3);
+        await UntilHealthyAsync(Postgres, 3);
+        await UntilHealthyAsync(Proxy, 2);
         await Wait.UntilAsync("both standbys stream", IsReplicatingAsync, seconds: 300);
         await Writers.UntilWritingAsync(Machines);
     }
+
+    protected Task UntilHealthyAsync(string service, int count) => Wait.UntilAsync(
+        $"{count} tasks of {service} are healthy",
+        async () => (await Swarm.RunningAsync(service)).Count(task => task.IsServing()) == count,
+        seconds: 300);
 
     /// <summary>Compares the table with the acknowledged commits, or with those that began before a time.</summary>
     protected async Task AssertNothingIsLostAsync(string after, double before = double.MaxValue)

@@ -13,6 +13,8 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
     [Fact]
     public async Task AcknowledgedCommits_SurviveAReplacementAndARecovery()
     {
+        await StartLabAsync();
+        await PreloadImageAsync();
         await DeployExampleAsync();
         await ReplaceThePrimarysMachineAsync();
 
@@ -24,12 +26,30 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
 
     private static int SlotOf(string member) => member[^1] - '0';
 
-    /// <summary>Boots a host that is off as a new machine, with only its engine.</summary>
+    /// <summary>Boots a host that is off as a new machine, with only its engine and the image.</summary>
     private static async Task BootEmptyAsync(Host host)
     {
         await host.BootAsync();
-        await host.RunAsync("rm", "-rf", "/var/lib/docker", Swarmd.StateDirectory);
+        await host.ShellAsync($"rm -rf /var/lib/docker/{{containers,network,volumes}} {Swarmd.StateDirectory}");
         await host.Engine.StartAsync();
+    }
+
+    /// <summary>Copying the image through the image store and its backups would take most of the test's time.</summary>
+    private async Task PreloadImageAsync()
+    {
+        const string Override = """
+            x-preloaded: &preloaded {image: member, pull_policy: never}
+            services:
+              db: {<<: *preloaded, build: !reset null}
+              etcd: {<<: *preloaded, build: !reset null}
+              postgres: {<<: *preloaded, build: !reset null}
+              writer: {<<: *preloaded, build: !reset null}
+            """;
+        var archive = Path.Combine(Lab.Directory, "member.tar");
+        await Client.ShellAsync($"docker build -t member patroni; docker save -o {archive} member; docker rmi member");
+        await Task.WhenAll(Hosts.Select(host => host.ShellAsync($"docker load -i {archive}; sync -f /var/lib")));
+        await Client.WriteAsync("patroni/preloaded.yaml", Override);
+        await Client.ShellAsync("echo COMPOSE_FILE=compose.yaml:compose.override.yaml:preloaded.yaml >> patroni/.env");
     }
 
     private async Task ReplaceThePrimarysMachineAsync()
@@ -47,9 +67,9 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
         await TryAsync(Swarm.Contact, "swarmctl status");
 
         await CtlAsync($"node demote {lost}");
-        await CtlAsync($"node remove --force {lost}");
-        await spare.Engine.StartAsync();
         await Swarm.JoinAsync(spare, asManager: true);
+        await Wait.UntilAsync($"{lost} is a worker", async () => (await Swarm.NodeAsync(lost)).Role == NodeRole.Worker);
+        await CtlAsync($"node remove --force {lost}");
         Machines.Add(spare);
         await CtlAsync("volume ls --local");
         await CtlAsync($"volume release patroni_{etcd}");
