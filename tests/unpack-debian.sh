@@ -15,8 +15,8 @@ cd "$target/packages"
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 'Identifier: Packages' | sed -n 1p)
 debootstrap --variant=minbase bookworm "$root" "$mirror" > /dev/null
 apt-get install -qq --download-only --no-install-recommends -o APT::Sandbox::User=root \
-  -o Dir::State::status="$root/var/lib/dpkg/status" -o Dir::Cache="$root/var/cache/apt" -o Dir::Cache::archives="$PWD" \
-  "${packages[@]}"
+  -o Dir::State::status="$root/var/lib/dpkg/status" -o Dir::Cache="$root/var/cache/apt" \
+  -o Dir::Cache::archives="$PWD" "${packages[@]}"
 for package in *.deb; do
   # The name of a file may have an encoded colon, which the web server would decode.
   sum=$(sha256sum < "$package" | cut -d ' ' -f 1)
@@ -25,11 +25,11 @@ for package in *.deb; do
   printf 'Filename: ./%s.deb\nSize: %s\nSHA256: %s\n\n' "$sum" "$(stat -c %s "$sum.deb")" "$sum"
 done > Packages
 
-# Like the image, it starts no servers and has no manuals. PostgreSQL's JIT compiler is left out for its size.
+# Like the image, it starts no servers and has no manuals.
 printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
 {
   echo force-unsafe-io
-  printf 'path-exclude %s\n' '/usr/share/doc/*' '/usr/share/locale/*/*' '/usr/lib/*/libLLVM*' '/usr/lib/*/libz3*' '*.bc'
+  printf 'path-exclude %s\n' '/usr/share/doc/*' '/usr/share/locale/*/*'
 } > "$root/etc/dpkg/dpkg.cfg.d/slim"
 echo 'deb [trusted=yes] http://client ./' > "$root/etc/apt/sources.list"
 rm -rf "$root"/{usr/share/{doc,locale},var/cache/apt,var/lib/apt/lists}/*

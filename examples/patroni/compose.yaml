@@ -46,7 +46,11 @@ services:
     stop_grace_period: 1m
     healthcheck:
       <<: *check
-      test: curl -fs 127.0.0.1:8008/primary || curl -fsS '127.0.0.1:8008/replica?lag=16MB'
+      # The primary, or a standby that receives its WAL and has caught up.
+      test: >-
+        curl -fs 127.0.0.1:8008/primary || { curl -fsS '127.0.0.1:8008/replica?lag=16MB' &&
+        PGPASSWORD=$$PATRONI_SUPERUSER_PASSWORD psql -h 127.0.0.1 -Atc 'select status from pg_stat_wal_receiver' |
+        grep -x streaming; }
     deploy:
       <<: *members
       labels:

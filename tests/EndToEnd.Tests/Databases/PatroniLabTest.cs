@@ -56,6 +56,7 @@ public abstract class PatroniLabTest : BackupLabTest
     {
         await ComposeAsync("up -d");
         await BootstrapAsync(index: 1);
+        await ComposeAsync("up");
         await Writers.QueryAsync(Machines[0], Writers.Table);
         await UntilWholeAsync();
         await ComposeAsync("exec postgres patronictl list");
@@ -68,7 +69,6 @@ public abstract class PatroniLabTest : BackupLabTest
     {
         await ComposeAsync("exec etcd bootstrap");
         await ComposeAsync($"exec --index {index} postgres bootstrap");
-        await ComposeAsync("up");
     }
 
     /// <summary>The names of the members by role, as the member on this host sees them.</summary>

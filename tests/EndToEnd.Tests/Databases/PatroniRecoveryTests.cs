@@ -10,6 +10,8 @@ namespace SwarmOrleans.Tests.EndToEnd;
 [Collection(typeof(Exclusive))]
 public sealed class PatroniRecoveryTests : PatroniLabTest
 {
+    private static readonly string[] Members = ["postgres1", "postgres2", "postgres3"];
+
     [Fact]
     public async Task AcknowledgedCommits_SurviveAReplacementAndARecovery()
     {
@@ -34,7 +36,7 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
         await host.Engine.StartAsync();
     }
 
-    /// <summary>Copying the image through the image store and its backups would take most of the test's time.</summary>
+    /// <summary>Copying the image through the image store and its backups would take too long.</summary>
     private async Task PreloadImageAsync()
     {
         const string Override = """
@@ -68,7 +70,7 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
 
         await CtlAsync($"node demote {lost}");
         await Swarm.JoinAsync(spare, asManager: true);
-        await Wait.UntilAsync($"{lost} is a worker", async () => (await Swarm.NodeAsync(lost)).Role == NodeRole.Worker);
+        await Wait.UntilAsync("it is demoted", async () => (await Swarm.NodeAsync(lost)).Role == NodeRole.Worker);
         await CtlAsync($"node remove --force {lost}");
         Machines.Add(spare);
         await CtlAsync("volume ls --local");
@@ -148,6 +150,11 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
         await ComposeAsync("down -v etcd");
         await ComposeAsync("up -d");
         await BootstrapAsync(SlotOf(member));
+        await Client.UntilPrintsAsync(
+            "cd patroni; swarmctl compose exec postgres patronictl list", @"(?s)(\| running .*){3}", seconds: 300);
+        var others = string.Join(' ', Members.Where(other => other != member));
+        await ComposeAsync($"exec postgres patronictl reinit db {others} --force");
+        await ComposeAsync("up");
         await UntilWholeAsync();
 
         await ComposeAsync("exec postgres patronictl list");
