@@ -126,9 +126,11 @@ public sealed class PatroniFailoverTests : PatroniLabTest
         Assert.InRange(segments, 32, 34);
 
         await victim.PowerOnAsync();
-        await victim.UntilPrintsAsync($"docker logs $(docker ps -qf name={Postgres})", "has already been removed");
+
+        // Without --tail, the engine stops reading where the power cut has damaged the log.
+        await victim.UntilPrintsAsync(
+            $"docker logs --tail 10 $(docker ps -qf name={Postgres})", "has already been removed");
         await ComposeAsync("exec postgres patronictl list");
-        await RunAsync(victim, $"docker inspect -f '{{{{json .State.Health}}}}' $(docker ps -qf name={Postgres})");
         await UntilHealthyAsync(Postgres, 2);
         await TryAsync(Client, "swarmctl status");
         await ComposeAsync($"exec postgres patronictl reinit db {member} --force");
