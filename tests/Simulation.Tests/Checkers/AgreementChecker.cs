@@ -54,7 +54,11 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
         var progress = new RolloutProgress(assessment);
         var isReleased = IsReleased(view, service, now);
         var isDone = progress.Done >= progress.Wanted && progress.Slots.All(progress.IsDone);
-        if (isReleased != isDone)
+
+        // A release also waits until a container that was restarted in place has run steadily.
+        var isSteady = progress.Slots.All(
+            slot => slot.Phase != SlotPhase.Ready || slot.Task.Lifecycle() is not { ConsecutiveFailures: > 0 });
+        if (isReleased != (isDone && isSteady))
         {
             yield return $"a wait counts {progress.Done} of {progress.Wanted}, and a release's success is {isReleased}";
         }
@@ -81,6 +85,7 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
     // Independent of the code under test.
     private static bool Serves(StoreView view, Service service, SwarmTask task) =>
         task is { Status.State: TaskState.Running, DesiredState: <= TaskState.Complete, Lost: false }
+        && task.Status.Container?.Lifecycle is null or { Phase: ContainerLifecycle.Types.Phase.Running }
         && (task.JobIteration?.Index ?? 0) == (service.JobStatus?.JobIteration?.Index ?? 0)
         && view.Find<Node>(task.NodeId) is { Status.State: not NodeStatus.Types.State.Down };
 

@@ -14,7 +14,8 @@ namespace SwarmOrleans.Tests.Simulation.ClusterVolumes;
 /// <summary>Services with single-writer volumes move between nodes during faults. Afterwards all must run, and all volumes must be removable.</summary>
 /// <param name="seed">Selects the history.</param>
 /// <param name="fences">False for an operator who forces a detach without powering the node off.</param>
-internal sealed class CsiScenario(int seed, bool fences = true)
+/// <param name="restartsInPlace">Whether containers restart in place, or are replaced.</param>
+internal sealed class CsiScenario(int seed, bool fences = true, bool restartsInPlace = false)
 {
     private static readonly Plot Plot = Plot.Modes with { Agents = 4, Actions = 80 };
     private static readonly string[] Names = [Behaviour.Good, Behaviour.Stubborn];
@@ -64,6 +65,11 @@ internal sealed class CsiScenario(int seed, bool fences = true)
             Container = new() { Image = $"{name}:1", Mounts = { new Mount { Type = Mount.Types.Type.Cluster, Source = name, Target = "/data" } } },
             Restart = new() { Condition = RestartPolicy.Types.RestartCondition.Any, Delay = Duration.FromTimeSpan(TimeSpan.FromSeconds(1)) },
         };
+        if (restartsInPlace)
+        {
+            task.Restart.InPlace = true;
+        }
+
         var update = new UpdateConfig { FailureAction = UpdateConfig.Types.FailureAction.Continue };
         await new Volumes(store, _world.Ids).CreateAsync(volume, default);
         await ServicesOf(store).CreateAsync(new() { Annotations = new() { Name = name }, Task = task, Replicated = new() { Replicas = 1 }, Update = update }, default);

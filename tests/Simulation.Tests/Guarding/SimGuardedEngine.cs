@@ -35,25 +35,17 @@ internal sealed class SimGuardedEngine(SimWorld world, SimAgent agent) : IGuarde
 
     public async Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken)
     {
-        var running = agent.Machine.Running.ToHashSet();
-        var containers = agent.Machine.Containers.Select(container => new EngineContainer
-        {
-            Id = container.Task.Id,
-            Name = container.Task.Id,
-            Task = new TaskLabels
-            {
-                TaskId = container.Task.Id,
-                NodeId = container.Task.NodeId,
-                ServiceId = container.Task.ServiceId,
-            },
-            IsRunning = running.Contains(container.Task.Id),
-            CreatedAt = container.CreatedAt,
-            Writes = world.Saboteur.Does(InjectedBug.IgnoreOtherWriters) ? [] : [.. container.Sources],
-        }).ToList();
+        var containers = agent.Machine.Containers.Select(Describe).ToList();
 
         // The list is out of date when it arrives.
         await WorkAsync(cancellationToken);
         return containers;
+    }
+
+    public async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken)
+    {
+        await WorkAsync(cancellationToken);
+        return agent.Machine.Find(id) is { } container ? Describe(container) : null;
     }
 
     public Task<string> GetMemberNodeIdAsync(CancellationToken cancellationToken) => Task.FromResult("");
@@ -86,6 +78,21 @@ internal sealed class SimGuardedEngine(SimWorld world, SimAgent agent) : IGuarde
         _volumes.Identities[key] = update.Next;
         return true;
     }
+
+    private EngineContainer Describe(SimContainer container) => new()
+    {
+        Id = container.Task.Id,
+        Name = container.Task.Id,
+        Task = new TaskLabels
+        {
+            TaskId = container.Task.Id,
+            NodeId = container.Task.NodeId,
+            ServiceId = container.Task.ServiceId,
+        },
+        IsRunning = container.Process is not null,
+        CreatedAt = container.CreatedAt,
+        Writes = world.Saboteur.Does(InjectedBug.IgnoreOtherWriters) ? [] : [.. container.Sources],
+    };
 
     // Reports take their time, so they overtake and are overtaken by the guard's calls.
     private async Task ReportAsync()

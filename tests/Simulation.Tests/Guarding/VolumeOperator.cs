@@ -33,6 +33,17 @@ internal sealed class VolumeOperator(SimWorld world, Random random) : IManagerHe
                 .UpdateAsync(stored.Id, stored.Meta.Version, spec, default, life);
         });
 
+    /// <summary>Replaces its tasks.</summary>
+    public Task ForceUpdateAsync(Service service) => UntilAsync(
+        () => View.Find<Service>(service.Id)!.Spec.Task.ForceUpdate > service.Spec.Task.ForceUpdate,
+        (store, life) =>
+        {
+            var stored = View.Find<Service>(service.Id)!.Clone();
+            stored.Spec.Task.ForceUpdate++;
+            return new Services(store, world.Ids, world.Time)
+                .UpdateAsync(stored.Id, stored.Meta.Version, stored.Spec, default, life);
+        });
+
     public Task AddNodeAsync(SimAgent agent) => UntilAsync(
         () => View.Find<Node>(agent.NodeId) is not null,
         async (store, life) =>

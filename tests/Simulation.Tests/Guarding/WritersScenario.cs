@@ -6,6 +6,7 @@ using SwarmOrleans.Tests.Simulation.Kernel;
 using SwarmOrleans.Tests.Simulation.Sabotage;
 using SwarmOrleans.Tests.Simulation.Scenarios;
 using SwarmOrleans.Tests.Simulation.World;
+using Condition = SwarmOrleans.Contracts.RestartPolicy.Types.RestartCondition;
 
 namespace SwarmOrleans.Tests.Simulation.Guarding;
 
@@ -13,13 +14,17 @@ namespace SwarmOrleans.Tests.Simulation.Guarding;
 /// A database that requires its volume, a global service with a bind path, and replicas that share a volume, through
 /// the incidents that put two writers on a volume or a task on the wrong copy. All of them are slow to stop.
 /// </summary>
-internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.None)
+/// <param name="seed">Selects the history.</param>
+/// <param name="restartsInPlace">Whether the containers of all three restart in place, or are replaced.</param>
+/// <param name="bug">The mistake to make.</param>
+internal sealed class WritersScenario(int seed, bool restartsInPlace, InjectedBug bug = InjectedBug.None)
 {
     private const string Data = "data";
     private const string Metrics = "/srv/metrics";
     private const string Uploads = "uploads";
     private const int Incidents = 8;
     private const int WebReplicas = 3;
+    private const int LongestBackoffSeconds = 60;
 
     private readonly Random _random = new(seed);
     private SimWorld _world = null!;
@@ -44,7 +49,7 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
         return new Outcome(scheduler.Trace, scheduler.Steps, _world.Group.Agreed.Count, _world.Commits.Checked);
     }
 
-    private static ServiceSpec SpecOf(string name, string source, VolumeAffinity affinity)
+    private ServiceSpec SpecOf(string name, string source, VolumeAffinity affinity)
     {
         var type = source[0] == '/' ? Mount.Types.Type.Bind : Mount.Types.Type.Volume;
         var container = new ContainerSpec { Image = $"{Behaviour.Stubborn}:1" };
@@ -53,7 +58,12 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
         {
             Annotations = new Annotations { Name = name },
             Replicated = new ReplicatedService { Replicas = 1 },
-            Task = new TaskSpec { Container = container, Placement = new Placement { VolumeAffinity = affinity } },
+            Task = new TaskSpec
+            {
+                Container = container,
+                Placement = new Placement { VolumeAffinity = affinity },
+                Restart = restartsInPlace ? new RestartPolicy { Condition = Condition.Any, InPlace = true } : null,
+            },
         };
     }
 
@@ -61,7 +71,10 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
     {
         await StartAsync();
         Func<Task>[] incidents =
-            [PartitionAsync, RenameAsync, RestoreStateAsync, RejoinAsync, LoseVolumeAsync, MoveAsync, WreakHavocAsync];
+        [
+            PartitionAsync, CrashWhileIsolatedAsync, RenameAsync, RestoreStateAsync, BootWithOldStateAsync, RejoinAsync,
+            LoseVolumeAsync, LoseVolumeWhileDownAsync, MoveAsync, WreakHavocAsync,
+        ];
         for (var i = 0; i < Incidents; i++)
         {
             await incidents[_random.Next(incidents.Length)]();
@@ -100,14 +113,26 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
     private async Task PartitionAsync()
     {
         var home = Home;
-        var before = home.Machine.UsersOf(Data).Single();
+        var before = home.Machine.UsersOf(Data).Single().Now;
         home.IsIsolated = true;
         await _world.PauseAsync(120 * _random.NextDouble());
         home.IsIsolated = false;
         await SettleAsync();
         Require(
-            home.Machine.UsersOf(Data) is [var after] && after == before,
+            home.Machine.UsersOf(Data) is [var after] && after.Now == before,
             "a partition alone has restarted the database");
+    }
+
+    private async Task CrashWhileIsolatedAsync()
+    {
+        var home = Home;
+        var container = home.Machine.UsersOf(Data).Single();
+        home.IsIsolated = true;
+        await _world.PauseAsync(30 * _random.NextDouble());
+        home.Machine.End(container.Task.Id, 1);
+        await _world.PauseAsync(LongestBackoffSeconds + 5);
+        var isRestarted = container.Process is not null;
+        Require(isRestarted == restartsInPlace, $"without a manager, the database is {container.Now.State}");
     }
 
     private async Task RenameAsync()
@@ -133,6 +158,20 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
         }
 
         await _world.PauseAsync(40 * _random.NextDouble());
+    }
+
+    // After a power cut, the agent has a state in which the database's previous task still runs.
+    private async Task BootWithOldStateAsync()
+    {
+        var home = Home;
+        var backup = home.Disk.Copy();
+        await ReplaceDatabaseAsync();
+        home.PowerOff();
+        home.Disk = backup;
+        await _world.PauseAsync(20 * _random.NextDouble());
+        home.IsIsolated = _random.Next(2) == 0;
+        home.Start();
+        await _world.PauseAsync(20 * _random.NextDouble());
     }
 
     // The machine loses its state directory and joins as a new node, before or after the old one is found to be DOWN.
@@ -163,24 +202,46 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
     // While the database is stopped, its volume is deleted, recreated or rolled back. Later the right disk is mounted.
     private async Task LoseVolumeAsync()
     {
-        var volumes = _world.LocalVolumes;
         var key = (Home.NodeId, Data);
-        var older = Take(key);
-        await RestartDatabaseAsync();
+        var wrong = await PickWrongCopyAsync(key);
         await _operator.ScaleAsync(Database, 0);
         await UntilAsync(
             () => Home.Machine.Containers.All(c => !c.Sources.Contains(Data)), "the database does not stop");
         var current = Take(key);
-        (int? Content, CopyIdentity? Identity)[] wrong = [(null, null), (0, null), older];
-        Put(key, wrong[_random.Next(wrong.Length)]);
+        Put(key, wrong);
         await _world.PauseAsync(5 * _random.NextDouble());
         await _operator.ScaleAsync(Database, 1);
         _havoc.Act();
         await _world.PauseAsync(30);
         Put(key, current);
+    }
 
-        (int? Content, CopyIdentity? Identity) Take((string, string) at) =>
-            (volumes.Content[at], volumes.Identities.GetValueOrDefault(at));
+    // The same between a crash of the database, or a power cut, and its next start.
+    private async Task LoseVolumeWhileDownAsync()
+    {
+        var home = Home;
+        var key = (home.NodeId, Data);
+        var wrong = await PickWrongCopyAsync(key);
+        var current = Take(key);
+        home.Machine.End(home.Machine.UsersOf(Data).Single().Task.Id, 1);
+        Put(key, wrong);
+        if (_random.Next(2) == 0)
+        {
+            home.PowerOff();
+            await _world.PauseAsync(20 * _random.NextDouble());
+            home.Start();
+        }
+
+        await _world.PauseAsync(30);
+        Put(key, current);
+    }
+
+    // The older copy is from an earlier task: a restart that needs no manager keeps the generation.
+    private async Task<(int? Content, CopyIdentity? Identity)> PickWrongCopyAsync((string, string) key)
+    {
+        (int? Content, CopyIdentity? Identity)[] wrong = [(null, null), (0, null), Take(key)];
+        await ReplaceDatabaseAsync();
+        return wrong[_random.Next(wrong.Length)];
     }
 
     private async Task MoveAsync()
@@ -205,6 +266,17 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
         Home.Machine.End(Home.Machine.UsersOf(Data).Single().Task.Id, 1);
         await SettleAsync();
     }
+
+    private async Task ReplaceDatabaseAsync()
+    {
+        var old = Home.Machine.UsersOf(Data).Single();
+        await _operator.ForceUpdateAsync(Database);
+        await UntilAsync(() => old.Process is null, "the database is not replaced");
+        await SettleAsync();
+    }
+
+    private (int? Content, CopyIdentity? Identity) Take((string, string) key) =>
+        (_world.LocalVolumes.Content[key], _world.LocalVolumes.Identities.GetValueOrDefault(key));
 
     private void Put((string, string) key, (int? Content, CopyIdentity? Identity) copy)
     {
@@ -249,7 +321,7 @@ internal sealed class WritersScenario(int seed, InjectedBug bug = InjectedBug.No
         var running = _world.Agents.Values.SelectMany(agent => agent.Machine.Running).ToHashSet();
         return View.LocalVolumes.ActiveOperations.Count == 0
             && tasks.Count == 1 + WebReplicas + _world.Agents.Count
-            && tasks.TrueForAll(t => t is { Status.State: TaskState.Running, Lost: false })
+            && tasks.TrueForAll(t => t.IsServing() && !t.Lost)
             && running.SetEquals(tasks.Select(t => t.Id));
     }
 

@@ -41,6 +41,7 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
     {
         _life = new CancellationTokenSource();
         IsUp = true;
+        Machine.Clock = _clock;
         Machine.OnStart = task =>
         {
             world.Storage.OnStart(nodeId, task);

@@ -1,16 +1,19 @@
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.Simulation.Consensus;
+using Cause = SwarmOrleans.Contracts.ContainerExit.Types.Cause;
 
 namespace SwarmOrleans.Tests.Simulation.World;
 
 /// <summary>One machine: its processes outlive the agent, but not the machine.</summary>
 internal sealed class SimExecutor(SimGroup group, NodeDescription description) : IExecutor
 {
-    private readonly Dictionary<string, TaskCompletionSource<int>> _processes = [];
-    private readonly HashSet<string> _exited = [];
     private readonly SortedDictionary<string, SimContainer> _containers = new(StringComparer.Ordinal);
+
+    /// <summary>The clock that its engine and its agent share.</summary>
+    public TimeProvider Clock { get; set; } = group.Time;
 
     /// <summary>Null for a machine that is on no network that spans nodes.</summary>
     public SimRouter? Router { get; set; }
@@ -19,7 +22,7 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     public IGuardedEngine? GuardedEngine { get; set; }
 
     /// <summary>The containers that run, or are created and have not run yet.</summary>
-    public IEnumerable<SimContainer> Containers => _containers.Values;
+    public IEnumerable<SimContainer> Containers => _containers.Values.Where(c => c.Now.State != RunState.Exited);
 
     /// <summary>Called when a container is created.</summary>
     public Action<SwarmTask>? OnCreate { get; set; }
@@ -28,7 +31,7 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     public Action<SwarmTask>? OnStart { get; set; }
 
     /// <summary>Ids of the tasks whose process runs.</summary>
-    public IEnumerable<string> Running => _processes.Keys.Order(StringComparer.Ordinal);
+    public IEnumerable<string> Running => _containers.Values.Where(c => c.Process is not null).Select(c => c.Task.Id);
 
     public Task<NodeDescription> DescribeAsync(CancellationToken cancellationToken) => Task.FromResult(description.Clone());
 
@@ -40,45 +43,62 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         Router?.Join(task);
-        return new Controller(this, task, task.Id, Behaviour.Of(task.Spec.Container.Image));
+        return new SimController(this, task);
     }
 
-    /// <summary>A process ends with an exit code.</summary>
-    public void End(string taskId, int exitCode)
+    /// <summary>A task's container in any state; null if it has none.</summary>
+    public SimContainer? Find(string taskId) => _containers.GetValueOrDefault(taskId);
+
+    public void Create(SwarmTask task)
     {
-        if (_processes.Remove(taskId, out var process))
+        if (_containers.TryAdd(task.Id, new SimContainer(task, group.Time.GetUtcNow())))
         {
-            _containers.Remove(taskId);
-            _exited.Add(taskId);
-            process.TrySetResult(exitCode);
+            OnCreate?.Invoke(task);
         }
     }
 
+    public void Start(SimContainer container)
+    {
+        OnStart?.Invoke(container.Task);
+        container.Start(Clock.GetUtcNow());
+        if (ExitCodeOf(Behaviour.Of(container.Task.Spec.Container.Image)) is { } exitCode)
+        {
+            _ = EndLaterAsync(container, 2500, exitCode, Cause.Exited);
+        }
+    }
+
+    /// <summary>A process ends by itself.</summary>
+    public void End(string taskId, int exitCode) => Find(taskId)?.Exit(exitCode, Cause.Exited, Clock.GetUtcNow());
+
+    public void Remove(string taskId) => _containers.Remove(taskId);
+
     /// <summary>The running containers that mount a volume or path.</summary>
     public List<SimContainer> UsersOf(string source) =>
-        [.. Containers.Where(c => _processes.ContainsKey(c.Task.Id) && c.Sources.Contains(source))];
+        [.. Containers.Where(c => c.Process is not null && c.Sources.Contains(source))];
 
     /// <summary>A container takes its time to stop, and does so even if the caller stops waiting.</summary>
     public Task StopAsync(string taskId, CancellationToken cancellationToken)
     {
-        var image = _containers.GetValueOrDefault(taskId)?.Task.Spec.Container.Image;
-        return StopLaterAsync(taskId, image is null ? Behaviour.Good : Behaviour.Of(image))
+        var container = Containers.FirstOrDefault(c => c.Task.Id == taskId);
+        var behaviour = container is null ? Behaviour.Good : Behaviour.Of(container.Task.Spec.Container.Image);
+        return EndLaterAsync(container, (int)Behaviour.StopTime(behaviour).TotalMilliseconds, 0, Cause.EngineClient)
             .OrCancelledAsync(cancellationToken);
     }
 
-    /// <summary>The machine loses power.</summary>
+    /// <summary>The machine loses power, and its engine forgets who has stopped a container.</summary>
     public void EndAll()
     {
-        foreach (var id in Running.ToList())
+        foreach (var container in _containers.Values.ToList())
         {
-            End(id, 137);
+            container.Cause = Cause.EngineRestart;
+            container.Exit(137, Cause.EngineRestart, Clock.GetUtcNow());
         }
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-    private Task WorkAsync(int milliseconds, CancellationToken cancellationToken) =>
+    public Task WorkAsync(int milliseconds, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromMilliseconds(group.Random.Next(1, milliseconds)), group.Time, cancellationToken);
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private async Task PullAsync(string behaviour, CancellationToken cancellationToken)
     {
@@ -89,107 +109,22 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
         }
     }
 
-    private void Create(SwarmTask task)
+    // It ends the present process, and no later one.
+    private async Task EndLaterAsync(SimContainer? container, int milliseconds, int exitCode, Cause cause)
     {
-        if (!_exited.Contains(task.Id) && _containers.TryAdd(task.Id, new SimContainer(task, group.Time.GetUtcNow())))
+        var process = container?.Process;
+        await WorkAsync(milliseconds, CancellationToken.None);
+        if (container is not null && container.Process == process)
         {
-            OnCreate?.Invoke(task);
+            container.Exit(exitCode, cause, Clock.GetUtcNow());
         }
     }
 
-    private async Task StopLaterAsync(string taskId, string behaviour)
+    private int? ExitCodeOf(string behaviour) => behaviour switch
     {
-        await WorkAsync((int)Behaviour.StopTime(behaviour).TotalMilliseconds, CancellationToken.None);
-        End(taskId, 0);
-    }
-
-    private async Task EndLaterAsync(string taskId, TaskCompletionSource<int> process, int exitCode)
-    {
-        await WorkAsync(2500, CancellationToken.None);
-        if (_processes.GetValueOrDefault(taskId) == process)
-        {
-            End(taskId, exitCode);
-        }
-    }
-
-    private sealed class Controller(
-        SimExecutor machine, SwarmTask own, string taskId, string behaviour) : ITaskController
-    {
-        public Task UpdateAsync(SwarmTask task, CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public async Task PrepareAsync(CancellationToken cancellationToken)
-        {
-            await machine.PullAsync(behaviour, cancellationToken);
-            machine.Create(own);
-        }
-
-        public async Task StartAsync(CancellationToken cancellationToken)
-        {
-            await machine.WorkAsync(20, cancellationToken);
-            if (machine._processes.ContainsKey(taskId) || machine._exited.Contains(taskId))
-            {
-                // A container runs once.
-                return;
-            }
-
-            if (!machine._containers.ContainsKey(taskId))
-            {
-                throw new TaskException("the container no longer exists");
-            }
-
-            machine.OnStart?.Invoke(own);
-            var process = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-            machine._processes.Add(taskId, process);
-            if (ExitCode() is { } exitCode)
-            {
-                _ = machine.EndLaterAsync(taskId, process, exitCode);
-            }
-        }
-
-        public async Task WaitAsync(CancellationToken cancellationToken)
-        {
-            var exitCode = 1;
-            if (machine._processes.TryGetValue(taskId, out var process))
-            {
-                await process.Task.OrCancelledAsync(cancellationToken);
-                exitCode = await process.Task;
-            }
-
-            if (exitCode != 0)
-            {
-                throw new TaskException($"task: non-zero exit ({exitCode})", exitCode: exitCode);
-            }
-        }
-
-        public async Task ShutdownAsync(CancellationToken cancellationToken)
-        {
-            await (machine.Router?.CloseAsync(taskId, cancellationToken) ?? Task.CompletedTask);
-            await machine.StopAsync(taskId, cancellationToken);
-        }
-
-        public async Task RemoveAsync(CancellationToken cancellationToken)
-        {
-            machine.Router?.Leave(taskId);
-            if (machine._processes.ContainsKey(taskId))
-            {
-                await machine.StopAsync(taskId, cancellationToken);
-            }
-
-            machine._containers.Remove(taskId);
-        }
-
-        public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult<ContainerStatus?>(null);
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-        private int? ExitCode() => behaviour switch
-        {
-            Behaviour.Crashing => 1,
-            Behaviour.Working => 0,
-            Behaviour.Flaky => machine.FlipCoin(),
-            _ => null,
-        };
-    }
-
-    private int FlipCoin() => group.Random.Next(2);
+        Behaviour.Crashing => 1,
+        Behaviour.Working => 0,
+        Behaviour.Flaky => group.Random.Next(2),
+        _ => null,
+    };
 }

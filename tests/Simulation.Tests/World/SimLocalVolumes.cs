@@ -40,14 +40,18 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
     }
 
     /// <summary>
-    /// Lets the leader copy volumes and keep their identities: simulated managers have no agents to advertise that.
+    /// Lets the managers copy volumes, keep their identities and accept restart in place: simulated managers have no
+    /// agents to advertise that.
     /// </summary>
     public async Task EnableAsync()
     {
         var store = world.Managers["m1"].Store;
         var description = new NodeDescription
         {
-            Capabilities = { NodeCapabilities.LocalVolumes.Name, NodeCapabilities.VolumeGuard.Name },
+            Capabilities =
+            {
+                NodeCapabilities.LocalVolumes.Name, NodeCapabilities.VolumeGuard.Name, NodeCapabilities.Lifecycle.Name,
+            },
         };
         var managers = store.Current.Nodes.WithRole(NodeRole.Manager)
             .Select(n => new Node(n) { Description = description });
