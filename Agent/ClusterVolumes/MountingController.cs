@@ -11,8 +11,7 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
     // The scheduler lists one attachment per cluster mount, in order.
     private readonly List<(Mount Mount, VolumeAttachment Volume)> _mounts = [.. task.Spec.Container.Mounts.Where(m => m.Type == Mount.Types.Type.Cluster).Zip(task.Volumes)];
 
-    public Restarting.IRestartableContainer? Restartable =>
-        inner.Restartable is { } container ? new MountingContainer(container, HoldAsync) : null;
+    public Restarting.IRestartableContainer? Restartable => inner.Restartable;
 
     public IReadOnlyList<string> Warnings => inner.Warnings;
 
@@ -24,20 +23,29 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        await MountAsync(cancellationToken);
+        await MountAllAsync(cancellationToken);
         await inner.PrepareAsync(cancellationToken);
     }
 
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public Task MountAsync(CancellationToken cancellationToken)
     {
-        await HoldAsync(cancellationToken);
-        await StopOnFailureAsync(inner.StartAsync(cancellationToken), cancellationToken);
+        volumes.Hold(task);
+        return MountAllAsync(cancellationToken);
     }
+
+    public Task StartAsync(CancellationToken cancellationToken) => inner.StartAsync(cancellationToken);
 
     public Task WaitAsync(CancellationToken cancellationToken) => WaitAsync(_ => { }, cancellationToken);
 
     public Task WaitAsync(Action<ContainerStatus> report, CancellationToken cancellationToken) =>
-        ReleaseAfterAsync(StopOnFailureAsync(inner.WaitAsync(report, cancellationToken), cancellationToken));
+        ReleaseAfterAsync(inner.WaitAsync(report, cancellationToken));
+
+    // Its container may be running.
+    public async Task AfterFailureAsync(CancellationToken cancellationToken)
+    {
+        await inner.AfterFailureAsync(cancellationToken);
+        await ShutdownAsync(cancellationToken);
+    }
 
     public Task ShutdownAsync(CancellationToken cancellationToken) => ReleaseAfterAsync(inner.ShutdownAsync(cancellationToken));
 
@@ -59,13 +67,7 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
-    private Task HoldAsync(CancellationToken cancellationToken)
-    {
-        volumes.Hold(task);
-        return MountAsync(cancellationToken);
-    }
-
-    private async Task MountAsync(CancellationToken cancellationToken)
+    private async Task MountAllAsync(CancellationToken cancellationToken)
     {
         foreach (var (mount, volume) in _mounts)
         {
@@ -84,19 +86,5 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
     {
         await stop;
         volumes.Release(task);
-    }
-
-    // A failed task is never shut down, yet its container may be running.
-    private async Task StopOnFailureAsync(Task step, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await step;
-        }
-        catch (Exception e) when (e is not (OperationCanceledException or TaskException { IsTemporary: true }))
-        {
-            await ShutdownAsync(cancellationToken);
-            throw;
-        }
     }
 }

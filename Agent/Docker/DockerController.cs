@@ -18,10 +18,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 {
     public const string OutOfMemory = "out of memory";
 
-    private const string Unhealthy = "unhealthy container";
-
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan StartPeriod = TimeSpan.FromMilliseconds(200);
 
     private readonly string _name = ContainerMapper.NameOf(task);
     private readonly ContainerName _names = new(task, engine.Client.Containers);
@@ -52,11 +49,18 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         return Task.CompletedTask;
     }
 
-    public Task PrepareAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(CreateAsync(cancellationToken));
-
-    public Task StartAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(RunAsync(cancellationToken));
-
-    public Task WaitAsync(CancellationToken cancellationToken) => LeaveOnFailureAsync(WaitForExitAsync(cancellationToken));
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CreateAsync(cancellationToken);
+        }
+        catch (Exception e) when (e is not (OperationCanceledException or TaskException { IsTemporary: true }))
+        {
+            overlay?.Leave();
+            throw;
+        }
+    }
 
     private async Task CreateAsync(CancellationToken cancellationToken)
     {
@@ -93,7 +97,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             cancellationToken);
     }
 
-    private async Task RunAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         // A container that has already run is not restarted; the wait reports its exit.
         var container = await RequireAsync(cancellationToken);
@@ -103,10 +107,6 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         }
 
         await (overlay?.AttachAsync(() => RequireAsync(cancellationToken), cancellationToken) ?? Task.CompletedTask);
-        if (ContainerHealth.IsChecked(container))
-        {
-            await WaitUntilHealthyAsync(cancellationToken);
-        }
     }
 
     private async Task StartContainerAsync(CancellationToken cancellationToken)
@@ -139,45 +139,36 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         }
     }
 
-    private async Task WaitForExitAsync(CancellationToken cancellationToken)
+    public async Task WaitAsync(CancellationToken cancellationToken)
     {
         var container = overlay is null ? null : await InspectAsync(cancellationToken);
         overlay?.SetRunning(container?.State?.Pid ?? 0);
-        using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);
-        var end = Errors.TranslateAsync(() => _containers.WaitContainerAsync(id, watching.Token));
-        var unhealthy = WaitUntilUnhealthyAsync(container, watching.Token);
-        try
+        var end = await Errors.TranslateAsync(() => _containers.WaitContainerAsync(id, cancellationToken));
+        var code = end.StatusCode;
+        if (code >= 0)
         {
-            if (await Task.WhenAny(end, unhealthy) == unhealthy)
-            {
-                await unhealthy;
-                await StopUnhealthyAsync(cancellationToken);
-            }
-
-            var code = (await end).StatusCode;
-            if (code >= 0)
-            {
-                // Before the next engine call, which fails if the container exited because the engine is shutting down. A negative code is an aborted wait.
-                overlay?.Leave();
-            }
-
-            if (code != 0)
-            {
-                var exited = await InspectAsync(cancellationToken);
-                if (code < 0 && exited?.State is { Running: true })
-                {
-                    throw new TaskException("the Docker engine has aborted the wait", isTemporary: true);
-                }
-
-                throw Failed(code, await CauseOfExitAsync(exited, cancellationToken));
-            }
+            // Before the next engine call, which fails if the container exited because the engine is shutting down.
+            // A negative code is an aborted wait.
+            overlay?.Leave();
         }
-        finally
+
+        if (code != 0)
         {
-            await watching.CancelAsync();
-            await Task.WhenAny(Task.WhenAll(end, unhealthy));
+            var exited = await InspectAsync(cancellationToken);
+            if (code < 0 && exited?.State is { Running: true })
+            {
+                throw new TaskException("the Docker engine has aborted the wait", isTemporary: true);
+            }
+
+            throw TaskException.OfExit(code, await CauseOfExitAsync(exited, cancellationToken));
         }
+    }
+
+    public Task AfterFailureAsync(CancellationToken cancellationToken)
+    {
+        overlay?.Leave();
+        return Task.CompletedTask;
     }
 
     private async Task<string> CauseOfExitAsync(ContainerInspectResponse? exited, CancellationToken cancellationToken)
@@ -252,22 +243,6 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
     private Task NetworksReadyAsync(CancellationToken cancellationToken) => overlay?.ReadyAsync(cancellationToken) ?? Task.CompletedTask;
 
-    private async Task LeaveOnFailureAsync(Task step)
-    {
-        try
-        {
-            await step;
-        }
-        catch (Exception e) when (e is not (OperationCanceledException or TaskException { IsTemporary: true }))
-        {
-            overlay?.Leave();
-            throw;
-        }
-    }
-
-    private static TaskException Failed(long code, string cause) =>
-        new($"task: non-zero exit ({code}){(cause.Length > 0 ? ": " : "")}{cause}", exitCode: (int)code);
-
     // Retried until the engine confirms that the container has stopped or is gone.
     private static Task EndAsync(Func<Task> call) => Errors.TranslateAsync(
         async () =>
@@ -336,52 +311,6 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         }
     }
 
-    private async Task WaitUntilHealthyAsync(CancellationToken cancellationToken)
-    {
-        while (await RequireAsync(cancellationToken) is { State.Running: true } container)
-        {
-            NoteHealth(container);
-            if (container.State.Health?.Status == "healthy")
-            {
-                return;
-            }
-
-            if (ContainerHealth.IsUnhealthy(container) && !task.MayStartSlowly)
-            {
-                await StopUnhealthyAsync(cancellationToken);
-            }
-
-            await Task.Delay(StartPeriod, cancellationToken);
-        }
-
-        // It must not be RUNNING for a moment: a start-first update would stop its healthy predecessor.
-        await WaitForExitAsync(cancellationToken);
-        throw new TaskCompletedException();
-    }
-
-    // Never returns for a container without a health check.
-    private async Task WaitUntilUnhealthyAsync(ContainerInspectResponse? known, CancellationToken cancellationToken)
-    {
-        if ((known ?? await InspectAsync(cancellationToken)) is not { } first || !ContainerHealth.IsChecked(first))
-        {
-            await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
-            return;
-        }
-
-        // A load balancer backend must not wait for the next poll.
-        using var events = overlay is null ? null : new EngineEventSignal(engine.Client, overlay.Time, ("container", first.ID), ("event", "health_status"));
-        var period = ContainerHealth.PeriodOf(first);
-        var container = first;
-        while (container is null || !ContainerHealth.IsUnhealthy(container))
-        {
-            NoteHealth(container);
-            await (events?.WaitAsync(period, cancellationToken) ?? Task.Delay(period, cancellationToken));
-            container = await InspectAsync(cancellationToken);
-        }
-
-        NoteHealth(container);
-    }
-
     // A check that runs while the container stops fails for that reason.
     private void NoteHealth(ContainerInspectResponse? container)
     {
@@ -389,14 +318,6 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         {
             HealthOutput = HealthCheckOutput.Of(container);
         }
-    }
-
-    // The task has failed even if the container exits with status 0.
-    private async Task StopUnhealthyAsync(CancellationToken cancellationToken)
-    {
-        await StopAsync(cancellationToken);
-        var code = (await InspectAsync(cancellationToken))?.State?.ExitCode ?? 0;
-        throw code == 0 ? new TaskException(Unhealthy) : Failed(code, Unhealthy);
     }
 
     private async Task<ContainerInspectResponse> RequireAsync(CancellationToken cancellationToken) =>

@@ -36,10 +36,13 @@ public interface IExecutor : IAsyncDisposable
     ITaskController CreateController(SwarmTask task, TaskFiles files);
 }
 
-/// <summary>Runs one task. Calls come one at a time; each can be cancelled, and made again after that or after a restart.</summary>
+/// <summary>
+/// Runs one task. Each call can be cancelled, and made again after that or after a restart. Calls come one at a time,
+/// but a container with a health check is observed, and may be stopped, during the wait.
+/// </summary>
 public interface ITaskController : IAsyncDisposable
 {
-    /// <summary>Replaces the start and the wait for a task that restarts in place; null if none can.</summary>
+    /// <summary>Its container, for health checks and restarts in place; null if a task has neither.</summary>
     Restarting.IRestartableContainer? Restartable => null;
 
     /// <summary>Settings of the task that could not be applied.</summary>
@@ -57,7 +60,10 @@ public interface ITaskController : IAsyncDisposable
     /// <summary>Gets everything that the start needs: image, directories, container. Done already counts as success.</summary>
     Task PrepareAsync(CancellationToken cancellationToken);
 
-    /// <summary>Starts it. Started already counts as success.</summary>
+    /// <summary>Mounts its cluster volumes, and holds them until it ends. Idempotent.</summary>
+    Task MountAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Starts it, and does not wait until it is ready. Started already counts as success.</summary>
     /// <exception cref="TaskCompletedException">It has exited with status 0 before it counted as running.</exception>
     Task StartAsync(CancellationToken cancellationToken);
 
@@ -67,6 +73,9 @@ public interface ITaskController : IAsyncDisposable
 
     /// <summary>The same, for a task whose status changes while it runs: each new status is passed to <paramref name="report"/>.</summary>
     Task WaitAsync(Action<ContainerStatus> report, CancellationToken cancellationToken) => WaitAsync(cancellationToken);
+
+    /// <summary>Its start or run has failed, and no shutdown follows: gives up its addresses and volumes.</summary>
+    Task AfterFailureAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Stops it with its signal, and kills it after its grace.</summary>
     Task ShutdownAsync(CancellationToken cancellationToken);
@@ -110,4 +119,8 @@ public sealed class TaskException(string message, bool isTemporary = false, int 
 
     /// <summary>Exit code of the process; 0 if there was none.</summary>
     public int ExitCode { get; } = exitCode;
+
+    /// <summary>A process has exited with a status other than 0. The cause may be empty.</summary>
+    internal static TaskException OfExit(long code, string cause) =>
+        new($"task: non-zero exit ({code}){(cause.Length > 0 ? ": " : "")}{cause}", exitCode: (int)code);
 }

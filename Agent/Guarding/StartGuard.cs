@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Guarding;
 
 /// <summary>
-/// Holds a task back until its volumes are the right ones and have no unintended writer (VOL-9, VOL-11).
+/// Checks that a task's volumes are the right ones and have no unintended writer (VOL-9, VOL-11). One for the node.
 /// </summary>
 internal sealed class StartGuard(
     IGuardedEngine engine,
@@ -12,55 +12,46 @@ internal sealed class StartGuard(
     Action sweep,
     TimeProvider time)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
-
     // Longer than the managers take to mark a silent node DOWN.
     private static readonly TimeSpan LivenessDelay = TimeSpan.FromMinutes(1);
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private readonly long _startedTimestamp = time.GetTimestamp();
 
-    /// <summary>Before the container is created, because the engine would create a missing volume with it.</summary>
-    /// <param name="task">The task, its templates expanded.</param>
-    /// <param name="report">Receives every decision, the last one too.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    public async Task BeforePrepareAsync(
-        SwarmTask task, Action<GuardDecision> report, CancellationToken cancellationToken)
-    {
-        if (LocalVolumesOf(task).Count > 0)
-        {
-            await WaitAsync(() => AdmitAsync(task, starts: false, cancellationToken), report, cancellationToken);
-        }
-    }
-
-    /// <summary>Before the container is started.</summary>
-    public async Task BeforeStartAsync(
-        SwarmTask task, Action<GuardDecision> report, CancellationToken cancellationToken)
-    {
-        if (Guards(task))
-        {
-            await WaitAsync(() => CheckStartAsync(task, cancellationToken), report, cancellationToken);
-        }
-    }
-
     /// <summary>Whether the task has a mount that is checked before its first start.</summary>
     public static bool Guards(SwarmTask task) => task.Spec?.Container?.Mounts.Any(IsGuarded) == true;
 
-    /// <summary>The guard for all starts of a task that restarts in place.</summary>
-    public RestartGuard ForRestarts(SwarmTask task) => new(this, engine, task);
+    /// <summary>The guard for all starts of a task, whose templates are expanded.</summary>
+    public TaskGuard For(SwarmTask task) => new(this, engine, task, time);
+
+    /// <summary>One check of the copies of a task's volumes, before it has a container.</summary>
+    /// <exception cref="TaskException">The engine or the manager does not answer.</exception>
+    public Task<GuardDecision> CheckCopiesAsync(SwarmTask task, CancellationToken cancellationToken) =>
+        AdmitAsync(task, starts: false, cancellationToken);
 
     /// <summary>One check of a container that is created or has exited.</summary>
     /// <param name="task">The task, its templates expanded.</param>
-    /// <param name="containerId">Its container.</param>
+    /// <param name="containerId">Its container; empty for one that runs only once, which its labels identify.</param>
     /// <param name="isUnchanged">This agent has seen it run, on the copies of its volumes that are here now.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="TaskException">The engine does not answer, or a manager that is needed.</exception>
-    public async Task<GuardDecision> CheckRestartAsync(
+    public async Task<GuardDecision> CheckStartAsync(
         SwarmTask task, string containerId, bool isUnchanged, CancellationToken cancellationToken)
     {
         List<OtherWriter> others = [];
-        if (Guards(task) && await engine.FindContainerAsync(containerId, cancellationToken) is { } own)
+        if (containerId.Length == 0)
+        {
+            var containers = await engine.ListContainersAsync(cancellationToken);
+            var created = containers.FirstOrDefault(c => c.Task?.TaskId == task.Id && !c.IsMislabelled);
+            if (created is null or { IsRunning: true })
+            {
+                // It was started before the agent restarted, and is not started again.
+                return GuardDecision.Admitted;
+            }
+
+            others = WriterRules.OthersOf(created, containers, localState);
+        }
+        else if (Guards(task) && await engine.FindContainerAsync(containerId, cancellationToken) is { } own)
         {
             others = WriterRules.OthersOf(own, await engine.ListContainersAsync(cancellationToken), localState);
         }
@@ -84,46 +75,6 @@ internal sealed class StartGuard(
             .Where(mount => mount.Type == Mount.Types.Type.Volume && LocalMounts.IsLocal(mount))
             .Select(mount => mount.Source);
         return [.. names.Distinct().Order(StringComparer.Ordinal)];
-    }
-
-    private async Task WaitAsync(
-        Func<Task<GuardDecision>> check, Action<GuardDecision> report, CancellationToken cancellationToken)
-    {
-        var pause = FirstPause;
-        while (true)
-        {
-            GuardDecision decision;
-            try
-            {
-                decision = await check();
-            }
-            catch (TaskException e)
-            {
-                decision = new GuardDecision($"waiting to check its volumes: {e.Message}; see \"swarmctl doctor\"", []);
-            }
-
-            report(decision);
-            if (decision.WaitReason.Length == 0)
-            {
-                return;
-            }
-
-            await time.DelayAsync(pause, cancellationToken);
-            pause = pause * 1.25 < MaxPause ? pause * 1.25 : MaxPause;
-        }
-    }
-
-    private async Task<GuardDecision> CheckStartAsync(SwarmTask task, CancellationToken cancellationToken)
-    {
-        var containers = await engine.ListContainersAsync(cancellationToken);
-        var own = containers.FirstOrDefault(c => c.Task?.TaskId == task.Id && !c.IsMislabelled);
-        if (own is null or { IsRunning: true })
-        {
-            // It was started before the agent restarted, and is not started again.
-            return new GuardDecision("", []);
-        }
-
-        return await AskManagerAsync(task, WriterRules.OthersOf(own, containers, localState), cancellationToken);
     }
 
     private async Task<GuardDecision> AskManagerAsync(

@@ -1,3 +1,5 @@
+using SwarmOrleans.Agent.Restarting;
+using SwarmOrleans.Agent.Supervising;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Readiness;
@@ -13,7 +15,7 @@ internal sealed class PortMonitor(
     Func<IReadOnlyCollection<uint>> routedPorts,
     Func<SwarmTaskStatus> status,
     Action changed,
-    TimeProvider time)
+    TimeProvider time) : IReadinessCheck
 {
     private const int MaxListeners = 20;
 
@@ -41,11 +43,18 @@ internal sealed class PortMonitor(
     /// <summary>Set once the task has counted as ready because its ports cannot be checked.</summary>
     public string? Warning => _warning;
 
-    /// <summary>The last scan, if the ports allowed the task to be ready then.</summary>
-    public PortScan? Ready => _ready;
-
     /// <summary>Whether the ports allow this start of the container to be ready.</summary>
-    public bool IsReady(int processId) => routedPorts().Count == 0 || _ready?.ProcessId == processId;
+    public bool IsReady(ContainerObservation container)
+    {
+        // Without a lifecycle, a task that is RUNNING has no way back.
+        if (routedPorts().Count == 0 || status() is { State: TaskState.Running, Container.Lifecycle: null })
+        {
+            return true;
+        }
+
+        // The process of a task that runs only once need not be known.
+        return _ready is { } scan && (container.Pid == 0 || container.Pid == scan.ProcessId);
+    }
 
     /// <summary>The task's ports have changed, or its container has started or exited.</summary>
     public void Wake() => _wake.Set();

@@ -35,6 +35,9 @@ public sealed record ContainerObservation(string Id, RunState State)
     /// <summary>Meaningful while it runs.</summary>
     public HealthState Health { get; init; }
 
+    /// <summary>How often to look at its health; null if it has no health check.</summary>
+    public TimeSpan? HealthPoll { get; init; }
+
     /// <summary>0 unless it has a process.</summary>
     public int Pid { get; init; }
 
@@ -49,4 +52,7 @@ public sealed record ContainerObservation(string Id, RunState State)
 
     /// <summary>Its last exit.</summary>
     public DateTimeOffset FinishedAt { get; init; }
+
+    /// <summary>It has a process, which may be frozen.</summary>
+    public bool IsUp => State is RunState.Running or RunState.Paused;
 }

@@ -38,7 +38,7 @@ internal static class RestartRules
         ContainerObservation container,
         RestartPolicy? policy,
         DateTimeOffset now,
-        bool arePortsReady = true)
+        bool isReady)
     {
         var next = lifecycle.Clone();
         if (container.State == RunState.Paused)
@@ -52,7 +52,7 @@ internal static class RestartRules
         }
         else
         {
-            next.WasHealthy |= container.Health == HealthState.Healthy && arePortsReady;
+            next.WasHealthy |= container.Health == HealthState.Healthy && isReady;
             next.Phase = next.WasHealthy ? Phase.Running : Phase.Starting;
         }
 

@@ -46,7 +46,7 @@ internal sealed partial class TaskRunner
             yield break;
         }
 
-        var messages = options.Follow && _supervisor is not null
+        var messages = options.Follow && _supervisor?.RestartsInPlace == true
             ? new FollowedLogs(controller, () => Status, _time).ReadAsync(options, either.Token)
             : controller.ReadLogsAsync(options, either.Token);
         await foreach (var message in messages)

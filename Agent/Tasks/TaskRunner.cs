@@ -1,6 +1,6 @@
-using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.Restarting;
+using SwarmOrleans.Agent.Supervising;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
@@ -16,22 +16,24 @@ internal sealed partial class TaskRunner
     private readonly TaskInputs _inputs;
     private readonly TimeProvider _time;
     private readonly Action<string, SwarmTaskStatus> _report;
+    private readonly TaskStatusWriter _writer;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _resolved = New();
     private readonly TaskPrefetcher _prefetcher;
     private CancellationTokenSource _step = new();
     private TaskCompletionSource _changed = New();
     private SwarmTask _task;
-    private SwarmTaskStatus _status;
     private ITaskController? _controller;
-    private SwarmTask? _expanded;
+    private TaskGuard? _guard;
+    private volatile ContainerSupervisor? _supervisor;
     private int _failures;
     private Task _running = Task.CompletedTask;
 
     public TaskRunner(SwarmTask task, IExecutor executor, TaskInputs inputs, TimeProvider time, Action<string, SwarmTaskStatus> report)
     {
         _task = task;
-        _status = task.Status?.Clone() ?? new SwarmTaskStatus { State = TaskState.Assigned };
+        var status = task.Status?.Clone() ?? new SwarmTaskStatus { State = TaskState.Assigned };
+        _writer = new TaskStatusWriter(status, Publish, time);
         (_executor, _inputs, _time, _report) = (executor, inputs, time, report);
         _prefetcher = new TaskPrefetcher(executor, time);
         _prefetcher.Request(task.Prefetch);
@@ -40,7 +42,7 @@ internal sealed partial class TaskRunner
     /// <summary>Null for an executor without volumes.</summary>
     public StartGuard? Guard { get; init; }
 
-    public SwarmTaskStatus Status => Volatile.Read(ref _status);
+    public SwarmTaskStatus Status => _writer.Current;
 
     /// <summary>The task as it was assigned last.</summary>
     public SwarmTask Assigned => Volatile.Read(ref _task);
@@ -61,13 +63,7 @@ internal sealed partial class TaskRunner
 
         var isNew = task.DesiredState != _task.DesiredState;
         var previous = Interlocked.Exchange(ref _task, task);
-        if (!previous.RoutedPorts.Equals(task.RoutedPorts))
-        {
-            _ports?.Wake();
-            _portsChanged.Set();
-        }
-
-        _supervisor?.Wake();
+        _supervisor?.Wake(hasNewPorts: !previous.RoutedPorts.Equals(task.RoutedPorts));
         _prefetcher.Request(task.Prefetch);
         if (!isNew)
         {
@@ -146,7 +142,7 @@ internal sealed partial class TaskRunner
             // The wish is read only when an update can cancel this step and wake this loop: one that comes between would be lost.
             Interlocked.MemoryBarrier();
             var task = Volatile.Read(ref _task);
-            var (step, state, message) = TaskStateMachine.Next(_status.State, task.DesiredState);
+            var (step, state, message) = TaskStateMachine.Next(Status.State, task.DesiredState);
             if (step == TaskStep.None)
             {
                 await IdleAsync();
@@ -165,17 +161,18 @@ internal sealed partial class TaskRunner
             try
             {
                 // One that is to end, or has, needs no templates.
-                var isNeeded = _status.State <= TaskState.Running && Assigned.DesiredState <= TaskState.Complete;
-                if (isNeeded && _status.State < TaskState.Ready && _task.Spec?.Container?.PullOptions?.RegistryAuth == TaskDatabase.Withheld)
+                var isNeeded = Status.State <= TaskState.Running && Assigned.DesiredState <= TaskState.Complete;
+                var lacksCredentials = _task.Spec?.Container?.PullOptions?.RegistryAuth == TaskDatabase.Withheld;
+                if (isNeeded && Status.State < TaskState.Ready && lacksCredentials)
                 {
                     throw new TaskException("waiting for a manager to resend the registry credentials", isTemporary: true);
                 }
 
                 var task = isNeeded ? await _inputs.ExpandAsync(_task, _stop.Token) : _task;
                 _controller = _executor.CreateController(task, _inputs.FilesOf(_task));
-                _expanded = task;
-                _ports = CreatePortMonitor(_controller);
-                _supervisor = CreateSupervisor(task, _controller);
+                _guard = Guard?.For(task);
+                var supervised = new SupervisedTask(task, () => Assigned, _controller, _guard, _writer);
+                _supervisor = new ContainerSupervisor(supervised, _time);
                 return true;
             }
             catch (OperationCanceledException)
@@ -184,15 +181,15 @@ internal sealed partial class TaskRunner
             }
             catch (TaskException e) when (e.IsTemporary)
             {
-                ReportObstacle(e.Message);
+                _writer.ReportObstacle(e.Message);
                 await PauseAsync();
             }
             catch (TaskException e)
             {
-                if (_status.State <= TaskState.Running)
+                if (Status.State <= TaskState.Running)
                 {
-                    var end = _status.State < TaskState.Starting ? TaskState.Rejected : TaskState.Failed;
-                    Report(end, "resolving controller failed", e.Message, null);
+                    var end = Status.State < TaskState.Starting ? TaskState.Rejected : TaskState.Failed;
+                    _writer.Report(end, "resolving controller failed", e.Message, null);
                 }
 
                 return false;
@@ -204,12 +201,12 @@ internal sealed partial class TaskRunner
 
     private async Task DoAsync(TaskStep step, TaskState state, string message, SwarmTask task)
     {
-        var stopsUnstartedTask = step == TaskStep.Shutdown && _status.State < TaskState.Starting;
+        var stopsUnstartedTask = step == TaskStep.Shutdown && Status.State < TaskState.Starting;
         if (stopsUnstartedTask && _executor.EngineHealth?.Fault is not null)
         {
             // It was never started, so its replacement need not wait for the engine.
             _controller!.Abandon();
-            Report(state, message, "", null);
+            _writer.Report(state, message, "", null);
             return;
         }
 
@@ -226,7 +223,7 @@ internal sealed partial class TaskRunner
                 : state >= TaskState.Starting && step != TaskStep.Advance;
             var container = hasStatus ? await _controller!.GetStatusAsync(_stop.Token) : null;
             var ports = step == TaskStep.Start ? await _controller!.GetPortsAsync(_stop.Token) : null;
-            Report(state, message, "", container, ports);
+            _writer.Report(state, message, "", container, ports);
         }
         catch (OperationCanceledException) when (_step.IsCancellationRequested)
         {
@@ -239,23 +236,23 @@ internal sealed partial class TaskRunner
         }
         catch (TaskCompletedException)
         {
-            Report(TaskState.Complete, "finished", "", await TryGetStatusAsync());
+            _writer.Report(TaskState.Complete, "finished", "", await TryGetStatusAsync());
         }
         catch (ContainerEndedException e)
         {
             var isComplete = e.Error.Length == 0;
             var end = isComplete ? TaskState.Complete : TaskState.Failed;
-            Report(end, "finished", e.Error, e.Status, cause: StatusCause.Exit);
+            _writer.Report(end, "finished", e.Error, e.Status, cause: StatusCause.Exit);
         }
         catch (ImageVolumesException e)
         {
             var container = new ContainerStatus { ImageVolumes = e.Volumes };
-            Report(_status.State, "waiting for the volumes of its image", "", container);
+            _writer.Report(Status.State, "waiting for the volumes of its image", "", container);
             await ChangedAsync();
         }
         catch (Exception e) when (e is TaskException { IsTemporary: true } || DiskErrors.IsFull(e))
         {
-            ReportObstacle(e.Message);
+            _writer.ReportObstacle(e.Message);
             await PauseAsync(step is TaskStep.Prepare or TaskStep.Start ? Math.Min(1 + (_failures++ / 2), MaxBackoffFactor) : 1);
         }
 #pragma warning disable CA1031 // A task whose runner ends with an error nobody has foreseen would never change its state again.
@@ -263,72 +260,35 @@ internal sealed partial class TaskRunner
 #pragma warning restore CA1031
         {
             var container = await TryGetStatusAsync();
-            var activity = _status.State < TaskState.Running ? _status.Message : "started";
+            var activity = Status.State < TaskState.Running ? Status.Message : "started";
             var cause = e is TaskException { ExitCode: not 0 } ? StatusCause.Exit : StatusCause.Executor;
-            Report(TaskStateMachine.OnError(_status.State), activity, e.Message, container, cause: cause);
+            _writer.Report(TaskStateMachine.OnError(Status.State), activity, e.Message, container, cause: cause);
         }
     }
 
     private Task CallAsync(TaskStep step, SwarmTask task, CancellationToken cancellationToken) => step switch
     {
         TaskStep.Prepare => PrepareAsync(cancellationToken),
-        TaskStep.Start => WatchingPortsAsync(
-            _supervisor?.RunAsync(untilHealthy: true, cancellationToken) ?? StartAsync(cancellationToken)),
-        TaskStep.Wait => WatchingPortsAsync(
-            _prefetcher.DuringAsync(WaitAsync(cancellationToken), () => _status.PrefetchedFor, ReportPrefetch)),
+        TaskStep.Start => _supervisor!.RunAsync(untilReady: true, cancellationToken),
+        TaskStep.Wait => _prefetcher.DuringAsync(
+            _supervisor!.RunAsync(untilReady: false, cancellationToken),
+            () => Status.PrefetchedFor,
+            _writer.ReportPrefetch),
         TaskStep.Shutdown => ShutdownAsync(task, cancellationToken),
         _ => _controller!.UpdateAsync(task, cancellationToken),
     };
 
     private async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (Guard is not null)
+        if (_guard is not null)
         {
-            await Guard.BeforePrepareAsync(_expanded!, ReportGuard, cancellationToken);
+            await _guard.BeforePrepareAsync(_writer.ReportGuard, cancellationToken);
         }
 
         await _controller!.PrepareAsync(cancellationToken);
-        if (Guard is not null && _expanded!.Spec?.OneOff is not null)
+        if (_guard is not null)
         {
-            // Its session starts the container as soon as it is READY.
-            await Guard.BeforeStartAsync(_expanded, ReportGuard, cancellationToken);
-        }
-    }
-
-    private async Task StartAsync(CancellationToken cancellationToken)
-    {
-        if (Guard is not null)
-        {
-            await Guard.BeforeStartAsync(_expanded!, ReportGuard, cancellationToken);
-        }
-
-        await _controller!.StartAsync(cancellationToken);
-        await WaitUntilReadyAsync(cancellationToken);
-    }
-
-    private async Task WaitAsync(CancellationToken cancellationToken)
-    {
-        if (_supervisor is not null)
-        {
-            await _supervisor.RunAsync(untilHealthy: false, cancellationToken);
-            return;
-        }
-
-        if (_status.Err.Length > 0)
-        {
-            // The error of an earlier attempt is over once the runtime answers.
-            Report(_status.State, _status.Message, "", await _controller!.GetStatusAsync(cancellationToken));
-        }
-
-        await _controller!.WaitAsync(status => Report(_status.State, _status.Message, "", status), cancellationToken);
-    }
-
-    // Only news is reported: a step is retried every second, and each report is a write to the Raft log.
-    private void ReportObstacle(string error)
-    {
-        if (_status.Err != error)
-        {
-            Report(_status.State, _status.Message, error, _status.Container);
+            await _guard.BeforeSessionAsync(_writer.ReportGuard, cancellationToken);
         }
     }
 
@@ -356,79 +316,19 @@ internal sealed partial class TaskRunner
         }
         catch (Exception e) when (e is TaskException or OperationCanceledException)
         {
-            return _status.Container;
+            return Status.Container;
         }
     }
 
-    private void Report(
-        TaskState state,
-        string message,
-        string error,
-        ContainerStatus? container,
-        PortStatus? ports = null,
-        StatusCause cause = StatusCause.Executor)
+    private void Publish(SwarmTaskStatus status)
     {
-        lock (_reporting)
+        if (status.State > TaskState.Running)
         {
-            if (container is { Lifecycle: null } && _status.Container?.Lifecycle is { } lifecycle)
-            {
-                container.Lifecycle = lifecycle;
-            }
-
-            var status = new SwarmTaskStatus
-            {
-                State = state,
-                Message = message,
-                Err = error,
-                Cause = state > TaskState.Running && error.Length > 0 ? cause : StatusCause.Unspecified,
-                Container = container ?? _status.Container,
-
-                // What has ended publishes nothing any more.
-                PortStatus = state > TaskState.Running ? null : ports ?? _status.PortStatus,
-                Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()),
-                PrefetchedFor = _status.PrefetchedFor,
-                PrefetchError = _status.PrefetchError,
-                Warnings = { _status.Warnings.Union(Warnings) },
-            };
-            AddNotes(status);
-            Volatile.Write(ref _status, status);
-            if (state > TaskState.Running)
-            {
-                // What has ended never begins again: its secrets need not outlive it.
-                _inputs.FilesOf(_task).Remove();
-            }
-
-            _report(_task.Id, status);
+            // What has ended never begins again: its secrets need not outlive it.
+            _inputs.FilesOf(_task).Remove();
         }
-    }
 
-    // Only news is reported, because a task can wait for days and each report is a write to the Raft log.
-    private void ReportGuard(GuardDecision decision)
-    {
-        lock (_reporting)
-        {
-            var status = new SwarmTaskStatus(_status) { WaitsForVolume = decision.WaitReason.Length > 0 };
-            if (status.WaitsForVolume || _status.WaitsForVolume)
-            {
-                status.Err = decision.WaitReason;
-            }
-
-            status.Warnings.AddRange(decision.Warnings.Except(_status.Warnings));
-            if (!status.Equals(_status))
-            {
-                Volatile.Write(ref _status, status);
-                _report(_task.Id, status);
-            }
-        }
-    }
-
-    private void ReportPrefetch(ImagePrefetch request, string error)
-    {
-        lock (_reporting)
-        {
-            Volatile.Write(ref _status, new SwarmTaskStatus(_status) { PrefetchedFor = request.RequestedAt, PrefetchError = error });
-            _report(_task.Id, _status);
-        }
+        _report(_task.Id, status);
     }
 
     private async Task ChangedAsync()

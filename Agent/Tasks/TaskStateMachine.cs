@@ -14,10 +14,10 @@ public enum TaskStep
     /// <summary>Call <see cref="ITaskController.PrepareAsync"/>.</summary>
     Prepare,
 
-    /// <summary>Call <see cref="ITaskController.StartAsync"/>.</summary>
+    /// <summary>Supervise it until it is ready.</summary>
     Start,
 
-    /// <summary>Call <see cref="ITaskController.WaitAsync"/>.</summary>
+    /// <summary>Supervise it until it ends.</summary>
     Wait,
 
     /// <summary>Call <see cref="ITaskController.ShutdownAsync"/>.</summary>

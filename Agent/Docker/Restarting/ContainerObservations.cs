@@ -20,6 +20,7 @@ internal static class ContainerObservations
         return new ContainerObservation(container.ID, run)
         {
             Health = HealthOf(container),
+            HealthPoll = ContainerHealth.IsChecked(container) ? ContainerHealth.PeriodOf(container) : null,
             Pid = (int)state.Pid,
             ExitCode = (int)state.ExitCode,
             WasOutOfMemory = state.OOMKilled,

@@ -6,7 +6,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Docker;
 
-// The steps of a container that restarts in place. The engine's own restart policy stays off: it knows no volume guard.
+// The container as its supervisor sees it. The engine's own restart policy stays off: it knows no volume guard.
 internal sealed partial class DockerController : IRestartableContainer
 {
     private static readonly string[] StateEvents = ["start", "die", "pause", "unpause", "health_status", "destroy"];

@@ -1,5 +1,6 @@
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Docker;
+using SwarmOrleans.Agent.Supervising;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Tests.Unit.Agent;
@@ -105,7 +106,7 @@ public sealed class DockerControllerTests : IAsyncLifetime
     public async Task HealthCheckOfTheImage_HoldsTheStartUp_UntilItSaysHealthy()
     {
         (_engine.Status, _engine.Health) = ("created", "starting");
-        var start = Controller().StartAsync(Stop);
+        var start = SuperviseAsync(Controller(), TaskState.Starting);
 
         // A second poll shows that the first answer did not end the wait.
         for (var poll = 0; poll < 2; poll++)
@@ -124,7 +125,7 @@ public sealed class DockerControllerTests : IAsyncLifetime
     {
         (_engine.Status, _engine.Health) = ("created", "starting");
         var controller = Controller();
-        var start = controller.StartAsync(Stop);
+        var start = SuperviseAsync(controller, TaskState.Starting);
         while (_engine.Status != "running")
         {
             await Task.Yield();
@@ -142,7 +143,8 @@ public sealed class DockerControllerTests : IAsyncLifetime
     {
         (_engine.Status, _engine.Health, _engine.StopCode) = (status, "unhealthy", exitCode);
         var controller = Controller();
-        var failure = await Assert.ThrowsAsync<TaskException>(() => status == "created" ? controller.StartAsync(Stop) : controller.WaitAsync(Stop));
+        var state = status == "created" ? TaskState.Starting : TaskState.Running;
+        var failure = await Assert.ThrowsAsync<TaskException>(() => SuperviseAsync(controller, state));
         Assert.Equal((false, error, exitCode), (failure.IsTemporary, failure.Message, failure.ExitCode));
         Assert.Contains("POST /containers/x/stop", _engine.Calls);
     }
@@ -191,6 +193,14 @@ public sealed class DockerControllerTests : IAsyncLifetime
         Assert.Equal(("gpu", "one"), (node.Resources.Generic[0].NamedResourceSpec.Kind, node.Resources.Generic[0].NamedResourceSpec.Value));
         Assert.Equal(("ssd", 3L), (node.Resources.Generic[1].DiscreteResourceSpec.Kind, node.Resources.Generic[1].DiscreteResourceSpec.Value));
         Assert.False(node.RunsProcesses());
+    }
+
+    private static Task SuperviseAsync(ITaskController controller, TaskState state)
+    {
+        var task = Assignments.Task(state: state);
+        var status = new TaskStatusWriter(task.Status, _ => { }, TimeProvider.System);
+        var supervised = new SupervisedTask(task, () => task, controller, Guard: null, status);
+        return new ContainerSupervisor(supervised, TimeProvider.System).RunAsync(state == TaskState.Starting, Stop);
     }
 
     private ITaskController Controller(string image = "web:1")

@@ -1,0 +1,125 @@
+using SwarmOrleans.Agent.Restarting;
+using SwarmOrleans.Agent.Supervising;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Guarding;
+
+/// <summary>
+/// Guards the creation and every start of one task's container (VOL-9, LIF-2). Once this agent has seen it run, the
+/// node's own checks are enough, unless they find a change that only a manager can judge.
+/// </summary>
+/// <param name="guard">The node's guard.</param>
+/// <param name="engine">Its engine.</param>
+/// <param name="task">The task, its templates expanded.</param>
+/// <param name="time">Clock.</param>
+internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTask task, TimeProvider time)
+    : IPreStartCheck
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+
+    // As they were while the container ran; null until this agent has seen that.
+    private List<ObservedCopy>? _copies;
+
+    /// <summary>The time between two checks of a task that waits. The first comes after zero.</summary>
+    public static TimeSpan PauseAfter(TimeSpan previous) =>
+        TimeSpan.FromTicks(Math.Clamp((previous * 1.25).Ticks, FirstPause.Ticks, MaxPause.Ticks));
+
+    /// <summary>Before the container is created, because the engine would create a missing volume with it.</summary>
+    /// <param name="report">Receives every decision, the last one too.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task BeforePrepareAsync(Action<GuardDecision> report, CancellationToken cancellationToken)
+    {
+        if (StartGuard.LocalVolumesOf(task).Count > 0)
+        {
+            await WaitAsync(
+                () => DecideAsync(() => guard.CheckCopiesAsync(task, cancellationToken)), report, cancellationToken);
+        }
+    }
+
+    /// <summary>Before a one-off task is READY: its session starts the container as soon as it is.</summary>
+    public async Task BeforeSessionAsync(Action<GuardDecision> report, CancellationToken cancellationToken)
+    {
+        if (task.Spec?.OneOff is not null)
+        {
+            var created = new ContainerObservation("", RunState.Created);
+            await WaitAsync(() => CheckAsync(created, cancellationToken), report, cancellationToken);
+        }
+    }
+
+    /// <summary>The container runs, or has just been started.</summary>
+    public async Task RememberAsync(CancellationToken cancellationToken) =>
+        _copies = await ObserveAsync(cancellationToken);
+
+    public async Task<GuardDecision> CheckAsync(ContainerObservation container, CancellationToken cancellationToken)
+    {
+        if (container.State == RunState.Created && !StartGuard.Guards(task))
+        {
+            return GuardDecision.Admitted;
+        }
+
+        return await DecideAsync(async () =>
+        {
+            var isUnchanged = _copies is not null && _copies.Zip(await ObserveAsync(cancellationToken)).All(Continues);
+            return await guard.CheckStartAsync(task, container.Id, isUnchanged, cancellationToken);
+        });
+    }
+
+    private async Task<GuardDecision> DecideAsync(Func<Task<GuardDecision>> check)
+    {
+        var isGuarded = StartGuard.Guards(task);
+        GuardDecision decision;
+        try
+        {
+            decision = await check();
+        }
+        catch (TaskException e)
+        {
+            var purpose = isGuarded ? "to check its volumes" : "for a manager to confirm that it should run";
+            decision = new GuardDecision($"waiting {purpose}: {e.Message}; see \"swarmctl doctor\"", []);
+        }
+
+        return decision with { IsAboutVolumes = isGuarded };
+    }
+
+    private async Task WaitAsync(
+        Func<Task<GuardDecision>> check, Action<GuardDecision> report, CancellationToken cancellationToken)
+    {
+        var pause = TimeSpan.Zero;
+        while (true)
+        {
+            var decision = await check();
+            report(decision);
+            if (!decision.Waits)
+            {
+                return;
+            }
+
+            pause = PauseAfter(pause);
+            await time.DelayAsync(pause, cancellationToken);
+        }
+    }
+
+    // Other tasks that share a volume raise its generation.
+    private static bool Continues((ObservedCopy Known, ObservedCopy Now) copy)
+    {
+        if (copy.Known.Presence != copy.Now.Presence)
+        {
+            return false;
+        }
+
+        return copy.Known.Identity is not { } known
+            || (copy.Now.Identity?.Id == known.Id && copy.Now.Identity.Generation >= known.Generation);
+    }
+
+    private async Task<List<ObservedCopy>> ObserveAsync(CancellationToken cancellationToken)
+    {
+        var copies = new List<ObservedCopy>();
+        foreach (var volume in StartGuard.LocalVolumesOf(task))
+        {
+            copies.Add(await engine.ObserveAsync(volume, cancellationToken));
+        }
+
+        return copies;
+    }
+}

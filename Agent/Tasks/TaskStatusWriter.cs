@@ -1,0 +1,166 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.Readiness;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent;
+
+/// <summary>
+/// The only writer of one task's status. Apart from <see cref="Report"/>, it reports only news: a task can wait for
+/// days, and each report is a write to the Raft log.
+/// </summary>
+/// <param name="first">The stored status.</param>
+/// <param name="publish">Gets each new status, in order.</param>
+/// <param name="time">Clock.</param>
+internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskStatus> publish, TimeProvider time)
+{
+    private const int MaxWarnings = 10;
+
+    // The port monitor and the prefetcher report while a step runs.
+    private readonly Lock _lock = new();
+    private volatile SwarmTaskStatus _status = first;
+    private ITaskController? _controller;
+    private PortMonitor? _ports;
+
+    public SwarmTaskStatus Current => _status;
+
+    private IEnumerable<string> Warnings
+    {
+        get
+        {
+            var warnings = _controller?.Warnings ?? [];
+            return _ports?.Warning is { } warning ? warnings.Append(warning) : warnings;
+        }
+    }
+
+    /// <summary>From now on, reports have their warnings, the health check's output and the closed ports.</summary>
+    public void TakeNotesFrom(ITaskController controller, PortMonitor? ports)
+    {
+        _controller = controller;
+        _ports = ports;
+    }
+
+    /// <summary>The result of a step. Without a container or ports, the present ones stay.</summary>
+    public void Report(
+        TaskState state,
+        string message,
+        string error,
+        ContainerStatus? container,
+        PortStatus? ports = null,
+        StatusCause cause = StatusCause.Executor)
+    {
+        lock (_lock)
+        {
+            if (container is { Lifecycle: null } && _status.Container?.Lifecycle is { } lifecycle)
+            {
+                container.Lifecycle = lifecycle;
+            }
+
+            var status = new SwarmTaskStatus
+            {
+                State = state,
+                Message = message,
+                Err = error,
+                Cause = state > TaskState.Running && error.Length > 0 ? cause : StatusCause.Unspecified,
+                Container = container ?? _status.Container,
+
+                // What has ended publishes nothing any more.
+                PortStatus = state > TaskState.Running ? null : ports ?? _status.PortStatus,
+                Timestamp = Timestamp.FromDateTimeOffset(time.GetUtcNow()),
+                PrefetchedFor = _status.PrefetchedFor,
+                PrefetchError = _status.PrefetchError,
+                Warnings = { _status.Warnings.Union(Warnings) },
+            };
+            AddNotes(status);
+            Publish(status);
+        }
+    }
+
+    /// <summary>A step has failed, and is tried again.</summary>
+    public void ReportObstacle(string error)
+    {
+        if (_status.Err != error)
+        {
+            Report(_status.State, _status.Message, error, _status.Container);
+        }
+    }
+
+    /// <summary>A decision for a task without a lifecycle. An admission leaves the error of a failed step.</summary>
+    public void ReportGuard(GuardDecision decision)
+    {
+        lock (_lock)
+        {
+            var status = WithDecision(decision, _status.WaitsForVolume ? "" : _status.Err);
+            if (!status.Equals(_status))
+            {
+                Publish(status);
+            }
+        }
+    }
+
+    /// <summary>A container that restarts in place, with the decision about its last or next start.</summary>
+    public void ReportContainer(ContainerStatus container, PortStatus? ports, GuardDecision decision, string error)
+    {
+        lock (_lock)
+        {
+            var status = WithDecision(decision, error);
+            status.Container = container;
+            status.PortStatus = ports ?? _status.PortStatus;
+            status.Warnings.AddRange([.. Warnings.Except(status.Warnings)]);
+
+            // The task may live for years, and each start may find another container on its volume.
+            while (status.Warnings.Count > Math.Max(MaxWarnings, _status.Warnings.Count))
+            {
+                status.Warnings.RemoveAt(0);
+            }
+
+            PublishNews(status);
+        }
+    }
+
+    /// <summary>The closed ports may have changed.</summary>
+    public void ReportNotes()
+    {
+        lock (_lock)
+        {
+            PublishNews(_status.Clone());
+        }
+    }
+
+    public void ReportPrefetch(ImagePrefetch request, string error)
+    {
+        lock (_lock)
+        {
+            Publish(new SwarmTaskStatus(_status) { PrefetchedFor = request.RequestedAt, PrefetchError = error });
+        }
+    }
+
+    private SwarmTaskStatus WithDecision(GuardDecision decision, string error) => new(_status)
+    {
+        Err = decision.Waits ? decision.WaitReason : error,
+        WaitsForVolume = decision.Waits && decision.IsAboutVolumes,
+        Warnings = { decision.Warnings.Except(_status.Warnings) },
+    };
+
+    private void AddNotes(SwarmTaskStatus status)
+    {
+        StatusNotes.SetClosedPorts(_status, status, _ports?.Closed);
+        StatusNotes.SetHealthOutput(_status, status, _controller?.HealthOutput ?? "");
+    }
+
+    private void PublishNews(SwarmTaskStatus status)
+    {
+        AddNotes(status);
+        if (!status.Equals(_status))
+        {
+            status.Timestamp = Timestamp.FromDateTimeOffset(time.GetUtcNow());
+            Publish(status);
+        }
+    }
+
+    private void Publish(SwarmTaskStatus status)
+    {
+        _status = status;
+        publish(status);
+    }
+}
