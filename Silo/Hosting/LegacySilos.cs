@@ -28,10 +28,12 @@ internal sealed class LegacySilos(ISwarmStore store, SecurityConfig security, Ti
 
     // It answers gRPC, and refuses silos.
     private async Task<bool> IsEarlierAsync(string address, CancellationToken cancellationToken) => IPEndPoint.TryParse(address, out var endPoint)
-        && !await TakesAsync(endPoint, new SslApplicationProtocol(SiloLink.Protocol), cancellationToken)
-        && await TakesAsync(endPoint, SslApplicationProtocol.Http2, cancellationToken);
+        && await TakesAsync(endPoint, new SslApplicationProtocol(SiloLink.Protocol), cancellationToken) == false
+        && await TakesAsync(endPoint, SslApplicationProtocol.Http2, cancellationToken) == true;
 
-    private async Task<bool> TakesAsync(IPEndPoint address, SslApplicationProtocol protocol, CancellationToken cancellationToken)
+    // Null if it is slow or not listening, which says nothing of its version.
+    private async Task<bool?> TakesAsync(
+        IPEndPoint address, SslApplicationProtocol protocol, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(CallTimeout, time);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
@@ -43,10 +45,14 @@ internal sealed class LegacySilos(ISwarmStore store, SecurityConfig security, Ti
             await tls.AuthenticateAsClientAsync(security.ClientOptions(protocol), timeout.Token);
             return tls.NegotiatedApplicationProtocol == protocol;
         }
-        catch (Exception e) when (e is SocketException or IOException or AuthenticationException
-            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e) when (e is IOException or AuthenticationException)
         {
             return false;
+        }
+        catch (Exception e) when (e is SocketException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            return null;
         }
     }
 }

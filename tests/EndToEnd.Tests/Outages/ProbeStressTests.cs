@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using SwarmOrleans.Lab.Traffic;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd.Outages;
@@ -27,27 +28,32 @@ public sealed class ProbeStressTests : OutageTest
             await host.StartAsync("load", "sh", "-c", $"for i in $(seq $(nproc)); do {loop} & done; wait");
         }
 
-        var loads = await StartCallsAsync();
+        var calls = new List<WgetCall>();
         var problems = new List<string>();
         var restarts = 0;
         for (var watch = Stopwatch.StartNew(); watch.Elapsed < Length; restarts++)
         {
+            var loads = await StartCallsAsync();
             var host = Hosts[restarts % Hosts.Count];
             await host.Swarmd.RestartAsync();
             await Swarm.UntilReadyAsync(Hosts);
             while (watch.Elapsed < (restarts + 1) * RestartInterval)
             {
                 var status = await Hosts[(restarts + 1) % Hosts.Count].ShellAsync(Status);
-                problems.AddRange(status.Lines().Where(line => Regex.IsMatch(line, "^(WARNING|CRITICAL)")));
+                var listed = status.Lines().Where(line => Regex.IsMatch(line, "^(WARNING|CRITICAL)"));
+
+                // That one is true while the restarted manager is starting.
+                problems.AddRange(listed.Where(line => !Regex.IsMatch(line, $"node {host}, .*: unreachable from")));
                 await Task.Delay(TimeSpan.FromSeconds(5), Stop);
             }
+
+            calls.AddRange((await Task.WhenAll(loads.Select(load => load.StopAsync()))).SelectMany(c => c));
         }
 
-        var calls = (await Task.WhenAll(loads.Select(load => load.StopAsync()))).SelectMany(c => c).ToList();
         var suspicions = Hosts.Sum(host => Regex.Count(host.Swarmd.Process.Log, "does not answer probes"));
         var failed = calls.Count(call => call.HasFailed);
         Print($"{restarts} restarts, {suspicions} suspicions, {failed} of {calls.Count} calls failed");
-        Assert.Empty(problems);
+        Assert.True(problems.Count == 0, string.Join('\n', problems));
         Assert.Equal(containers, await ContainersAsync());
     }
 
