@@ -14,8 +14,6 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
     /// <summary>True where the router publishes host-mode ports in place of the engine.</summary>
     public bool IsMacvlan => overlay.Macvlan is not null;
 
-    public TimeProvider Time => overlay.Time;
-
     /// <summary>Null for a task that has ended or has no overlay network.</summary>
     /// <exception cref="TaskException">One of its networks cannot be used on this node.</exception>
     public static TaskOverlay? Join(SwarmTask task, OverlayNetworking? overlay) => overlay?.Join(task) is { } local ? new TaskOverlay(local, overlay) : null;

@@ -73,7 +73,8 @@ internal sealed class SimController(SimExecutor machine, SwarmTask own) : ITaskC
     Task<ContainerObservation> IRestartableContainer.ObserveAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Container.Now);
 
-    IDisposable IRestartableContainer.Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time) =>
+    IDisposable IRestartableContainer.Watch(
+        string containerId, AsyncSignal changed, Action exited, TimeProvider time) =>
         new Subscription(Container, exited + changed.Set);
 
     async Task IRestartableContainer.StartAsync(CancellationToken cancellationToken)
