@@ -61,6 +61,11 @@ internal sealed partial class TaskRunner
             return;
         }
 
+        if (task.Status?.State == TaskState.Running)
+        {
+            _writer.NoteListedAsRunning();
+        }
+
         var isNew = task.DesiredState != _task.DesiredState;
         var previous = Interlocked.Exchange(ref _task, task);
         _supervisor?.Wake(hasNewPorts: !previous.RoutedPorts.Equals(task.RoutedPorts));

@@ -21,6 +21,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
     private volatile SwarmTaskStatus _status = first;
     private ITaskController? _controller;
     private PortMonitor? _ports;
+    private bool _isListedAsRunning;
 
     public SwarmTaskStatus Current => _status;
 
@@ -38,6 +39,22 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
     {
         _controller = controller;
         _ports = ports;
+    }
+
+    /// <summary>
+    /// The managers have the task as RUNNING. A power cut can take that state from the task database, and they would
+    /// ignore each report with an earlier one, and so count a container as ready that never becomes healthy again.
+    /// </summary>
+    public void NoteListedAsRunning()
+    {
+        lock (_lock)
+        {
+            _isListedAsRunning = true;
+            if (IsBehindManagers(_status))
+            {
+                Publish(_status.Clone());
+            }
+        }
     }
 
     /// <summary>The result of a step. Without a container or ports, the present ones stay.</summary>
@@ -158,8 +175,17 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
         }
     }
 
+    // Only a lifecycle can say that a RUNNING task is not ready.
+    private bool IsBehindManagers(SwarmTaskStatus status) =>
+        _isListedAsRunning && status is { State: TaskState.Starting, Container.Lifecycle: not null };
+
     private void Publish(SwarmTaskStatus status)
     {
+        if (IsBehindManagers(status))
+        {
+            status.State = TaskState.Running;
+        }
+
         _status = status;
         publish(status);
     }

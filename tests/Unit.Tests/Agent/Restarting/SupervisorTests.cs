@@ -62,6 +62,23 @@ public sealed class SupervisorTests : IDisposable
         Assert.Equal((9ul, "exit status 137, out of memory"), (Lifecycle.Restarts, Lifecycle.LastExit.Describe()));
     }
 
+    [Fact]
+    public void TaskWhoseRunningStateWasLost_ReportsThatItIsNotReady_InAStateThatManagersAccept()
+    {
+        _container.HasHealthCheck = true;
+        Start();
+        Assert.Equal(TaskState.Starting, _runner.Status.State);
+
+        _runner.Update(new SwarmTask(_runner.Assigned) { Status = new SwarmTaskStatus { State = TaskState.Running } });
+        Assert.Equal((TaskState.Running, Phase.Starting), (_runner.Status.State, Lifecycle.Phase));
+
+        _container.Exit(1);
+        Pass(2);
+        SetHealth(HealthState.Healthy);
+        Assert.Equal((TaskState.Running, Phase.Running), (_runner.Status.State, Lifecycle.Phase));
+        Assert.Equal(1ul, Lifecycle.Restarts);
+    }
+
     [Theory]
     [InlineData(Condition.None, 0, TaskState.Complete)]
     [InlineData(Condition.None, 3, TaskState.Failed)]
