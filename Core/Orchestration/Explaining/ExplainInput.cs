@@ -50,17 +50,17 @@ public sealed class ExplainInput
         IReadOnlyList<SwarmTask> added,
         Node? updated,
         Func<IEnumerable<Volume>>? volumes = null) => new()
-    {
-        AllNodes = () => AllNodes().Select(node => node.Id == updated?.Id ? updated : node),
-        FindNode = id => id == updated?.Id ? updated : FindNode(id),
-        TasksOnNode = id => TasksOnNode(id).Where(t => !taskIds.Contains(t.Id)).Concat(added.Where(t => t.NodeId == id)),
-        TasksOfService = id => [.. TasksOfService(id).Where(t => !taskIds.Contains(t.Id)), .. added.Where(t => t.ServiceId == id)],
-        TasksOnNetwork = id => TasksOnNetwork(id).Where(t => !taskIds.Contains(t.Id)),
-        FindService = FindService,
-        FindProgress = FindProgress,
-        AllVolumes = volumes ?? AllVolumes,
-        FindNetwork = FindNetwork,
-        Cluster = Cluster,
-        Now = Now,
-    };
+        {
+            AllNodes = () => AllNodes().Select(node => node.Id == updated?.Id ? updated : node),
+            FindNode = id => id == updated?.Id ? updated : FindNode(id),
+            TasksOnNode = id => TasksOnNode(id).Where(t => !taskIds.Contains(t.Id)).Concat(added.Where(t => t.NodeId == id)),
+            TasksOfService = id => [.. TasksOfService(id).Where(t => !taskIds.Contains(t.Id)), .. added.Where(t => t.ServiceId == id)],
+            TasksOnNetwork = id => TasksOnNetwork(id).Where(t => !taskIds.Contains(t.Id)),
+            FindService = FindService,
+            FindProgress = FindProgress,
+            AllVolumes = volumes ?? AllVolumes,
+            FindNetwork = FindNetwork,
+            Cluster = Cluster,
+            Now = Now,
+        };
 }
