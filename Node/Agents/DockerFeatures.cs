@@ -150,9 +150,10 @@ internal sealed class DockerFeatures(
             return runAgent(cancellationToken);
         }
 
-        var shutdown = new OrderlyShutdown(_time, loggers.CreateLogger<OrderlyShutdown>())
+        var logger = loggers.CreateLogger<OrderlyShutdown>();
+        var shutdown = new OrderlyShutdown(_time, logger)
         {
-            IsMachineShuttingDown = () => MachineState.IsShuttingDownAsync(_time),
+            IsMachineShuttingDown = () => MachineState.IsShuttingDownAsync(_time, logger),
             DrainBackends = Overlay.WithdrawNodeAsync,
             DrainProxy = ingress.DrainProxyAsync,
         };

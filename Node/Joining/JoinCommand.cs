@@ -121,9 +121,10 @@ internal static class JoinCommand
     public static async Task StartServiceAsync(string done, string advice, CancellationToken cancellationToken)
     {
         var failure = $"{done}, but the swarmd service could not be started";
+        var program = Systemctl.Find() ?? throw new IOException($"{failure}, since there is no systemctl; {advice}");
         try
         {
-            using var systemctl = Process.Start("systemctl", ["enable", "--now", "swarmd"]);
+            using var systemctl = Process.Start(program, ["enable", "--now", "swarmd"]);
             await systemctl.WaitForExitAsync(cancellationToken);
             if (systemctl.ExitCode != 0)
             {
@@ -132,7 +133,7 @@ internal static class JoinCommand
         }
         catch (Win32Exception e)
         {
-            throw new IOException($"{failure}, since there is no systemctl; {advice}", e);
+            throw new IOException($"{failure}: {e.Message}; {advice}", e);
         }
     }
 

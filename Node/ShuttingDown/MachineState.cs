@@ -1,17 +1,24 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Daemon.Installation;
 
 namespace SwarmOrleans.Daemon.ShuttingDown;
 
 /// <summary>Tells a shutdown of the machine from a stop of swarmd alone.</summary>
-internal static class MachineState
+internal static partial class MachineState
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>False without systemd, or if that does not answer.</summary>
-    public static async Task<bool> IsShuttingDownAsync(TimeProvider time)
+    public static async Task<bool> IsShuttingDownAsync(TimeProvider time, ILogger logger)
     {
-        var start = new ProcessStartInfo("systemctl", ["is-system-running"])
+        if (Systemctl.Find() is not { } program)
+        {
+            return false;
+        }
+
+        var start = new ProcessStartInfo(program, ["is-system-running"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -19,12 +26,22 @@ internal static class MachineState
         try
         {
             using var systemctl = Process.Start(start)!;
-            var state = systemctl.StandardOutput.ReadLineAsync();
-            return await state.WaitAsync(Timeout, time) == "stopping";
+            try
+            {
+                return await systemctl.StandardOutput.ReadLineAsync().WaitAsync(Timeout, time) == "stopping";
+            }
+            finally
+            {
+                systemctl.Kill();
+            }
         }
         catch (Exception e) when (e is Win32Exception or TimeoutException)
         {
+            LogUnknown(logger, e.Message);
             return false;
         }
     }
+
+    [LoggerMessage(7053, LogLevel.Warning, "systemctl is-system-running failed, so no request is drained: {Cause}")]
+    private static partial void LogUnknown(ILogger logger, string cause);
 }
