@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.AspNetCore.Connections;
+using SwarmOrleans.Raft.Elections;
 using SwarmOrleans.Raft.Engine;
 using SwarmOrleans.Raft.Journaling;
 
@@ -27,8 +28,11 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
     private readonly ConcurrentDictionary<MemberLink, bool> _links = new();
     private readonly ConcurrentDictionary<EndPoint, Suspect> _suspects = new();
     private Contact _contact = new(null, default);
+    private CandidateTurns? _turns;
 
     public AdaptiveTimeout Timeout { get; } = new(time);
+
+    public CandidateTurns Turns => LazyInitializer.EnsureInitialized(ref _turns, () => new(options, Timeout, time));
 
     /// <summary>The address of the leader that this member follows, or null.</summary>
     public Func<string?> Leader { get; set; } = () => null;
@@ -39,16 +43,24 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
         Leader = () => cluster.Leader is { IsRemote: true } leader ? leader.EndPoint.ToString() : null;
         log.Appending = NoteLeader;
         cluster.ReplicationCompleted += (_, _) => NoteLeader();
-        cluster.LeaderChanged += (_, _) => NoteLeader();
+        cluster.LeaderChanged += (_, leader) =>
+        {
+            NoteLeader();
+            if (leader is { IsRemote: true })
+            {
+                Disconnect();
+            }
+        };
+        log.Standing = (candidacy, stop) => CollectVotesAsync(cluster.Members, candidacy, stop);
 
         // Closed connections tell the followers not to wait for this member.
-        leadership.SteppedDown = () => _links.Keys.ToList().ForEach(link => link.Disconnect());
+        leadership.SteppedDown = Disconnect;
     }
 
     /// <summary>The connection is made by the first request, whose kind decides how long that may take.</summary>
     public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        var link = new MemberLink(this, options, endpoint, time);
+        var link = new MemberLink(this, options, endpoint);
         _links[link] = true;
         return new(new LinkConnection(link));
     }
@@ -71,6 +83,11 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
     public void NoteLeader()
     {
         var contact = new Contact(Leader(), Timeout.Now);
+        if (contact.Leader is not null)
+        {
+            Turns.Reset();
+        }
+
         if (Interlocked.Exchange(ref _contact, contact) is { Leader: not null } previous && previous.Leader == contact.Leader)
         {
             Timeout.Observe(contact.At - previous.At);
@@ -106,7 +123,7 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
         return suspect is not null;
     }
 
-    /// <summary>The member has closed a new connection instead of voting, as one does whose disk hangs.</summary>
+    /// <summary>The member has not voted in time, or has closed a new connection, as one does whose disk hangs.</summary>
     public void NoteRefusal(EndPoint member) => _refusedAt[member] = Timeout.Now;
 
     /// <summary>If so, requests fail at once: each would cost the election a handshake with an ailing machine.</summary>
@@ -114,6 +131,28 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
         _refusedAt.TryGetValue(member, out var time) && Timeout.Now - time < RefusalLifetime;
 
     public void Forget(MemberLink link) => _links.TryRemove(link, out _);
+
+    private void Disconnect() => _links.Keys.ToList().ForEach(link => link.Disconnect());
+
+    private Task CollectVotesAsync(
+        IEnumerable<IRaftClusterMember> members, Candidacy candidacy, CancellationToken cancellationToken)
+    {
+        Turns.Reset();
+        var voters = members.Where(member => member.IsRemote).Select(VoterOf).ToList();
+        return EarlyVotes.CollectAsync(voters, EngineConfiguration.RequestTimeout(options), time, cancellationToken);
+
+        Func<CancellationToken, Task<bool>> VoterOf(IRaftClusterMember member) => async stop =>
+        {
+            var vote = await EarlyVotes.AskAsync(member, candidacy, stop);
+            if (vote is null)
+            {
+                // The engine would wait for it again.
+                NoteRefusal(member.EndPoint);
+            }
+
+            return vote == true;
+        };
+    }
 
     // A stalled process completes the handshake as soon as it runs again. Probes alternate, so that a link too slow for the current timeout is found too.
     private async Task ProbeAsync(EndPoint member, Suspect suspect)

@@ -1,6 +1,7 @@
 using System.Net;
+using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.AspNetCore.Connections;
-using SwarmOrleans.Raft.Engine;
+using SwarmOrleans.Raft.Elections;
 
 namespace SwarmOrleans.Raft.FailureDetection;
 
@@ -8,7 +9,7 @@ namespace SwarmOrleans.Raft.FailureDetection;
 /// The engine's outgoing connection to one member. The engine writes one request, reads its response, and discards the link after any error. A timeout is an
 /// <see cref="OperationCanceledException"/>, like the engine's own.
 /// </summary>
-internal sealed class MemberLink(FailureDetector detector, RaftLogOptions options, EndPoint member, TimeProvider time) : Stream
+internal sealed class MemberLink(FailureDetector detector, RaftLogOptions options, EndPoint member) : Stream
 {
     // The first byte of a request in the engine's protocol.
     internal const byte Vote = 1;
@@ -16,7 +17,8 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
 
     private const long NotWaiting = long.MaxValue;
 
-    private readonly CancellationTokenSource _expired = new(Timeout.InfiniteTimeSpan, time);
+    private readonly CancellationTokenSource _expired = new();
+    private readonly RepeatedVote _vote = new();
     private ConnectionContext? _connection;
     private long _waitingSince = NotWaiting;
     private TimeSpan _usedAt;
@@ -33,6 +35,8 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
     public override long Length => throw new NotSupportedException();
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    private string Address => member.ToString()!;
 
     private System.IO.Pipelines.IDuplexPipe Transport => (_connection ?? throw new IOException($"the connection to {member} was closed")).Transport;
 
@@ -55,9 +59,33 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (!_isWriting && !buffer.IsEmpty)
+        if (buffer.IsEmpty)
+        {
+            return;
+        }
+
+        var isFirstPart = !_isWriting;
+        if (isFirstPart)
         {
             (_isWriting, _kind) = (true, buffer.Span[0]);
+        }
+
+        if (isFirstPart && _kind == Vote)
+        {
+            _vote.NoteRequest(buffer.Span);
+        }
+        else
+        {
+            _vote.Forget();
+        }
+
+        if (_vote.IsRepeated)
+        {
+            return;
+        }
+
+        if (isFirstPart)
+        {
             await BeginRequestAsync(cancellationToken);
         }
 
@@ -67,11 +95,20 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         _isWriting = false;
+        if (_vote.IsRepeated)
+        {
+            return _vote.Replay(buffer.Span);
+        }
+
         var count = await WaitAsync(stop => Transport.Input.AsStream().ReadAsync(buffer, stop), cancellationToken);
-        _expired.CancelAfter(Timeout.InfiniteTimeSpan);
+        _vote.NoteResponse(buffer.Span[..count]);
         if (count == 0)
         {
             NoteHangUp();
+        }
+        else if (_kind == PreVote && count == RepeatedVote.ResponseLength)
+        {
+            await EndPreVoteAsync((PreVoteResult)buffer.Span[count - 1], cancellationToken);
         }
 
         return count;
@@ -108,6 +145,24 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
         }
     }
 
+    // The member has seen this one's connection by now, so of two that stand at once, at least one sees the other.
+    private async Task EndPreVoteAsync(PreVoteResult result, CancellationToken cancellationToken)
+    {
+        if (result != PreVoteResult.Accepted)
+        {
+            Disconnect();
+            return;
+        }
+
+        if (detector.Turns.MustYieldTo(Address))
+        {
+            Disconnect();
+            throw new IOException($"{member} stands for election");
+        }
+
+        await detector.Turns.WaitForAsync(Address, cancellationToken);
+    }
+
     private async Task BeginRequestAsync(CancellationToken cancellationToken)
     {
         if (_kind == PreVote)
@@ -126,8 +181,12 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
             throw new IOException($"{member} is not responding");
         }
 
-        // A candidate needs a result from every member within the engine's own election timeout.
-        _expired.CancelAfter(_kind == Vote ? EngineConfiguration.RequestTimeout(options) : Timeout.InfiniteTimeSpan);
+        if (_kind == PreVote && detector.Turns.MustYieldTo(Address))
+        {
+            Disconnect();
+            await detector.Turns.WaitForAsync(Address, cancellationToken);
+        }
+
         _isNewConnection = _connection is null;
         _connection ??= await WaitAsync(stop => options.Connector.ConnectAsync(member, stop), cancellationToken);
     }

@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using System.Net;
 using DotNext.IO.Log;
+using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Raft.Elections;
 using SwarmOrleans.Raft.Engine;
 using NotLeaderException = SwarmOrleans.Store.Log.NotLeaderException;
 
@@ -14,7 +16,7 @@ namespace SwarmOrleans.Raft.Journaling;
 /// write could vanish from a majority, and every entry costs four flushes of four files. Of the base only term and vote are used, whose file is written
 /// through; entries live in a <see cref="Journal"/> and, since the last snapshot, in memory.
 /// </summary>
-internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, IAuditTrail
+internal sealed class JournaledLog : WriteAheadLog, IPersistentState, IAuditTrail<IRaftLogEntry>, IAuditTrail
 {
     private readonly ReplicaStateMachine _machine;
     private readonly Journal _journal;
@@ -71,6 +73,9 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     /// <summary>Called for each request with a leader's entries.</summary>
     public Action Appending { get; set; } = () => { };
 
+    /// <summary>Called when this member has stored its vote for itself. The engine waits for it.</summary>
+    public Func<Candidacy, CancellationToken, Task> Standing { get; set; } = (_, _) => Task.CompletedTask;
+
     /// <summary>For how long entries that a majority has have not been committed because this member's disk did not take them.</summary>
     public TimeSpan DiskDelay => Interlocked.Read(ref _lateSince) is > 0 and var since ? Stopwatch.GetElapsedTime(since) : TimeSpan.Zero;
 
@@ -88,6 +93,18 @@ internal sealed class JournaledLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
     long IAuditTrail.LastEntryIndex => _entries.LastIndex;
+
+    // The engine's lock keeps other votes out between the two writes.
+    async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
+    {
+        IPersistentState state = this;
+        var term = state.Term + 1;
+        await state.UpdateTermAsync(term, resetLastVote: true, token);
+        await state.UpdateVotedForAsync(member, token);
+        var last = _entries.LastIndex;
+        await Standing(new Candidacy(term, last, _entries.TermOf(last)), token);
+        return term;
+    }
 
     long IAuditTrail.LastCommittedEntryIndex => _applier.Committed.Value;
 

@@ -1,4 +1,9 @@
 using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Lab.Swarms;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
@@ -6,7 +11,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>A slow machine is slow, not broken.</summary>
 [Trait(Tier.Trait, Tier.Extended)]
-public sealed class SlowMachineTests : LabTest
+public sealed partial class SlowMachineTests : LabTest
 {
     [Theory]
     [InlineData(0.1, 2)]
@@ -31,6 +36,52 @@ public sealed class SlowMachineTests : LabTest
 
         Assert.Equal(2, (await Swarm.NodesAsync()).Count);
     }
+
+    [Theory]
+    [InlineData(true, 0.1, 0.2)]
+    [InlineData(true, 0.2, 0.1)]
+    [InlineData(false, 0.1, 0.2)]
+    [InlineData(false, 0.2, 0.1)]
+    public async Task Failover_TakesOneElection(bool isPowerCut, double firstCores, double secondCores)
+    {
+        await StartAsync(new LabOptions { Managers = 3, Engines = false, Cores = 2 });
+        await Wait.UntilAsync(
+            "all silos run", () => Hosts.All(host => host.Swarmd.Process.Log.Contains("silo active")));
+        var leader = await Swarm.LeaderAsync();
+        var survivors = Hosts.Where(host => host != leader).ToList();
+        survivors[0].Limits!.SetCores(firstCores);
+        survivors[1].Limits!.SetCores(secondCores);
+        await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+        var term = LastTerm();
+
+        var watch = Stopwatch.StartNew();
+        await (isPowerCut ? leader.PowerOffAsync() : leader.Swarmd.Process.KillAsync());
+        await Wait.UntilAsync("there is a new leader", () => LastTerm() > term);
+        var elected = watch.Elapsed;
+        await Wait.UntilAsync("a write is accepted", () => WriteAsync(survivors[1]));
+        Print($"elected after {elected.TotalSeconds:F1} s, a write after {watch.Elapsed.TotalSeconds:F1} s");
+
+        // The agents' reconnections must not cost the new leader its term.
+        await Task.Delay(TimeSpan.FromSeconds(10), TestContext.Current.CancellationToken);
+        Assert.Equal(term + 1, LastTerm());
+    }
+
+    private static async Task<bool> WriteAsync(Host host)
+    {
+        var spec = new ConfigSpec
+        {
+            Annotations = new Annotations { Name = $"at-{Stopwatch.GetTimestamp()}" },
+            Data = ByteString.CopyFromUtf8("x"),
+        };
+        await host.Swarmd.Control.CreateConfigAsync(new CreateConfigRequest { Spec = spec }, Swarm.Deadline);
+        return true;
+    }
+
+    [GeneratedRegex(@"became the Raft leader in term (\d+)")]
+    private static partial Regex NewLeader();
+
+    private int LastTerm() => Hosts.SelectMany(host => NewLeader().Matches(host.Swarmd.Process.Log))
+        .Max(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
 
     private static void Print(string text) => TestContext.Current.TestOutputHelper?.WriteLine(text);
 }
