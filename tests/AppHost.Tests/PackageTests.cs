@@ -17,7 +17,7 @@ public sealed class PackageTests : IDisposable
         var repository = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Parent!.Parent!.Parent!.FullName;
         var configuration = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd('/')).Name;
         var packages = _directory.CreateSubdirectory("packages").FullName;
-        foreach (var library in (string[])["Core/Contracts", "Sdk/Hosting"])
+        foreach (var library in (string[])["Core/Messages", "Core/Contracts", "Sdk/Hosting"])
         {
             await DotnetAsync(repository, "pack", library, "-c", configuration, "--no-build", "-o", packages, $"-p:PackageVersion={_version}");
         }

@@ -50,7 +50,7 @@ trap 'finish $?' EXIT
 import_images
 [ -d "$lab/runtime" ] || serve_base_image
 [ -d "$lab/tools" ] || dotnet tool install Aspire.Cli --version 13.6.5 --tool-path "$lab/tools" > /dev/null
-for library in Core/Contracts Sdk/Hosting; do dotnet pack "$root/$library" -c "$build" --no-build -v q -o "$lab/packages" -p:PackageVersion="$version"; done
+for library in Core/Messages Core/Contracts Sdk/Hosting; do dotnet pack "$root/$library" -c "$build" --no-build -v q -o "$lab/packages" -p:PackageVersion="$version"; done
 swarm ingress enable > /dev/null
 swarm ingress ca > "$lab/root.pem"
 

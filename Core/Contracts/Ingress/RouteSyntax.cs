@@ -59,7 +59,7 @@ public static class RouteSyntax
     public static bool IsLocal(string host) => host?.Split('.')[^1] is "localhost" or "internal";
 
     /// <summary>The wildcard name that covers the host.</summary>
-    public static string WildcardOf(string host) => host?.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? $"*{host.AsSpan(dot)}" : "";
+    public static string WildcardOf(string host) => Wildcards.Of(host);
 
     /// <summary>Parses an address or a CIDR range; null if it is neither. Short and octal forms of IPv4, such as 10.1, are refused.</summary>
     public static IPNetwork? ParseRange(string text)

@@ -7,7 +7,8 @@ public sealed class ArchitectureTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["Contracts"] = [],
+        ["Messages"] = [],
+        ["Contracts"] = ["Messages"],
         ["Orchestration"] = ["Contracts"],
         ["Store"] = ["Contracts"],
         ["Raft"] = ["Contracts", "Store"],

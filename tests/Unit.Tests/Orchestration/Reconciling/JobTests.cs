@@ -325,7 +325,7 @@ public sealed class JobTests
         return next;
     }
 
-    private static RestartPolicy Policy(Condition condition, ulong maxAttempts = 0) => GlobalTests.Policy(condition, 1, maxAttempts);
+    private static RestartPolicy Policy(Condition condition, ulong maxAttempts = 0) => ServiceWorld.Policy(condition, 1, maxAttempts);
 
     private static ServiceWorld Replicated(ulong concurrent, ulong total, RestartPolicy? policy = null) => ServiceWorld.Of(
         s =>

@@ -29,7 +29,7 @@ public sealed class ReaperTests
     [Covers("AT-REA-2")]
     public void History_IsTrimmedPerSlot_OldestFirst()
     {
-        var world = new ServiceWorld(replicas: 2, configure: s => s.Task.Restart = GlobalTests.Policy(Condition.Any));
+        var world = new ServiceWorld(replicas: 2, configure: s => s.Task.Restart = ServiceWorld.Policy(Condition.Any));
         world.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit = 2;
         world.Settle();
         var first = world.Tasks.ToList();
@@ -66,7 +66,7 @@ public sealed class ReaperTests
     [Covers("AT-REA-4")]
     public void RemovedService_ItsFinishedTasksAreDeleted()
     {
-        var world = new ServiceWorld(replicas: 2, configure: s => s.Task.Restart = GlobalTests.Policy(Condition.OnFailure));
+        var world = new ServiceWorld(replicas: 2, configure: s => s.Task.Restart = ServiceWorld.Policy(Condition.OnFailure));
         world.Agent = _ => TaskState.Complete;
         world.Settle();
         Assert.Equal(2, world.Tasks.Count(t => t.Observed() == TaskState.Complete));
@@ -95,7 +95,7 @@ public sealed class ReaperTests
     [Covers("AT-REA-6")]
     public void Trimming_IsPartOfTheDecision_NotOfATimer()
     {
-        var world = new ServiceWorld(replicas: 1, configure: s => s.Task.Restart = GlobalTests.Policy(Condition.Any, delay: 0));
+        var world = new ServiceWorld(replicas: 1, configure: s => s.Task.Restart = ServiceWorld.Policy(Condition.Any, delay: 0));
         world.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit = 1;
         world.Settle();
         Assert.Null(world.WakeAt);
@@ -139,7 +139,7 @@ public sealed class ReaperTests
     [Covers("REA-4")]
     public void LimitedAttempts_DoNotBendTheOperatorsLimit()
     {
-        var world = new ServiceWorld(replicas: 1, configure: s => s.Task.Restart = GlobalTests.Policy(Condition.Any, maxAttempts: 8));
+        var world = new ServiceWorld(replicas: 1, configure: s => s.Task.Restart = ServiceWorld.Policy(Condition.Any, maxAttempts: 8));
         world.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit = 3;
         world.Agent = t => t.DesiredState == TaskState.Running ? TaskState.Failed : TaskState.Running;
         var made = new HashSet<string>();
@@ -155,7 +155,7 @@ public sealed class ReaperTests
     [Covers("REA-5")]
     public void TaskThatFinishedForGood_IsNotTrimmed_OrItWouldRunAgain(long limit)
     {
-        var world = new ServiceWorld(replicas: 1, configure: s => s.Task.Restart = GlobalTests.Policy(Condition.None));
+        var world = new ServiceWorld(replicas: 1, configure: s => s.Task.Restart = ServiceWorld.Policy(Condition.None));
         world.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit = limit;
         world.Agent = _ => TaskState.Complete;
         world.Finish(TimeSpan.FromHours(1));

@@ -70,7 +70,7 @@ public sealed class RolloutTests
     {
         var world = World(Config(Action.Pause));
         world.Agent = t => t is { Slot: 1 or 3, Spec.Container.Image: "v2" } ? TaskState.Failed : TaskState.Running;
-        world.Update(s => (s.Task.Container.Image, s.Task.Restart) = ("v2", GlobalTests.Policy(RestartPolicy.Types.RestartCondition.None)));
+        world.Update(s => (s.Task.Container.Image, s.Task.Restart) = ("v2", ServiceWorld.Policy(RestartPolicy.Types.RestartCondition.None)));
         world.Finish(Hour);
         Assert.Equal((State.Paused, 0), (world.Service!.UpdateStatus.State, Updated(world)));
         world.Put(Rollouts.Resume(world.Service));
@@ -177,7 +177,7 @@ public sealed class RolloutTests
         config.MaxFailureRatio = 0.4f;
         var world = World(config);
         world.Agent = t => t is { Slot: 1 or 2, Spec.Container.Image: "v2" } ? TaskState.Failed : TaskState.Running;
-        world.Update(s => (s.Task.Container.Image, s.Task.Restart) = ("v2", GlobalTests.Policy(RestartPolicy.Types.RestartCondition.None)));
+        world.Update(s => (s.Task.Container.Image, s.Task.Restart) = ("v2", ServiceWorld.Policy(RestartPolicy.Types.RestartCondition.None)));
         world.Settle();
         world.FailOver();
         world.Advance(TimeSpan.FromSeconds(9));
@@ -235,7 +235,7 @@ public sealed class RolloutTests
     [Fact]
     public void TaskThatIsMeantToEnd_IsNoFailure()
     {
-        var world = World(Config(Action.Pause), restart: GlobalTests.Policy(RestartPolicy.Types.RestartCondition.OnFailure));
+        var world = World(Config(Action.Pause), restart: ServiceWorld.Policy(RestartPolicy.Types.RestartCondition.OnFailure));
         world.Agent = t => t.Spec.Container.Image == "v2" ? TaskState.Complete : TaskState.Running;
         world.Update(s => s.Task.Container.Image = "v2");
         world.Finish(Hour);
@@ -273,7 +273,7 @@ public sealed class RolloutTests
     [InlineData(RestartPolicy.Types.RestartCondition.None)]
     public void GlobalServiceWhoseNodeIsPaused_BeforeItsNewTaskHasReachedIt_HoldsUpNoOtherNode(RestartPolicy.Types.RestartCondition condition)
     {
-        var world = Global(GlobalTests.Policy(condition));
+        var world = Global(ServiceWorld.Policy(condition));
         world.CanPlace = _ => false;
         world.Update(s => s.Task.Container.Image = "v2");
         world.Settle();

@@ -106,14 +106,14 @@ public sealed class GlobalTests
     [Covers("AT-GLO-8")]
     public void FailedTask_IsReplacedOnItsNode_UnlessThePolicySaysNo()
     {
-        var world = Settled(s => s.Task.Restart = Policy(Condition.Any));
+        var world = Settled(s => s.Task.Restart = ServiceWorld.Policy(Condition.Any));
         world.SetState(On(world, "n1")[0], TaskState.Failed);
         world.Step();
         Assert.Equal([TaskState.Shutdown, TaskState.Ready], On(world, "n1").Select(t => t.DesiredState).OrderByDescending(d => d));
         world.Finish(Minute);
         Assert.Equal(["n1", "n2", "n3"], Nodes(world));
 
-        world = Settled(s => s.Task.Restart = Policy(Condition.None));
+        world = Settled(s => s.Task.Restart = ServiceWorld.Policy(Condition.None));
         world.SetState(On(world, "n1")[0], TaskState.Failed);
         world.Finish(Minute);
         Assert.Equal(["n2", "n3"], Nodes(world));
@@ -131,7 +131,7 @@ public sealed class GlobalTests
     [Covers("AT-GLO-9")]
     public void EndedTaskFoundAtStart_IsReplacedAfterItsDelay(TaskState end)
     {
-        var world = World(s => s.Task.Restart = Policy(Condition.Any, delay: 5));
+        var world = World(s => s.Task.Restart = ServiceWorld.Policy(Condition.Any, delay: 5));
         world.Add(TaskState.Running, end, "n1");
         world.Settle();
         var replacement = On(world, "n1").Single(t => t.IsWanted());
@@ -196,7 +196,7 @@ public sealed class GlobalTests
     [Covers("AT-GLO-14")]
     public void RestartAttempts_SurviveAFailover_AndCountOnlyThisSpecInThisWindow()
     {
-        var world = Settled(s => s.Task.Restart = Policy(Condition.Any, maxAttempts: 3, window: TimeSpan.FromMinutes(10)));
+        var world = Settled(s => s.Task.Restart = ServiceWorld.Policy(Condition.Any, maxAttempts: 3, window: TimeSpan.FromMinutes(10)));
         void Fail()
         {
             world.SetState(On(world, "n1").Single(t => t.IsWanted()), TaskState.Failed);
@@ -305,14 +305,6 @@ public sealed class GlobalTests
         world.Settle();
         Assert.Equal(["n1", "n2", "n3"], Nodes(world));
     }
-
-    internal static RestartPolicy Policy(Condition condition, double delay = 1, ulong maxAttempts = 0, TimeSpan? window = null) => new()
-    {
-        Condition = condition,
-        Delay = Duration.FromTimeSpan(TimeSpan.FromSeconds(delay)),
-        MaxAttempts = maxAttempts,
-        Window = window is { } span ? Duration.FromTimeSpan(span) : null,
-    };
 
     private static List<SwarmTask> On(ServiceWorld world, string node) => [.. world.Tasks.Where(t => t.NodeId == node)];
 

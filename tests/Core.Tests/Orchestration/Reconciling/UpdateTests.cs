@@ -66,7 +66,7 @@ public sealed class UpdateTests
     [Covers("AT-UPD-1")]
     public void NewCredentials_KeepRunningTasks_AndReplaceStoppedOnes()
     {
-        var world = World(new UpdateConfig(), configure: s => s.Task.Restart = GlobalTests.Policy(RestartPolicy.Types.RestartCondition.None));
+        var world = World(new UpdateConfig(), configure: s => s.Task.Restart = ServiceWorld.Policy(RestartPolicy.Types.RestartCondition.None));
         var before = world.Running.Select(t => t.Id).ToList();
         void Change(string auth) => world.Update(s => s.Task.Container.PullOptions = new ContainerSpec.Types.PullOptions { RegistryAuth = auth });
         Change("one");
