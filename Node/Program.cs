@@ -29,7 +29,11 @@ static async Task<int> RunNetworkDaemonAsync(string stateDirectory, bool exitsWi
 
 // Apart, so that no other process loads the proxy's assemblies.
 [MethodImpl(MethodImplOptions.NoInlining)]
-static Task<int> RunProxyAsync(string stateDirectory, string[] ids) => ProxyDaemon.RunAsync(stateDirectory, ids, TimeProvider.System);
+static async Task<int> RunProxyAsync(string stateDirectory, string[] ids)
+{
+    using var trimmer = new MemoryTrimmer(TimeProvider.System);
+    return await ProxyDaemon.RunAsync(stateDirectory, ids, TimeProvider.System);
+}
 
 // Signals are handled below. By itself the parser would end the process two seconds after one, whatever still has to be brought to an end.
 static Task<int> ParseAsync(string[] args) => NodeCommand.Create(RunAsync).InvokeAsync(args, new InvocationConfiguration { ProcessTerminationTimeout = null });

@@ -1,14 +1,13 @@
-using System.Runtime.InteropServices;
-
 namespace SwarmOrleans.Daemon.Footprint;
 
 /// <summary>Returns memory after start-up and after bursts. An idle process allocates too little for the garbage collector to do so by itself.</summary>
-internal sealed partial class MemoryTrimmer : IDisposable
+internal sealed class MemoryTrimmer : IDisposable
 {
     private readonly PeriodicTimer _timer;
 
     public MemoryTrimmer(TimeProvider time)
     {
+        NativeHeap.LimitArenas();
         _timer = new PeriodicTimer(TrimPolicy.Interval, time);
         _ = RunAsync();
     }
@@ -25,7 +24,7 @@ internal sealed partial class MemoryTrimmer : IDisposable
             {
                 var compacts = trim == Trim.Compact;
                 GC.Collect(GC.MaxGeneration, compacts ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, blocking: compacts, compacting: compacts);
-                TrimNativeHeap();
+                NativeHeap.Trim();
                 (trimmed, last) = (Environment.WorkingSet, trim);
             }
 
@@ -34,20 +33,4 @@ internal sealed partial class MemoryTrimmer : IDisposable
     }
 
     private static MemorySample Sample() => new(GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false), Environment.WorkingSet);
-
-    // glibc keeps what the JIT compiler and OpenSSL have freed.
-    private static void TrimNativeHeap()
-    {
-        try
-        {
-            _ = MallocTrim(0);
-        }
-        catch (Exception e) when (e is EntryPointNotFoundException or DllNotFoundException)
-        {
-            // Another C library.
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "malloc_trim")]
-    private static partial int MallocTrim(nuint padding);
 }

@@ -32,6 +32,7 @@ internal static class ManagerApi
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().UseSockets(o => o.Backlog = Backlog);
         builder.WebHost.ConfigureKestrel(SetLimits).ConfigureKestrel(Listen);
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, SharedMemoryPools>();
         addServices(builder.Services);
         builder.Services.AddSingleton(s => new ConnectionAdmission(s.Store(), s.Time()));
         builder.Services.AddSingleton<StaleReadInterceptor>();

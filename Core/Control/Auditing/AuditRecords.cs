@@ -9,8 +9,6 @@ namespace SwarmOrleans.Control;
 /// <summary>Describes calls for the audit log. Only names and listed fields are copied, so no secret value gets there.</summary>
 public static class AuditRecords
 {
-    private static readonly (string Field, ObjectKind Kind)[] IdFields = [.. Enum.GetValues<ObjectKind>().Select(kind => ($"{kind.ToString().ToLowerInvariant()}_id", kind))];
-
     /// <summary>A record without time and outcome.</summary>
     public static AuditRecord Of(Caller caller, string action, string target)
     {
@@ -83,7 +81,7 @@ public static class AuditRecords
                 $"token {view.Cluster?.ConsoleAccess?.Tokens.FirstOrDefault(t => t.Id == r.Token || t.Name.Equals(r.Token, StringComparison.OrdinalIgnoreCase))?.Name}",
             SubscribeLogsRequest { Selector: { } s } => Join(
                 [.. s.ServiceIds.Select(id => Name(view, ObjectKind.Service, id)), .. s.TaskIds.Select(id => Name(view, ObjectKind.Task, id)), .. s.NodeIds.Select(id => Name(view, ObjectKind.Node, id))]),
-            IMessage r => Join(IdFields.Select(f => r.Descriptor.FindFieldByName(f.Field)?.Accessor.GetValue(r) is string { Length: > 0 } id ? Name(view, f.Kind, id) : null)),
+            IMessage r => Join(Enum.GetValues<ObjectKind>().Select(kind => NameIn(view, r, kind))),
             _ => "",
         };
     }
@@ -111,6 +109,13 @@ public static class AuditRecords
         (ExecRequest r, _) => $"port {r.PortForward}",
         _ => "",
     };
+
+    // Not by the request's descriptor: that loads accessors for every field of the whole API, 7,000 types.
+    private static string? NameIn(StoreView view, IMessage request, ObjectKind kind)
+    {
+        var id = request.GetType().GetProperty($"{kind}Id")?.GetValue(request) as string;
+        return string.IsNullOrEmpty(id) ? null : Name(view, kind, id);
+    }
 
     private static string Name(StoreView view, ObjectKind kind, string id) => view.Find(kind, id)?.KindAndName() ?? $"{kind.ToString().ToLowerInvariant()} {id}";
 
