@@ -14,6 +14,7 @@ using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Daemon.Metrics;
+using SwarmOrleans.Daemon.Starting;
 using SwarmOrleans.Disks;
 using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Security;
@@ -32,6 +33,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
     private readonly DiskBudget _disks = new(TimeProvider.System);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile SwarmAgent? _agent;
+    private Task _ownManager = Task.CompletedTask;
 
     /// <summary>Completes when the node is ready for tasks.</summary>
     public Task Settled => _settled.Task;
@@ -81,7 +83,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         await using var metrics = options.ListenMetrics is null ? null : await MetricsHost.StartAsync(options.ListenMetrics, loggers, cancellationToken);
         using var stopping = new CancellationTokenSource();
         authority.Supervisor = duty;
-        var manager = duty.RunAsync(newCluster, stopping.Token);
+        var manager = Task.Run(() => duty.RunAsync(newCluster, stopping.Token), CancellationToken.None);
 
         var renewer = new CertificateRenewer(
             identity,
@@ -92,16 +94,11 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var renewing = LoopGroup.RunAsync(stopping.Token, renewer.RunAsync, stop => keeper.RunAsync(renewer, stop));
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
-        await Task.WhenAny(duty.Settled, manager, Task.Delay(ManagerTimeout, cancellationToken));
+        _ownManager = Task.WhenAny(duty.Settled, Task.Delay(ManagerTimeout, cancellationToken));
         using var stopAgent = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var agent = Task.CompletedTask;
         try
         {
-            if (manager.IsCompleted)
-            {
-                await manager;
-            }
-
             agent = RunAgentsAsync(
                 kind => RunAgentAsync(kind, state, security, managers, renewer, plugins, random, stopAgent.Token));
             await agent.UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
@@ -268,6 +265,10 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         using var gauges =
             options.ListenMetrics is null ? null : new NodeGauges(security, () => agent.Machine, database);
         startup.Step = "the engine's description and a session with a manager";
+        var isManager = security.Current.Self.Role == NodeRole.Manager;
+        var expected = isManager ? ContainersFirst.CountExpected(database.Load()) : 0;
+        _ = local.ContainersFirst.WatchAsync(expected, agent.CountRunningAsync, cancellationToken);
+        await _ownManager.WaitAsync(cancellationToken);
         var engineWatch = new EngineWatch(options.Engine, database, TimeProvider.System);
         var running = lacksEngine
             ? engineWatch.RunAsync(stop => agent.RunAsync(() => options.StopTasksOnExit, stop), cancellationToken)

@@ -58,6 +58,9 @@ public sealed class ManagerOptions
     /// <summary>Asks the node's own agent how many tasks it runs. The answer is null if that is unknown.</summary>
     public Func<CancellationToken, Task<int?>> CountLocalTasks { get; init; } = _ => Task.FromResult<int?>(null);
 
+    /// <summary>Returns when the node has CPU to spare for the silo's start.</summary>
+    public Func<CancellationToken, Task> BeforeSilo { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>Clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 

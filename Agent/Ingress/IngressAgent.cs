@@ -24,7 +24,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
     private ProxyConnection? _proxy;
     private RouteMetrics? _metrics;
 
-    /// <summary>Nothing changes before the first assignments arrive.</summary>
+    /// <summary>No route changes before the first assignments arrive.</summary>
     public IngressAgent(string stateDirectory, TimeProvider time, ILogger logger)
     {
         (_directory, _time, _logger, _launcher) = (stateDirectory, time, logger, new ProxyLauncher(stateDirectory, time));
@@ -111,8 +111,29 @@ public sealed partial class IngressAgent : IAsyncDisposable
         return round.WithinAsync(timeout, _time, cancellationToken);
     }
 
+    // After a boot, the process loads while the manager does. It opens no port before it has settings, and exits if
+    // none come.
+    private async Task PrestartAsync(CancellationToken cancellationToken)
+    {
+        if (!File.Exists(ProxyProtocol.PidFileIn(_directory)))
+        {
+            return;
+        }
+
+        try
+        {
+            using var proxy = await ProxyConnection.OpenAsync(_directory, _time, cancellationToken)
+                ?? await _launcher.StartAsync(cancellationToken);
+        }
+        catch (IOException e)
+        {
+            SetStatus(new ProxyStatus { Problem = e.Message });
+        }
+    }
+
     private async Task RunAsync(CancellationToken cancellationToken)
     {
+        await PrestartAsync(cancellationToken);
         for (var backoff = TimeSpan.Zero; ;)
         {
             var interval = _proxy?.Status.DrainingTaskIds.Count > 0 ? DrainPollInterval : PollInterval;

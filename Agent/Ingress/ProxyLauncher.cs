@@ -14,7 +14,7 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
     // The proxy gets none of the agent's variables, which may hold credentials, except those of the runtime.
     private const string Detach = """exec setsid "$@" </dev/null >>"$0" 2>&1""", RuntimePrefix = "DOTNET_";
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30), PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2), PollInterval = TimeSpan.FromMilliseconds(20);
 
     private static readonly Dictionary<string, string> Variables = new()
     {
@@ -43,12 +43,16 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
         Variables.ToList().ForEach(v => start.Environment.TryAdd(v.Key, v.Value));
         File.Delete(ProxyProtocol.SocketIn(stateDirectory));
         using var process = Process.Start(start)!;
-        for (var begin = time.GetTimestamp(); !process.HasExited && time.GetElapsedTime(begin) < StartTimeout; await Task.Delay(PollInterval, time, cancellationToken))
+        var begin = time.GetTimestamp();
+        while (!process.HasExited && time.GetElapsedTime(begin) < StartTimeout)
         {
             if (await ProxyConnection.OpenAsync(stateDirectory, time, cancellationToken) is { } connection)
             {
                 return connection;
             }
+
+            // A refused connection is an exception, and on a slow machine frequent ones starve the proxy.
+            await Task.Delay(PollInterval + (time.GetElapsedTime(begin) / 10), time, cancellationToken);
         }
 
         process.Kill();

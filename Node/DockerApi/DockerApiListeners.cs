@@ -91,7 +91,7 @@ internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode 
         return socket.Path;
     }
 
-    // A manager starts the server at once, because it records the history that "docker events --since" reads.
+    // A manager starts the server without a client, because it records the history that "docker events --since" reads.
     private void ListenOnDemand(DockerApiOptions api, Action setPermissions)
     {
         var bound = api.Sockets.Single().Bind();
@@ -105,10 +105,16 @@ internal sealed partial class DockerApiListeners(NodeOptions options, LocalNode 
             throw;
         }
 
-        _running.Enqueue((new OnDemandListener(bound, self.WaitForManagerAsync, StartServerAsync, _logger), api.Sockets));
+        _running.Enqueue((new OnDemandListener(bound, WaitUntilWantedAsync, StartServerAsync, _logger), api.Sockets));
 
         async Task<IAsyncDisposable> StartServerAsync() =>
             await DockerApiHost.StartAsync(options with { DockerApi = api }, bound, _ => { }, self, membership, loggers, CancellationToken.None);
+    }
+
+    private async Task WaitUntilWantedAsync(CancellationToken cancellationToken)
+    {
+        await self.WaitForManagerAsync(cancellationToken);
+        await self.ContainersFirst.WaitAsync(cancellationToken);
     }
 
     private async Task ListenAsync(DockerApiOptions api, Action<ApiSocket> setPermissions, CancellationToken cancellationToken) =>

@@ -1,5 +1,6 @@
 using SwarmOrleans.Agent.Docker.ApiSockets;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Daemon.Starting;
 using SwarmOrleans.EngineApi;
 using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Security;
@@ -12,6 +13,8 @@ internal sealed class LocalNode(NodeOptions options) : ILocalNode
 {
     private volatile Part? _part;
     private volatile TaskCompletionSource _managing = NewSignal();
+
+    public ContainersFirst ContainersFirst { get; } = new(TimeProvider.System);
 
     public string Hostname => options.Hostname;
 

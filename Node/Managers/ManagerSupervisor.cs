@@ -161,6 +161,7 @@ internal sealed partial class ManagerSupervisor(
             CsiPlugins = plugins,
             Disks = disks,
             CountLocalTasks = CountLocalTasks,
+            BeforeSilo = local.ContainersFirst.WaitAsync,
             ResolveImage = ResolveImageAsync,
             LoggerFactory = loggers,
         };

@@ -117,7 +117,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     {
         await EnterAsync(_joiner, cancellationToken);
         StartFeatures(_api.Services);
-        _running.Add(_silo.RunAsync(_stop.Token));
+        _running.Add(Task.Run(RunSiloAsync, CancellationToken.None));
         Failed = FirstFailureAsync([.. _running, _group.RequireLog().Failed]);
         LogReady(_store.ManagerId, _options.AdvertiseRemoteApi.ToString());
     }
@@ -252,6 +252,13 @@ public sealed partial class ManagerHost : IAsyncDisposable
             _options.State.EndBootstrap();
             _bootstrapped.SetResult();
         }
+    }
+
+    // Building the silo takes half a second of CPU, which the manager's readiness need not wait for.
+    private async Task RunSiloAsync()
+    {
+        await Task.WhenAny(_options.BeforeSilo(_stop.Token));
+        await _silo.RunAsync(_stop.Token);
     }
 
     private void StartFeatures(IServiceProvider services)
