@@ -1,8 +1,10 @@
 using System.CommandLine;
+using SwarmOrleans.Benchmarks.ClusterLoad.Footprint;
 using SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 using SwarmOrleans.Benchmarks.ClusterLoad.Outages;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
 using SwarmOrleans.Benchmarks.ClusterLoad.Sessions;
+using SwarmOrleans.Lab;
 
 var managers = new Option<int>("--managers") { Description = "manager processes", DefaultValueFactory = _ => 3 };
 var agents = new Option<int>("--agents") { Description = "agents in this process", DefaultValueFactory = _ => 50 };
@@ -30,6 +32,17 @@ var published = new Option<int?>("--published") { Description = "tasks with a pu
 var released = new Option<bool>("--released-agents") { Description = "agents behave as those of earlier releases" };
 var swarmd = new Option<string?>("--swarmd") { Description = "the managers' program, instead of this build's" };
 var noRestart = new Option<bool>("--no-restart") { Description = "end without restarting a manager" };
+var earlier = new Option<string?>("--earlier") { Description = "an earlier swarmd to compare with" };
+var cores = new Option<double[]>("--cores")
+{
+    Description = "CPU limits of the machine",
+    DefaultValueFactory = _ => [2, 0.2],
+    AllowMultipleArgumentsPerToken = true,
+};
+var releases = new Option<int>("--releases") { Description = "releases of the site", DefaultValueFactory = _ => 64 };
+var backups = new Option<int>("--backups") { Description = "backups among them", DefaultValueFactory = _ => 20 };
+Option[] powerOnOptions = [swarmd, earlier, cores, rounds];
+Option[] memoryOptions = [swarmd, earlier, releases, backups];
 Option[] sessionOptions = [managers, agents, published, seconds, released, swarmd, noRestart, disk];
 var output = new Option<string>("--output") { Description = "table, or json for one object on the last line", DefaultValueFactory = _ => "table" };
 output.AcceptOnlyFromAmong("table", "json");
@@ -56,6 +69,10 @@ return await new RootCommand("Load programs: each starts what it measures, print
             given.GetValue(faults)!, given.GetValue(disk)!, report)),
     Load("outages", "failed calls when a machine goes, beside swarm mode, as root", [rounds, swarmd], (given, report) =>
         OutageLoad.RunAsync(given.GetValue(rounds), given.GetValue(swarmd), report)),
+    Load("power-on", "from power-on to serving, beside Docker Compose, as root", powerOnOptions, (given, report) =>
+        PowerOnLoad.RunAsync(Products(given, "Compose"), given.GetValue(cores)!, given.GetValue(rounds), report)),
+    Load("memory", "a manager's memory after use, beside swarm mode, as root", memoryOptions, (given, report) =>
+        MemoryLoad.RunAsync(Products(given, "swarm mode"), given.GetValue(releases), given.GetValue(backups), report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
         RotationLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(disk)!, report)),
     Load("sessions", "what idle agents cost the managers, and a reconnect storm", sessionOptions, (given, report) =>
@@ -83,6 +100,9 @@ return await new RootCommand("Load programs: each starts what it measures, print
         ConsoleLoad.RunAsync(
             given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(pages), given.GetValue(rounds), given.GetValue(seconds), given.GetValue(disk)!, report)),
 }.Parse(args).InvokeAsync();
+
+List<Product> Products(ParseResult given, string docker) =>
+    Product.All(given.GetValue(swarmd) ?? BuiltPrograms.Swarmd, given.GetValue(earlier), docker);
 
 Command Load(string name, string description, IEnumerable<Option> options, Func<ParseResult, Report, Task> run)
 {

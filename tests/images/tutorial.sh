@@ -2,6 +2,7 @@
 # Follows docs/getting-started/tutorial.md word for word, on the test hosts of ../networks/hosts.sh without a swarm. As root.
 # Stand-ins: apt and systemctl, the images that come from a registry, and Pebble as the ACME CA. ssh and sshd are real.
 # The S3 server is SeaweedFS. At the end, all three machines are destroyed, and the site is recovered from the backup.
+# PROGRAMS names a folder with the package's swarmd and swarmctl; CORES and MEMORY limit the three machines.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-tutorial}
@@ -13,10 +14,11 @@ export CURL_CA_BUNDLE=$lab/roots.pem no_proxy='*' PATH=/run/bin:$lab/bin:$PATH
 swarm() { on 0 swarmctl "$@"; }
 
 write_stand_ins() {
+  local swarmd=${PROGRAMS:-$programs/Node/$build}/swarmd swarmctl=${PROGRAMS:-$programs/Cli/$build}/swarmctl
   mkdir -p "$lab/bin"
   cat > "$lab/bin/apt" <<SCRIPT
 #!/bin/sh
-mkdir -p /run/bin && ln -sf "$programs/Node/$build/swarmd" "$programs/Cli/$build/swarmctl" /run/bin/
+mkdir -p /run/bin && ln -sf "$swarmd" "$swarmctl" /run/bin/
 SCRIPT
   cat > "$lab/bin/systemctl" <<SCRIPT
 #!/bin/sh
@@ -65,6 +67,11 @@ web_images() {
   done | sort -u
 }
 
+oom_kills() {
+  find "/sys/fs/cgroup/memory/$machines".h? -name memory.oom_control -exec cat {} + |
+    awk '$1 == "oom_kill" { kills += $2 } END { print kills }'
+}
+
 run_on() { on "$1" env -C "$lab/checkout" "${@:2}"; }
 
 trap 'leave_lab $?' EXIT
@@ -95,6 +102,18 @@ until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status
 follow
 is "every block was run" "$(grep -c '^```sh$' "$root/docs/getting-started/tutorial.md")" $block
 is "the page has $commands commands" $((commands <= 12)) 1
+
+began=$SECONDS
+echo '// The second release.' >> "$lab/checkout/examples/counter/server.js"
+first_image=$(web_images)
+run_on "$user" env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
+  swarmctl compose -f examples/counter/compose.yaml up --build
+is "the release runs a new image" "$(web_images)" "!($first_image)"
+swarm backup run
+echo "  the release and a backup took $((SECONDS - began)) s"
+swarm status
+is "the first leader still leads" "$(cat "$lab"/agent?.log | grep -c 'became the Raft leader')" 1
+[ -z "${MEMORY:-}" ] || is "nothing was killed for memory" "$(oom_kills)" 0
 
 swarm backup ls
 old_certificate=$(certificate) built_image=$(web_images)

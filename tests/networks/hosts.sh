@@ -14,7 +14,14 @@ user=253
 address() { echo "10.232.0.$(($1 + 1))"; }
 # Where its name says that the image is, nobody listens: every engine has it already.
 image=$(address 0):5000/lab:1
-on() { local host=$1; shift; nsenter -t "$(cat "$lab/host$host.pid")" -m -n -u "$@"; }
+# CORES and MEMORY, in MiB, limit each host but the client.
+limits=(${CORES:+--cores "$CORES"} ${MEMORY:+--memory "$MEMORY"})
+enter_limits() {
+  [ ${#limits[@]} != 0 ] && [ "$1" != $user ] || return 0
+  echo 0 > "/sys/fs/cgroup/cpu/$machines.h$1/programs/cgroup.procs"
+  echo 0 > "/sys/fs/cgroup/memory/$machines.h$1/programs/cgroup.procs"
+}
+on() ( enter_limits "$1"; exec nsenter -t "$(cat "$lab/host$1.pid")" -m -n -u "${@:2}" )
 api() { local host=$1; shift; docker -H "unix://$lab/swarm$host.socket" "$@"; }
 engine() { local host=$1; shift; docker -H "unix://$lab/engine$host/socket" "$@"; }
 swarm() { "$programs/Cli/$build/swarmctl" --socket "$lab/node0/swarmd.sock" "$@"; }
@@ -37,7 +44,7 @@ shown() { local text; text=$(cat); echo "$text" >&2; echo "$text"; }
 
 # detach HOST PID-FILE LOG COMMAND...
 detach() {
-  setsid nsenter -t "$(cat "$lab/host$1.pid")" -m -n -u "${@:4}" >> "$3" 2>&1 < /dev/null &
+  (enter_limits "$1"; exec setsid nsenter -t "$(cat "$lab/host$1.pid")" -m -n -u "${@:4}") >> "$3" 2>&1 < /dev/null &
   echo $! > "$2"
   disown
 }
@@ -58,7 +65,7 @@ create_hosts() {
   local host lifetime=(--until-exit $$)
   [ -z "${KEEP:-}" ] || lifetime=()
   mkdir -p "$lab"
-  run_lab up --bare "${lifetime[@]}" > /dev/null
+  run_lab up --bare "${limits[@]}" "${lifetime[@]}" > /dev/null
   for host in 0 1 2 $user; do adopt_host $host; done
 }
 
