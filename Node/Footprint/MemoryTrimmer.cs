@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace SwarmOrleans.Daemon.Footprint;
 
 /// <summary>Returns memory after start-up and after bursts. An idle process allocates too little for the garbage collector to do so by itself.</summary>
@@ -25,12 +27,29 @@ internal sealed class MemoryTrimmer : IDisposable
                 var compacts = trim == Trim.Compact;
                 GC.Collect(GC.MaxGeneration, compacts ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, blocking: compacts, compacting: compacts);
                 NativeHeap.Trim();
-                (trimmed, last) = (Environment.WorkingSet, trim);
+                (trimmed, last) = (AnonymousBytes(), trim);
             }
 
             previous = now;
         }
     }
 
-    private static MemorySample Sample() => new(GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false), Environment.WorkingSet);
+    private static MemorySample Sample() =>
+        new(GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false), AnonymousBytes());
+
+    // Not the working set: when the kernel reclaims mapped pages, that hides the heap's growth.
+    private static long AnonymousBytes()
+    {
+        try
+        {
+            var pages = File.ReadAllText("/proc/self/statm").Split(' ');
+            var resident = long.Parse(pages[1], CultureInfo.InvariantCulture);
+            var shared = long.Parse(pages[2], CultureInfo.InvariantCulture);
+            return (resident - shared) * Environment.SystemPageSize;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return GC.GetTotalMemory(forceFullCollection: false);
+        }
+    }
 }

@@ -15,7 +15,7 @@ internal enum Trim
 /// <summary>The process's memory, in bytes.</summary>
 /// <param name="Allocated">All managed allocations since the start.</param>
 /// <param name="Heap">Managed objects, garbage included.</param>
-/// <param name="Resident">The working set.</param>
+/// <param name="Resident">Resident memory without mapped files.</param>
 internal readonly record struct MemorySample(long Allocated, long Heap, long Resident);
 
 /// <summary>Decides when an idle process returns memory.</summary>
@@ -30,7 +30,7 @@ internal static class TrimPolicy
 
     /// <param name="previous">The sample one <see cref="Interval"/> ago.</param>
     /// <param name="now">The current sample.</param>
-    /// <param name="trimmed">The working set after the last trim; 0 before the first.</param>
+    /// <param name="trimmed">The resident memory after the last trim; 0 before the first.</param>
     /// <param name="last">The last trim.</param>
     public static Trim Decide(MemorySample previous, MemorySample now, long trimmed, Trim last)
     {

@@ -249,7 +249,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         });
         // No grain is placed by load: each silo would tell every other its own once a second.
         silo.Configure<DeploymentLoadPublisherOptions>(o => o.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
-        silo.Configure<GrainDirectoryOptions>(o => o.CacheSize = 100_000);
+        silo.Configure<GrainDirectoryOptions>(o => o.CacheSize = 30_000);
         silo.Configure<GrainCollectionOptions>(o =>
         {
             o.CollectionAge = TimeSpan.FromMinutes(5);

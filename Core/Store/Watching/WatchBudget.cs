@@ -10,11 +10,17 @@ internal static class WatchBudget
     /// <summary>The limit for recent changes, so that a large removal does not end the watches that keep up.</summary>
     public const long MaxBurstBytes = 128 << 20;
 
+    /// <summary>The limit for old changes. Decoded, they take about ten times as much.</summary>
+    public const long MaxOldBytes = 256 << 10;
+
     public static readonly TimeSpan BurstAge = TimeSpan.FromSeconds(5);
+
+    /// <summary>A watcher that has lost its connection is back by then.</summary>
+    public static readonly TimeSpan OldAge = TimeSpan.FromMinutes(2);
 
     /// <summary>Whether the oldest changes must go. A large state gets more, since starting over costs more.</summary>
     public static bool IsExceeded(long bytes, TimeSpan oldestAge, long stateSize) =>
-        bytes > Math.Max(oldestAge < BurstAge ? MaxBurstBytes : MaxBytes, stateSize / 4);
+        bytes > Math.Max(LimitAt(oldestAge), stateSize / 4);
 
     /// <summary>
     /// What only the ring keeps alive: the old objects. A new one is in the state, or is the old one of a later change.
@@ -39,5 +45,15 @@ internal static class WatchBudget
         }
 
         return bytes;
+    }
+
+    private static long LimitAt(TimeSpan age)
+    {
+        if (age < BurstAge)
+        {
+            return MaxBurstBytes;
+        }
+
+        return age < OldAge ? MaxBytes : MaxOldBytes;
     }
 }

@@ -164,7 +164,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
     // No change may follow a burst for a long time.
     private void ScheduleTrim()
     {
-        if (_trimTimer is null && WatchBudget.IsExceeded(_bytes, WatchBudget.BurstAge, current().Size))
+        if (_trimTimer is null && WatchBudget.IsExceeded(_bytes, WatchBudget.OldAge, current().Size))
         {
             _trimTimer = time?.CreateTimer(_ => Trim(), null, WatchBudget.BurstAge, Timeout.InfiniteTimeSpan);
         }

@@ -72,11 +72,15 @@ public sealed class MemoryLimitTests
         for (var i = 0; i < 30; i++)
         {
             await CreateAndRemoveSecretAsync(test);
-            _time.Advance(TimeSpan.FromMinutes(1));
+            _time.Advance(WatchBudget.BurstAge);
         }
 
         test.Log.Entries.Clear();
-        Assert.InRange(RetainedMemory.Of(test).Bytes, MiB, WatchBudget.MaxBytes + (4 * MiB));
+        var recent = RetainedMemory.Of(test).Bytes;
+        Assert.InRange(recent, MiB, WatchBudget.MaxBytes + (4 * MiB));
+
+        _time.Advance(WatchBudget.OldAge);
+        Assert.InRange(RetainedMemory.Of(test).Bytes, 0, recent - (WatchBudget.MaxBytes / 2));
     }
 
     [Fact]
