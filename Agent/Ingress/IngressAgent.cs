@@ -23,6 +23,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
     private ProxyStatus _status = new() { Problem = "it is starting" };
     private ProxyConnection? _proxy;
     private RouteMetrics? _metrics;
+    private bool _hasPrestarted;
 
     /// <summary>No route changes before the first assignments arrive.</summary>
     public IngressAgent(string stateDirectory, TimeProvider time, ILogger logger)
@@ -111,8 +112,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         return round.WithinAsync(timeout, _time, cancellationToken);
     }
 
-    // After a boot, the process loads while the manager does. It opens no port before it has settings, and exits if
-    // none come.
+    // After a boot, the process loads while the manager does. It opens no port before it has settings.
     private async Task PrestartAsync(CancellationToken cancellationToken)
     {
         if (!File.Exists(ProxyProtocol.PidFileIn(_directory)))
@@ -124,6 +124,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         {
             using var proxy = await ProxyConnection.OpenAsync(_directory, _time, cancellationToken)
                 ?? await _launcher.StartAsync(cancellationToken);
+            _hasPrestarted = true;
         }
         catch (IOException e)
         {
@@ -248,6 +249,11 @@ public sealed partial class IngressAgent : IAsyncDisposable
 
     private async Task StopProxyAsync()
     {
+        if (Interlocked.Exchange(ref _hasPrestarted, false))
+        {
+            _proxy ??= await ProxyConnection.OpenAsync(_directory, _time, CancellationToken.None);
+        }
+
         using var proxy = Interlocked.Exchange(ref _proxy, null);
         await (proxy?.StopAsync() ?? Task.CompletedTask);
         File.Delete(ProxyProtocol.PidFileIn(_directory));

@@ -24,6 +24,8 @@ internal static class SlotCauses
             SlotObstacle.VolumeLock => task.Status.Err,
             SlotObstacle.VolumeData or SlotObstacle.VolumeGuard => SlotData.Of(view, slot)?.Cause ?? task.Status.Err,
             SlotObstacle.Unhealthy => "its container fails its health check",
+            SlotObstacle.Stopped when task.Lifecycle()?.LastExit?.Cause == ContainerExit.Types.Cause.EngineRestart =>
+                "its container ended when its engine or machine restarted, and its restart policy does not start it",
             SlotObstacle.Stopped => "its container was stopped outside the swarm",
             SlotObstacle.Paused => "its container is paused",
             _ when slot is { IsFinal: true, IsOutdated: false } && task.HasEnded() =>

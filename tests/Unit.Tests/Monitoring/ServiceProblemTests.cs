@@ -201,6 +201,17 @@ public sealed class ServiceProblemTests
     }
 
     [Fact]
+    public async Task ContainerThatARebootHasEnded_IsNotBlamedOnAnyone()
+    {
+        var exit = new ContainerExit { Cause = ContainerExit.Types.Cause.EngineRestart };
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        await _world.ChangeTasksAsync(
+            task => task.Status.Container.Lifecycle = new() { Phase = Phase.Stopped, LastExit = exit });
+
+        Assert.Contains("ended when its engine or machine restarted", _world.Only.Cause);
+    }
+
+    [Fact]
     public async Task ServiceThatIsScaledToZero_IsNoProblem()
     {
         await _world.CreateAsync(ProblemWorld.Plain("missing"), 40);
