@@ -14,7 +14,8 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
     // The proxy gets none of the agent's variables, which may hold credentials, except those of the runtime.
     private const string Detach = """exec setsid "$@" </dev/null >>"$0" 2>&1""", RuntimePrefix = "DOTNET_";
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2), PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private static readonly Dictionary<string, string> Variables = new()
     {

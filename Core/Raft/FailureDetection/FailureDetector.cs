@@ -123,7 +123,7 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
         return suspect is not null;
     }
 
-    /// <summary>The member has not voted in time, or has closed a new connection, as one does whose disk hangs.</summary>
+    /// <summary>The member has not voted in time, or has closed a new connection, as with a hung disk.</summary>
     public void NoteRefusal(EndPoint member) => _refusedAt[member] = Timeout.Now;
 
     /// <summary>If so, requests fail at once: each would cost the election a handshake with an ailing machine.</summary>
