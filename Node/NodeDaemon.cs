@@ -29,6 +29,9 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
 {
     private static readonly TimeSpan ManagerTimeout = TimeSpan.FromSeconds(5);
 
+    // With nobody else to turn to, an early session would only take CPU from a slow manager, and time out.
+    private static readonly TimeSpan OnlyManagerTimeout = TimeSpan.FromSeconds(30);
+
     private readonly ILogger _logger = loggers.CreateLogger<NodeDaemon>();
     private readonly DiskBudget _disks = new(TimeProvider.System);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -94,7 +97,9 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var renewing = LoopGroup.RunAsync(stopping.Token, renewer.RunAsync, stop => keeper.RunAsync(renewer, stop));
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
-        _ownManager = Task.WhenAny(duty.Settled, Task.Delay(ManagerTimeout, cancellationToken));
+        var hasOthers = managers.Addresses.Any(address => address != options.AdvertiseRemoteApi.ToString());
+        var patience = hasOthers ? ManagerTimeout : OnlyManagerTimeout;
+        _ownManager = Task.WhenAny(duty.Settled, Task.Delay(patience, cancellationToken));
         using var stopAgent = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var agent = Task.CompletedTask;
         try

@@ -79,12 +79,12 @@ internal sealed class ServiceWorld
         double delay = 1,
         ulong maxAttempts = 0,
         TimeSpan? window = null) => new()
-    {
-        Condition = condition,
-        Delay = Duration.FromTimeSpan(TimeSpan.FromSeconds(delay)),
-        MaxAttempts = maxAttempts,
-        Window = window is { } span ? Duration.FromTimeSpan(span) : null,
-    };
+        {
+            Condition = condition,
+            Delay = Duration.FromTimeSpan(TimeSpan.FromSeconds(delay)),
+            MaxAttempts = maxAttempts,
+            Window = window is { } span ? Duration.FromTimeSpan(span) : null,
+        };
 
     /// <summary>A world whose service has the mode that <paramref name="configure"/> sets.</summary>
     public static ServiceWorld Of(Action<ServiceSpec> configure, int nodes = 3) => new(replicas: 0, nodes, configure);
