@@ -25,6 +25,7 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<EndPoint, TimeSpan> _refusedAt = new();
+    private readonly ConcurrentDictionary<EndPoint, bool> _missedVotes = new();
     private readonly ConcurrentDictionary<MemberLink, bool> _links = new();
     private readonly ConcurrentDictionary<EndPoint, Suspect> _suspects = new();
     private Contact _contact = new(null, default);
@@ -123,12 +124,15 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
         return suspect is not null;
     }
 
-    /// <summary>The member has not voted in time, or has closed a new connection, as with a hung disk.</summary>
+    /// <summary>The member has closed a new connection instead of voting, as one does whose disk hangs.</summary>
     public void NoteRefusal(EndPoint member) => _refusedAt[member] = Timeout.Now;
 
     /// <summary>If so, requests fail at once: each would cost the election a handshake with an ailing machine.</summary>
     public bool HasJustRefused(EndPoint member) =>
         _refusedAt.TryGetValue(member, out var time) && Timeout.Now - time < RefusalLifetime;
+
+    /// <summary>If so, the engine must not wait for that vote again. The member may be needed for entries.</summary>
+    public bool HasMissedVote(EndPoint member) => _missedVotes.ContainsKey(member);
 
     public void Forget(MemberLink link) => _links.TryRemove(link, out _);
 
@@ -138,6 +142,7 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
         IEnumerable<IRaftClusterMember> members, Candidacy candidacy, CancellationToken cancellationToken)
     {
         Turns.Reset();
+        _missedVotes.Clear();
         var voters = members.Where(member => member.IsRemote).Select(VoterOf).ToList();
         return EarlyVotes.CollectAsync(voters, EngineConfiguration.RequestTimeout(options), time, cancellationToken);
 
@@ -146,8 +151,7 @@ internal sealed class FailureDetector(RaftLogOptions options, TimeProvider time)
             var vote = await EarlyVotes.AskAsync(member, candidacy, stop);
             if (vote is null)
             {
-                // The engine would wait for it again.
-                NoteRefusal(member.EndPoint);
+                _missedVotes[member.EndPoint] = true;
             }
 
             return vote == true;

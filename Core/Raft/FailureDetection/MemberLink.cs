@@ -176,7 +176,8 @@ internal sealed class MemberLink(FailureDetector detector, RaftLogOptions option
             }
         }
 
-        if (detector.IsSuspect(member) || detector.HasJustRefused(member))
+        var isLateVote = _kind == Vote && detector.HasMissedVote(member);
+        if (isLateVote || detector.IsSuspect(member) || detector.HasJustRefused(member))
         {
             throw new IOException($"{member} is not responding");
         }
