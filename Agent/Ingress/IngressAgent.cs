@@ -126,8 +126,9 @@ public sealed partial class IngressAgent : IAsyncDisposable
                 ?? await _launcher.StartAsync(cancellationToken);
             _hasPrestarted = true;
         }
-        catch (IOException e)
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
+            // The first round tries again.
             SetStatus(new ProxyStatus { Problem = e.Message });
         }
     }
