@@ -77,7 +77,10 @@ internal sealed class ContainerSupervisor
         var scanning = _ports?.RunAsync(ended.Token) ?? Task.CompletedTask;
         try
         {
-            await supervising;
+            if (await supervising)
+            {
+                return;
+            }
         }
         catch (Exception e) when (e is not (OperationCanceledException or TaskCompletedException))
         {
@@ -89,10 +92,14 @@ internal sealed class ContainerSupervisor
             ended.Cancel();
             await scanning;
         }
+
+        throw new OperationCanceledException(cancellationToken);
     }
 
-    private async Task SuperviseAsync(bool untilReady, CancellationToken cancellationToken)
+    // False if cancelled while it waits. That is how most tasks end, and each frame would throw an exception anew.
+    private async Task<bool> SuperviseAsync(bool untilReady, CancellationToken cancellationToken)
     {
+        using var waking = cancellationToken.Register(_changed.Set);
         try
         {
             while (true)
@@ -106,15 +113,22 @@ internal sealed class ContainerSupervisor
 
                 if (untilReady ? _policy.IsReady : _policy.IsComplete)
                 {
-                    return;
+                    return true;
                 }
 
-                if (pause != TimeSpan.Zero)
+                if (pause == Timeout.InfiniteTimeSpan)
                 {
-                    await _changed.WaitAsync(pause, _time, cancellationToken);
+                    await _changed.WaitAsync(CancellationToken.None);
+                }
+                else if (pause != TimeSpan.Zero)
+                {
+                    await _changed.WaitAsync(pause, _time, CancellationToken.None);
                 }
 
-                cancellationToken.ThrowIfCancellationRequested();
+                if (cancellationToken.IsCancellationRequested)
+                {
+                    return false;
+                }
             }
         }
         finally

@@ -6,12 +6,14 @@ namespace SwarmOrleans.Agent.Supervising;
 internal sealed class ExitWatch : IAsyncDisposable
 {
     private readonly CancellationTokenSource _life;
+    private readonly Task _watching;
     private volatile bool _hasEnded;
 
     public ExitWatch(Func<CancellationToken, Task> wait, AsyncSignal changed, CancellationToken cancellationToken)
     {
         _life = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Result = WaitAsync(wait, changed);
+        Result = wait(_life.Token);
+        _watching = WatchAsync(changed);
     }
 
     /// <summary>Ends as the wait does.</summary>
@@ -27,21 +29,15 @@ internal sealed class ExitWatch : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _life.Cancel();
-        await Result.ConfigureAwait(
-            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await _watching;
         _life.Dispose();
     }
 
-    private async Task WaitAsync(Func<CancellationToken, Task> wait, AsyncSignal changed)
+    private async Task WatchAsync(AsyncSignal changed)
     {
-        try
-        {
-            await wait(_life.Token);
-        }
-        finally
-        {
-            _hasEnded = true;
-            changed.Set();
-        }
+        await Result.ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        _hasEnded = true;
+        changed.Set();
     }
 }

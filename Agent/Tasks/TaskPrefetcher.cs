@@ -12,6 +12,7 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
 
     private readonly AsyncSignal _changed = new();
     private volatile ImagePrefetch? _request;
+    private Task _nextChange = Task.CompletedTask;
 
     /// <summary>The request in the task's latest assignment.</summary>
     public void Request(ImagePrefetch? request)
@@ -29,20 +30,18 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
     /// <param name="report">Gets a request and its error, which is empty after a success.</param>
     public async Task DuringAsync(Task running, Func<Timestamp?> answered, Action<ImagePrefetch, string> report)
     {
-        using var ended = new CancellationTokenSource();
-        var changed = Task.CompletedTask;
         while (!running.IsCompleted)
         {
-            changed = changed.IsCompleted ? _changed.WaitAsync(ended.Token) : changed;
+            _nextChange = _nextChange.IsCompleted ? _changed.WaitAsync(CancellationToken.None) : _nextChange;
             if (_request is not { Pull: not null } request || request.RequestedAt.Equals(answered()))
             {
-                await Task.WhenAny(running, changed);
+                await Task.WhenAny(running, _nextChange);
                 continue;
             }
 
             using var superseded = new CancellationTokenSource();
             var pull = PullAsync(request.Pull, superseded.Token);
-            await Task.WhenAny(running, changed, pull);
+            await Task.WhenAny(running, _nextChange, pull);
             superseded.Cancel();
             if (await pull is { } error && !running.IsCompleted)
             {
@@ -50,7 +49,6 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
             }
         }
 
-        ended.Cancel();
         await running;
     }
 

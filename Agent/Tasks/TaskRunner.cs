@@ -336,17 +336,9 @@ internal sealed partial class TaskRunner
         _report(_task.Id, status);
     }
 
-    private async Task ChangedAsync()
-    {
-        try
-        {
-            await _changed.Task.OrCancelledAsync(_stop.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            // The agent stops: the loop sees it.
-        }
-    }
+    // If the agent stops, the loop sees it.
+    private async Task ChangedAsync() => await _changed.Task.OrCancelledAsync(_stop.Token).ConfigureAwait(
+        ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     private async Task PauseAsync(int factor = 1)
     {
