@@ -54,6 +54,7 @@ public sealed class SwarmctlCommand
         _root.Add(GrantCommands.Create(globals));
         _root.Add(AuditCommand.Create(globals));
         _root.Add(RaftToolCommand.Create());
+        Help.HelpPages.AddTo(_root);
     }
 
     /// <summary>The tree.</summary>
@@ -89,6 +90,7 @@ public sealed class SwarmctlCommand
         try
         {
             var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = false };
+            configuration.Output = _globals.Output;
             if (parsed.CommandResult.Command is ExecCommand)
             {
                 // It forwards signals to the task.
