@@ -28,6 +28,20 @@ read_secret() { # VALUE
   await 'a task that reads the secret' prints 1 "read $1\$" swarmctl service logs reader
 }
 
+# The CLI reference is generated from the command trees, and has a heading for each command.
+commands=$(sed -n 's/^##* \(swarm\(ctl\|d\)\b.*\)/\1/p' "$(dirname "$0")/../docs/reference/cli-reference.md")
+[ "$(wc -l <<< "$commands")" -gt 100 ] || fail 'the commands in the CLI reference'
+while read -r command; do
+  compgen -G "$work/root/usr/share/man/man[18]/${command// /-}.[18].gz" > /dev/null || fail "no man page for $command"
+  [[ $command == *' '* ]] || continue
+  typed="${command% *} "
+  "${command%% *}" "[suggest:${#typed}]" "$typed" | grep -x -- "${command##* }" > /dev/null || fail "no completion for $command"
+done <<< "$commands"
+for bundled in Microsoft.NETCore.App.Runtime DotNext.Net.Cluster YamlDotNet xterm.js; do
+  grep -q "^$bundled" "$work/root/usr/share/doc/swarmorleans/THIRD-PARTY-NOTICES" || fail "no license of $bundled"
+done
+echo 'ok: man pages, completions and licenses'
+
 start new --listen-docker-api "unix://$work/docker.sock" --listen-web 127.0.0.1:4280 --listen-metrics 127.0.0.1:9324
 echo hidden | swarmctl secret create password > /dev/null
 read_secret hidden

@@ -8,5 +8,6 @@ RUN for program in ip iptables nft nsenter restic ssh; do command -v $program ||
     apt-get update && apt-get install -y --no-install-recommends ca-certificates iproute2 iptables libssl3 libstdc++6 nftables openssh-client restic tzdata util-linux wireguard-go wireguard-tools && rm -rf /var/lib/apt/lists/*; \
   fi
 COPY swarmd swarmctl /usr/bin/
+COPY LICENSE THIRD-PARTY-NOTICES /usr/share/doc/swarmorleans/
 ENV DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd SWARM_SOCKET=/run/swarmd.sock
 ENTRYPOINT ["/usr/bin/swarmd", "--executor", "docker", "--listen-control-api", "/run/swarmd.sock"]
