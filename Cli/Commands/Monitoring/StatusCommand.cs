@@ -76,6 +76,11 @@ internal static class StatusCommand
             output.WriteLine($"{response.Omitted} more: --stack shows those of one stack");
         }
 
+        if (OnCallPage.LinkFor(groups) is { } link)
+        {
+            output.WriteLine($"In the manual: {link}");
+        }
+
         if (response.Problems.All(problem => problem.Severity == Severity.Advice))
         {
             output.WriteLine(IsStale(response.Summary) ? "Health is unknown without a leader." : "No problems found.");

@@ -24,6 +24,25 @@ public sealed class StatusCommandTests : CommandLineTest
         Assert.Equal(exitCode == 0, screen.EndsWith("No problems found.", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("node-down", Severity.Warning, "A machine is dead")]
+    [InlineData("release-failed", Severity.Warning, "A release has failed")]
+    [InlineData("node-pressure", Severity.Critical, "The disk is full")]
+    [InlineData("volume-fault", Severity.Critical, "Data was deleted")]
+    [InlineData("route-failing", Severity.Critical, "The site is down")]
+    public async Task Problem_LinksToItsSectionOfTheOnCallPage(string kind, Severity severity, string heading)
+    {
+        const string Page = "docs/operations/on-call.md";
+        var problem = new Problem { Kind = kind, Severity = severity, Object = new(), Since = new() };
+        problem.Id = $"{kind}/h1/diskpressure";
+        OtherServices.Add(new Answer(new ListProblemsResponse { Problems = { problem } }));
+
+        var screen = await RunAsync("", 1, ["status"]);
+
+        Assert.EndsWith($"{Page}#{heading.Replace(' ', '-').ToLowerInvariant()}", screen, StringComparison.Ordinal);
+        Assert.Contains($"## {heading}", File.ReadLines(Path.Combine(House.RepositoryRoot.Path, Page)));
+    }
+
     [Fact]
     public async Task UnknownStackOrAnOlderManager_IsAnError_NotACleanBill()
     {
