@@ -1,12 +1,11 @@
 using System.Globalization;
-using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>
 /// A project with a database on three hosts, under random commands and faults. CAMPAIGN_SEED chooses them, and
-/// CAMPAIGN_MINUTES says for how long new ones begin. CAMPAIGN_FAULTS names the faults instead.
+/// CAMPAIGN_MINUTES says for how long new ones begin. CAMPAIGN_FAULTS names the steps instead.
 /// </summary>
 [Collection(typeof(Exclusive))]
 public sealed class ApplicationCampaignTests : LabTest
@@ -28,13 +27,7 @@ public sealed class ApplicationCampaignTests : LabTest
             duration = TimeSpan.MaxValue;
         }
 
-        await StartAsync(new LabOptions
-        {
-            Managers = 3,
-            ClientEngine = true,
-            DiskMegabytes = 2048,
-            Images = [LabImage.Postgres, Project.BaseImage],
-        });
+        await StartAsync(CampaignRun.LabOptions, "restic");
         var history = new History(Path.Combine(Lab.LogDirectory, "campaign.log"));
         history.Note($"seed {seed}, {minutes} minutes");
         using var campaign = new CampaignRun(Lab, history);

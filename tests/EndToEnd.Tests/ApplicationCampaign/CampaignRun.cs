@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
@@ -8,39 +9,76 @@ internal sealed class CampaignRun : IDisposable
 {
     private readonly TestLab _lab;
     private readonly History _history;
+    private readonly Ledger _ledger = new();
     private readonly Site _site;
     private readonly WriterWatch _writers;
     private readonly Operator _operator;
+    private readonly Releases _releases;
+    private readonly Machines _machines;
     private readonly Nemesis _nemesis;
-    private readonly Checks _checks;
     private DateTimeOffset _calmSince;
 
     public CampaignRun(TestLab lab, History history)
     {
         _lab = lab;
         _history = history;
-        _site = new Site(lab);
+        _site = new Site(lab, _ledger, history);
         _writers = new WriterWatch(lab, history);
         _operator = new Operator(lab, history);
+        _releases = new Releases(lab.Client, _operator, history);
+        _machines = new Machines(lab, _operator, history);
         _nemesis = new Nemesis(lab, history);
-        _checks = new Checks(lab, _site, _writers, history);
+        Backups = new Backups(lab, _operator, _site, _ledger, history);
+        BackupCheck = new BackupCheck(lab, _operator, _ledger, history);
+        Checks = new Checks(lab, _site, _ledger, _writers, history);
     }
 
-    public async Task RunAsync(IEnumerable<Step> steps, TimeSpan duration)
+    public static LabOptions LabOptions { get; } = new()
+    {
+        Managers = 3,
+        ClientEngine = true,
+        DiskMegabytes = 3072,
+        Images = [LabImage.Postgres, Project.BaseImage],
+    };
+
+    public Backups Backups { get; }
+
+    public BackupCheck BackupCheck { get; }
+
+    public Checks Checks { get; }
+
+    public Task RunAsync(IEnumerable<Step> steps, TimeSpan duration) => WithClientsAsync(async () =>
+    {
+        var watch = Stopwatch.StartNew();
+        foreach (var step in steps.TakeWhile(_ => watch.Elapsed < duration))
+        {
+            if (!await RunStepAsync(step))
+            {
+                return;
+            }
+        }
+
+        await BackupCheck.RunAsync();
+        await Checks.NoContainerIsLeftAsync();
+        await Checks.JobRunsAfterAsync(_calmSince);
+        await Checks.NoRowIsLostAsync();
+    });
+
+    /// <summary>Deploys the project, enables backups, and does the work while clients write.</summary>
+    public async Task WithClientsAsync(Func<Task> work)
     {
         await _operator.ConnectAsync();
-        Assert.True(await _operator.RunAsync(CommandKind.Release, _lab.Hosts[0]), "the first release failed");
+        Assert.True(await _releases.ReleaseAsync(CommandKind.Release), "the first release failed");
 
         using var stop = new CancellationTokenSource();
         var background = _lab.Hosts.Select(host => _site.KeepWritingAsync(host, stop.Token)).ToList();
         background.Add(_writers.RunAsync(stop.Token));
         try
         {
-            if (await _checks.SiteReturnsAsync() && await RunStepsAsync(steps, duration))
+            if (await Checks.SiteReturnsAsync())
             {
-                await _checks.NoContainerIsLeftAsync();
-                await _checks.JobRunsAfterAsync(_calmSince);
-                await _checks.NoRowIsLostAsync();
+                await Backups.EnableAsync();
+                await work();
             }
         }
         finally
@@ -49,27 +87,11 @@ internal sealed class CampaignRun : IDisposable
             await Task.WhenAll(background);
         }
 
-        _history.Note($"{_site.Acknowledged.Count} of {_site.Attempts} writes were acknowledged");
+        _history.Note($"{_ledger.Count} of {_site.Attempts} writes were acknowledged");
     }
-
-    public void Dispose() => _site.Dispose();
 
     /// <returns>False if the site did not return.</returns>
-    private async Task<bool> RunStepsAsync(IEnumerable<Step> steps, TimeSpan duration)
-    {
-        var watch = Stopwatch.StartNew();
-        foreach (var step in steps.TakeWhile(_ => watch.Elapsed < duration))
-        {
-            if (!await RunWatchedStepAsync(step))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private async Task<bool> RunWatchedStepAsync(Step step)
+    public async Task<bool> RunStepAsync(Step step)
     {
         var outage = new OutageWatch(_lab, _site, _history);
         using var stop = new CancellationTokenSource();
@@ -77,7 +99,7 @@ internal sealed class CampaignRun : IDisposable
         bool hasReturned;
         try
         {
-            hasReturned = await RunStepAsync(step);
+            hasReturned = await RunAndCheckAsync(step);
         }
         finally
         {
@@ -93,35 +115,44 @@ internal sealed class CampaignRun : IDisposable
         return hasReturned;
     }
 
-    private async Task<bool> RunStepAsync(Step step)
+    // A task can be replaced some time after a fault has ended.
+    public async Task<Host> FindDatabaseAsync()
+    {
+        Host? database = null;
+        await Wait.UntilAsync("the database runs", () => (database = _writers.FindDatabase()) is not null, 240);
+        return database!;
+    }
+
+    public void Dispose() => _site.Dispose();
+
+    private async Task<bool> RunAndCheckAsync(Step step)
     {
         var database = await FindDatabaseAsync();
-        _history.Note($"the database is on {database}; {_site.Acknowledged.Count} writes acknowledged");
+        _history.Note($"{step.Command}: the database is on {database}; {_ledger.Count} writes acknowledged");
+        var begin = TimeProvider.System.GetUtcNow();
         var target = HostAfter(database, step.CommandHost);
         var fault = _nemesis.RunAsync(step, HostAfter(database, step.FaultHost));
-        var hasSucceeded = step.Command != CommandKind.None && await _operator.RunAsync(step.Command, target);
+        var hasSucceeded = await RunCommandAsync(step.Command, target);
         await fault;
         _calmSince = TimeProvider.System.GetUtcNow();
 
-        if (hasSucceeded && step is { Command: CommandKind.Release, Fault: FaultKind.None })
+        await _releases.ReadHistoryAsync();
+        var isDeployment = step.Command is CommandKind.Release or CommandKind.Rollback;
+        if (hasSucceeded && isDeployment && step.Fault == FaultKind.None)
         {
-            await _checks.ReleaseServesNowAsync(_operator.Release);
+            await Checks.ReleaseServesNowAsync(_releases.Served ?? 0);
         }
 
-        if (step.Command is CommandKind.Drain or CommandKind.DrainWithVolumes)
-        {
-            if (hasSucceeded)
-            {
-                await _checks.HostIsEmptyAsync(target);
-            }
-
-            // A database whose volume has stayed waits for this.
-            await _operator.ActivateAsync(target);
-        }
-
-        if (!await _checks.SiteReturnsAsync())
+        if (!await BringSiteBackAsync(step.Command, target, hasSucceeded))
         {
             return false;
+        }
+
+        await Backups.NoteSwapAsync(begin);
+        await _releases.ReadHistoryAsync();
+        if (_releases.Served is { } served)
+        {
+            await Checks.ReleaseServesAsync(served);
         }
 
         if (hasSucceeded)
@@ -129,8 +160,82 @@ internal sealed class CampaignRun : IDisposable
             await CheckResultAsync(step.Command, target);
         }
 
-        await _checks.NoRowIsLostAsync();
+        await Checks.NoRowIsLostAsync();
         return true;
+    }
+
+    /// <returns>True if there was a command, and it exited with 0.</returns>
+    private async Task<bool> RunCommandAsync(CommandKind command, Host target)
+    {
+        switch (command)
+        {
+            case CommandKind.Release or CommandKind.FailingRelease or CommandKind.FailingMigration:
+                return await _releases.ReleaseAsync(command);
+            case CommandKind.Rollback:
+                return await _releases.RollBackAsync();
+            case CommandKind.Drain:
+                return await _operator.RunAsync($"node drain {target}");
+            case CommandKind.DrainWithVolumes:
+                return await _operator.RunAsync($"node drain {target} --move-volumes");
+            case CommandKind.MoveVolume:
+                return await _operator.RunAsync($"volume move {Project.Volume} --to {target} --force");
+            case CommandKind.Backup:
+                return await _operator.RunAsync("backup run");
+            case CommandKind.Restore:
+                return await Backups.RestoreAsync();
+            case CommandKind.Undo:
+                return await Backups.UndoAsync();
+            case CommandKind.OneOffTask:
+                return await OrderFromOneOffTaskAsync();
+            case CommandKind.Reboot:
+                await _machines.RebootInOrderAsync();
+                return false;
+            case CommandKind.ReplaceMachine:
+                await _machines.LoseAsync(target);
+                return false;
+            default:
+                return false;
+        }
+    }
+
+    private async Task<bool> OrderFromOneOffTaskAsync()
+    {
+        var order = _site.NextOrder();
+        var hasSucceeded = await _operator.RunAsync($"compose run -T web psql -c 'insert into orders values ({order})'");
+        if (hasSucceeded)
+        {
+            _ledger.Acknowledge(order);
+        }
+
+        return hasSucceeded;
+    }
+
+    // Only lost data and restored data need a decision. After everything else, the site returns by itself.
+    private async Task<bool> BringSiteBackAsync(CommandKind command, Host target, bool hasSucceeded)
+    {
+        if (command is CommandKind.Drain or CommandKind.DrainWithVolumes)
+        {
+            if (hasSucceeded)
+            {
+                await Checks.HostIsEmptyAsync(target);
+            }
+
+            // A database whose volume has stayed waits for this.
+            await _operator.ActivateAsync(target);
+        }
+
+        var needsDecision = command is CommandKind.Restore or CommandKind.Undo or CommandKind.ReplaceMachine;
+        if (needsDecision && !await Checks.SiteReturnsWithRemediesAsync(_operator))
+        {
+            return false;
+        }
+
+        if (command == CommandKind.ReplaceMachine)
+        {
+            await _machines.ReplaceAsync(target);
+        }
+
+        return await Checks.SiteReturnsAsync();
     }
 
     private async Task CheckResultAsync(CommandKind command, Host target)
@@ -138,23 +243,15 @@ internal sealed class CampaignRun : IDisposable
         switch (command)
         {
             case CommandKind.Release:
-                await _checks.ReleaseServesAsync(_operator.Release);
+                await Checks.ReleaseIsMigratedAsync(_releases.Served ?? 0);
                 break;
             case CommandKind.MoveVolume:
-                _checks.DatabaseIsOn([target], await FindDatabaseAsync());
+                Checks.DatabaseIsOn([target], await FindDatabaseAsync());
                 break;
             case CommandKind.DrainWithVolumes:
-                _checks.DatabaseIsOn(_lab.Hosts.Except([target]), await FindDatabaseAsync());
+                Checks.DatabaseIsOn(_lab.Hosts.Except([target]), await FindDatabaseAsync());
                 break;
         }
-    }
-
-    // A task can be replaced some time after a fault has ended.
-    private async Task<Host> FindDatabaseAsync()
-    {
-        Host? database = null;
-        await Wait.UntilAsync("the database runs", () => (database = _writers.FindDatabase()) is not null, 240);
-        return database!;
     }
 
     private Host HostAfter(Host first, int places) => _lab.Hosts[(first.Number + places) % _lab.Hosts.Count];

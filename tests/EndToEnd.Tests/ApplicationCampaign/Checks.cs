@@ -3,10 +3,13 @@ using SwarmOrleans.Lab.Hosts;
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>What must hold once the faults have ended, as the site, the engines and swarmctl's output show it.</summary>
-internal sealed class Checks(TestLab lab, Site site, WriterWatch writers, History history)
+internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch writers, History history)
 {
     // Enough to meet both replicas.
     private const int RequestsPerProxy = 4;
+
+    // In seconds: how long the operator waits before each look at status.
+    private const int RemedyDelay = 20;
 
     private readonly HashSet<long> _lost = [];
 
@@ -22,11 +25,29 @@ internal sealed class Checks(TestLab lab, Site site, WriterWatch writers, Histor
         return true;
     });
 
+    /// <summary>The site takes writes, if need be after the remedies that status offers.</summary>
+    public Task<bool> SiteReturnsWithRemediesAsync(Operator @operator) => history.ExpectAsync(
+        "the site returns with the remedies of status",
+        async () =>
+        {
+            try
+            {
+                var survivor = lab.Hosts.First(host => host.IsOn);
+                await Wait.UntilAsync("the site answers", async () => await site.WriteAsync(survivor) > 0, RemedyDelay);
+                return true;
+            }
+            catch (LabException)
+            {
+                await @operator.FollowStatusAsync();
+                return false;
+            }
+        });
+
     public Task NoRowIsLostAsync() => history.ExpectAsync("the orders can be read", async () =>
     {
-        var acknowledged = site.Acknowledged;
+        var owed = ledger.Owed();
         var stored = await site.ReadAsync("orders");
-        var lost = acknowledged.Where(order => !stored.Contains(order) && _lost.Add(order)).ToList();
+        var lost = owed.Where(order => !stored.Contains(order) && _lost.Add(order)).ToList();
         if (lost.Count > 0)
         {
             history.Violation($"{lost.Count} acknowledged orders are lost: {string.Join(' ', lost.Take(20))}");
@@ -49,12 +70,16 @@ internal sealed class Checks(TestLab lab, Site site, WriterWatch writers, Histor
     }
 
     public Task ReleaseServesAsync(int release) => history.ExpectAsync(
-        $"release {release}, which exited with 0, is migrated and serves alone",
+        $"release {release}, which has succeeded, serves alone",
         async () =>
         {
             await RequireReleaseAsync(release);
-            return (await site.ReadAsync("migrations")).Contains(release);
+            return true;
         });
+
+    public Task ReleaseIsMigratedAsync(int release) => history.ExpectAsync(
+        $"release {release}, which exited with 0, is migrated",
+        async () => (await site.ReadAsync("migrations")).Contains(release));
 
     public Task HostIsEmptyAsync(Host host) => history.ExpectAsync(
         $"{host}, whose drain exited with 0, runs no container",

@@ -11,6 +11,9 @@ internal sealed class History(string file)
 
     public IReadOnlyCollection<string> Violations => _violations;
 
+    /// <summary>How long the swarm has for what it owes.</summary>
+    public int TimeoutSeconds { get; set; } = 240;
+
     public void Note(string text)
     {
         var line = Stamp(text);
@@ -32,7 +35,7 @@ internal sealed class History(string file)
     {
         try
         {
-            await Wait.UntilAsync(what, condition, seconds: 240);
+            await Wait.UntilAsync(what, condition, TimeoutSeconds);
             return true;
         }
         catch (LabException e)

@@ -1,14 +1,18 @@
+using System.Text.RegularExpressions;
+using CliWrap.Buffered;
+using Google.Protobuf;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
-/// <summary>Runs swarmctl on the client, through a context that names all managers.</summary>
-internal sealed class Operator(TestLab lab, History history)
+/// <summary>Runs swarmctl in the project's directory on the client, through a context that names all managers.</summary>
+internal sealed partial class Operator(TestLab lab, History history)
 {
     private const string TimeoutSeconds = "240";
 
-    /// <summary>The number of the last release that was attempted.</summary>
-    public int Release { get; private set; }
+    /// <summary>All that the commands have printed, and when each ended.</summary>
+    public List<(string Output, DateTimeOffset End)> Transcript { get; } = [];
 
     public async Task ConnectAsync()
     {
@@ -20,28 +24,47 @@ internal sealed class Operator(TestLab lab, History history)
             ["context", "create", "lab", "--use", "--login", login, .. lab.Hosts.Select(host => host.Swarmd.Address)]);
     }
 
-    /// <returns>True if the command exited with 0.</returns>
-    public async Task<bool> RunAsync(CommandKind command, Host host)
+    /// <summary>Runs a command line, and answers its questions with yes.</summary>
+    /// <returns>True if it exited with 0.</returns>
+    public async Task<bool> RunAsync(string line)
     {
-        if (command == CommandKind.Release)
-        {
-            Release++;
-            await Project.WriteAsync(lab.Client, Release);
-        }
-
-        string[] arguments = command switch
-        {
-            CommandKind.Release => ["compose", "--file", Project.ComposeFile, "up", "--build"],
-            CommandKind.Drain => ["node", "drain", host.Name],
-            CommandKind.DrainWithVolumes => ["node", "drain", host.Name, "--move-volumes"],
-            CommandKind.MoveVolume => ["volume", "move", Project.Volume, "--to", host.Name, "--force"],
-            _ => throw new ArgumentOutOfRangeException(nameof(command)),
-        };
-        history.Note($"swarmctl {string.Join(' ', arguments)}");
-        var result = await lab.Client.TryAsync("timeout", ["--signal=KILL", TimeoutSeconds, "swarmctl", .. arguments]);
-        var output = result.StandardError.Lines().TakeLast(result.IsSuccess ? 1 : 10);
+        history.Note($"swarmctl {line}");
+        var result = await TryAsync($"{line} 2>&1 <<< y");
+        Transcript.Add((result.StandardOutput, TimeProvider.System.GetUtcNow()));
+        var output = result.StandardOutput.Lines().TakeLast(result.IsSuccess ? 3 : 10);
         history.Note($"exit status {result.ExitCode}: {string.Join(" | ", output)}");
         return result.IsSuccess;
+    }
+
+    /// <summary>The objects that a command prints as JSON.</summary>
+    /// <exception cref="LabException">It has printed none, and failed.</exception>
+    public async Task<List<T>> QueryAsync<T>(string line)
+        where T : IMessage, new()
+    {
+        var result = await TryAsync($"{line} --output json");
+        if (!result.IsSuccess && result.StandardOutput.Length == 0)
+        {
+            throw new LabException($"swarmctl {line}: {result.StandardError}");
+        }
+
+        return [.. result.StandardOutput.Lines().Select(JsonParser.Default.Parse<T>)];
+    }
+
+    /// <summary>Runs the first remedy that has commands, of the first problem that has such a remedy.</summary>
+    public async Task FollowStatusAsync()
+    {
+        var problems = (await QueryAsync<ListProblemsResponse>("status")).Single().Problems;
+        var listed = problems.Where(problem => problem.Severity != Problem.Types.Severity.Advice).ToList();
+        foreach (var problem in listed)
+        {
+            history.Note($"status: {problem.Id}: {problem.Cause}; {problem.Remedy}");
+        }
+
+        var remedy = listed.SelectMany(problem => problem.Remedies).FirstOrDefault(each => each.Commands.Count > 0);
+        foreach (var command in remedy?.Commands ?? [])
+        {
+            await RunAsync(Program().Replace(command, ""));
+        }
     }
 
     /// <summary>Undoes a drain, which may or may not have happened.</summary>
@@ -50,4 +73,10 @@ internal sealed class Operator(TestLab lab, History history)
         var result = await lab.Client.TryAsync("swarmctl", "node", "activate", host.Name);
         return result.IsSuccess || result.StandardError.Contains("is already active", StringComparison.Ordinal);
     });
+
+    [GeneratedRegex("^swarmctl ")]
+    private static partial Regex Program();
+
+    private Task<BufferedCommandResult> TryAsync(string line) => lab.Client.TryAsync(
+        "bash", "-c", $"cd {Project.Name}; timeout --signal=KILL {TimeoutSeconds} swarmctl {line}");
 }

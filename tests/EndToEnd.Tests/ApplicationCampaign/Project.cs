@@ -6,9 +6,12 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// <summary>The application's source: a routed web service, a migration, PostgreSQL and a scheduled job.</summary>
 internal static class Project
 {
-    public const string ComposeFile = "shop/compose.yaml";
+    public const string Name = "shop";
     public const string Volume = "shop_data";
     public const string Domain = "shop.test";
+
+    /// <summary>What a server answers with if its migration has failed. No such server may start.</summary>
+    public const int UnmigratedRelease = -1;
 
     // The database takes five seconds to stop, as one with a large checkpoint does.
     private const string Compose = """
@@ -40,7 +43,7 @@ internal static class Project
                 create table if not exists orders (id int primary key);
                 create table if not exists reports (at bigint);
                 create table if not exists migrations (release int);
-                insert into migrations values (RELEASE)
+                insert into MIGRATIONS values (RELEASE)
             depends_on:
               db: {condition: service_healthy}
 
@@ -101,11 +104,17 @@ internal static class Project
         Programs = ["busybox", "/usr/lib/postgresql/15/bin/psql"],
     };
 
-    public static async Task WriteAsync(Host client, int release)
+    /// <summary>Writes the source of a release, with the defect that its kind of command stands for.</summary>
+    public static async Task WriteAsync(Host client, int release, CommandKind kind = CommandKind.Release)
     {
-        await client.WriteAsync(ComposeFile, Compose.Replace("RELEASE", $"{release}", StringComparison.Ordinal));
-        await client.WriteAsync("shop/Dockerfile", Dockerfile);
-        var app = App.Replace("RELEASE", $"{release}", StringComparison.Ordinal);
-        await client.WriteAsync("shop/app", app, executable: true);
+        var failsToMigrate = kind == CommandKind.FailingMigration;
+        var compose = Compose
+            .Replace("RELEASE", $"{release}", StringComparison.Ordinal)
+            .Replace("MIGRATIONS", failsToMigrate ? "misspelt" : "migrations", StringComparison.Ordinal);
+        await client.WriteAsync($"{Name}/compose.yaml", compose);
+        var crash = kind == CommandKind.FailingRelease ? "\nCMD [\"false\"]" : "";
+        await client.WriteAsync($"{Name}/Dockerfile", Dockerfile + crash);
+        var app = App.Replace("RELEASE", $"{(failsToMigrate ? UnmigratedRelease : release)}", StringComparison.Ordinal);
+        await client.WriteAsync($"{Name}/app", app, executable: true);
     }
 }

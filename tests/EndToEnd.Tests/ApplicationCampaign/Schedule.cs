@@ -7,21 +7,37 @@ internal static class Schedule
     private const int StepsPerLongFault = 6;
 
     private static readonly TimeSpan LongDuration = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan NamedFaultDelay = TimeSpan.FromSeconds(5);
 
     // Long enough for a node's conditions to change.
     private static readonly TimeSpan ConditionDuration = TimeSpan.FromSeconds(15);
 
-    /// <summary>One step for each name in a list such as "FullDisk,PowerCut:long", on the database's host.</summary>
-    public static IEnumerable<Step> Parse(string faults)
+    /// <summary>
+    /// One step for each name in a list such as "Backup,FullDisk,Restore+PowerCut,PowerCut:long". Faults strike the
+    /// database's host.
+    /// </summary>
+    public static IEnumerable<Step> Parse(string steps)
     {
-        foreach (var item in faults.Split(','))
+        string[] known = [.. Enum.GetNames<CommandKind>().Union(Enum.GetNames<FaultKind>())];
+        foreach (var item in steps.Split(','))
         {
             var isLong = item.EndsWith(LongSuffix, StringComparison.Ordinal);
-            var name = isLong ? item[..^LongSuffix.Length] : item;
-            Assert.True(
-                Enum.GetNames<FaultKind>().Contains(name),
-                $"CAMPAIGN_FAULTS: '{name}' is not one of {string.Join(", ", Enum.GetNames<FaultKind>())}");
-            yield return OnTheDatabase(Enum.Parse<FaultKind>(name), isLong ? LongDuration : ConditionDuration);
+            var step = OnTheDatabase(FaultKind.None, isLong ? LongDuration : ConditionDuration);
+            foreach (var name in (isLong ? item[..^LongSuffix.Length] : item).Split('+'))
+            {
+                Assert.True(known.Contains(name), $"CAMPAIGN_FAULTS: '{name}' is not one of {string.Join(", ", known)}");
+                if (Enum.TryParse<CommandKind>(name, out var command))
+                {
+                    var host = command == CommandKind.MoveVolume ? 1 : 0;
+                    step = step with { Command = command, CommandHost = host, FaultDelay = NamedFaultDelay };
+                }
+                else
+                {
+                    step = step with { Fault = Enum.Parse<FaultKind>(name) };
+                }
+            }
+
+            yield return step;
         }
     }
 
@@ -51,7 +67,8 @@ internal static class Schedule
         while (true)
         {
             var command = Deal(commands, random);
-            var fault = Deal(faults, random);
+            var isFaultItself = command is CommandKind.Reboot or CommandKind.ReplaceMachine;
+            var fault = isFaultItself ? FaultKind.None : Deal(faults, random);
             if (command == CommandKind.None && fault == FaultKind.None)
             {
                 continue;

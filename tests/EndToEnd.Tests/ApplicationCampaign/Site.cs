@@ -1,37 +1,40 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>The application's client. It records every write that was acknowledged.</summary>
-internal sealed class Site(TestLab lab) : IDisposable
+internal sealed class Site(TestLab lab, Ledger ledger, History history) : IDisposable
 {
     private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(750);
 
     private readonly HttpClient _http = new(lab.Client.CreateHttpHandler()) { Timeout = TimeSpan.FromSeconds(15) };
-    private readonly ConcurrentQueue<long> _acknowledged = new();
     private long _lastOrder;
     private long _acknowledgedAt = TimeProvider.System.GetTimestamp();
-
-    public IReadOnlyList<long> Acknowledged => [.. _acknowledged];
 
     public long Attempts => Interlocked.Read(ref _lastOrder);
 
     /// <summary>The time since the last write that was acknowledged, through any host.</summary>
     public TimeSpan Downtime => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _acknowledgedAt));
 
+    public long NextOrder() => Interlocked.Increment(ref _lastOrder);
+
     /// <summary>Stores a new order through one host's proxy, and returns the release that answered.</summary>
     public async Task<long> WriteAsync(Host proxy, CancellationToken cancellationToken = default)
     {
-        var order = Interlocked.Increment(ref _lastOrder);
+        var order = NextOrder();
         var answer = await SendAsync(HttpMethod.Post, proxy, $"{order}", cancellationToken);
         if (answer is not [var release, var stored] || stored != order)
         {
             throw new LabException($"order {order} was answered with {string.Join(' ', answer)}");
         }
 
-        _acknowledged.Enqueue(order);
+        if (release == Project.UnmigratedRelease)
+        {
+            history.Violation($"a release whose migration has failed answered through {proxy}");
+        }
+
+        ledger.Acknowledge(order);
         Interlocked.Exchange(ref _acknowledgedAt, TimeProvider.System.GetTimestamp());
         return release;
     }

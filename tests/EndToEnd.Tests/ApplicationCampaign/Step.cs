@@ -7,6 +7,21 @@ internal enum CommandKind
     Drain,
     DrainWithVolumes,
     MoveVolume,
+
+    /// <summary>Its server exits at once.</summary>
+    FailingRelease,
+    FailingMigration,
+    Rollback,
+    Backup,
+    Restore,
+    Undo,
+    OneOffTask,
+
+    /// <summary>Every host, one after the other.</summary>
+    Reboot,
+
+    /// <summary>A host loses its power and its disk, and an empty one joins in its place.</summary>
+    ReplaceMachine,
 }
 
 internal enum FaultKind
@@ -30,7 +45,7 @@ internal sealed record Step
 {
     public required CommandKind Command { get; init; }
 
-    /// <summary>The host to drain or to move to, counted from the database's.</summary>
+    /// <summary>The host to drain, to move to or to lose, counted from the database's.</summary>
     public required int CommandHost { get; init; }
 
     public required FaultKind Fault { get; init; }

@@ -73,6 +73,17 @@ public sealed partial class Disk
     /// <summary>Reports an error to the kernel, which then refuses writes until the next boot.</summary>
     public void TurnReadOnly() => File.WriteAllText($"/sys/fs/ext4/{FindDevice()}/trigger_fs_error", "1");
 
+    /// <summary>Replaces the disk of a host that is off with an empty one.</summary>
+    public async Task EraseAsync()
+    {
+        if (_host.IsOn || !IsImage)
+        {
+            throw new LabException($"{_host} must be off, and have a disk of its own");
+        }
+
+        File.Delete(await PrepareAsync());
+    }
+
     /// <summary>Returns the directory or image to mount.</summary>
     internal async Task<string> PrepareAsync()
     {

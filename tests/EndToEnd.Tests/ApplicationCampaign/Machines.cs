@@ -1,0 +1,51 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Lab.Hosts;
+
+namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
+
+/// <summary>Reboots and replaces hosts as the manual says.</summary>
+internal sealed class Machines(TestLab lab, Operator @operator, History history)
+{
+    public async Task RebootInOrderAsync()
+    {
+        foreach (var host in lab.Hosts)
+        {
+            history.Note($"reboot {host}");
+            await host.ShutDownAsync();
+            await host.PowerOnAsync();
+
+            // The others may not have noticed that it was away.
+            lab.Swarm.Contact = host;
+            await lab.Swarm.UntilReadyAsync(lab.Hosts);
+        }
+    }
+
+    /// <summary>Returns when its node is DOWN.</summary>
+    public async Task LoseAsync(Host host)
+    {
+        history.Note($"{host} is lost for good");
+        await host.PowerOffAsync();
+        await host.Disk.EraseAsync();
+        lab.Swarm.Contact = lab.Hosts.First(other => other != host);
+        await lab.Swarm.UntilNodeAsync(host, NodeStatus.Types.State.Down);
+    }
+
+    /// <summary>The new machine has the name and the address of the lost one.</summary>
+    public async Task ReplaceAsync(Host host)
+    {
+        if (!await @operator.RunAsync($"node demote {host}") || !await @operator.RunAsync($"node rm {host}"))
+        {
+            history.Violation($"the lost machine {host} cannot be removed");
+        }
+
+        await host.BootAsync();
+        await host.Engine.StartAsync();
+        foreach (var image in lab.Options.Images)
+        {
+            await host.Engine.ImportAsync(image);
+        }
+
+        await lab.Swarm.JoinAsync(host, asManager: true);
+        history.Note($"a new {host} has joined");
+    }
+}
