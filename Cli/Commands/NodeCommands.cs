@@ -250,6 +250,7 @@ internal static class NodeCommands
         {
             var client = globals.Client(result);
             var node = await Lookup.NodeAsync(client, name, cancellationToken);
+            await Demotion.WaitAsync(client, node, TimeProvider.System, cancellationToken);
             var request = new RemoveNodeRequest { NodeId = node.Id, Force = result.GetValue(force) };
             await client.RemoveNodeAsync(request, cancellationToken: cancellationToken);
         });
