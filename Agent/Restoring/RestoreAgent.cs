@@ -44,6 +44,12 @@ internal sealed class RestoreAgent(
         // Until the manager has stored the restore, only a staging volume is sure to be cleaned up.
         async Task ImportAsync(string staged, CancellationToken stop)
         {
+            if (command.Bind is null && await volumes.Engine.FindAsync(command.Volume, stop) is { } present)
+            {
+                // An archive of "*" has no entry for the directory, which the task must still be able to write to.
+                DirectoryOwnership.Apply(staged, DirectoryOwnership.Of(present.Mountpoint));
+            }
+
             await stream.SendAsync(await volumes.Server.ExtractAsync(staged, 0, stream, stop), stop);
             await stream.ReceiveAsync<Empty>(stop);
             await AnswerAsync(stream, command, staged, stop);

@@ -234,8 +234,7 @@ public sealed class BackupWrites(ISwarmStore store)
         if (view.All<VolumeRestore>().FirstOrDefault(VolumeRestores.IsActive) is { Volume: var volume })
         {
             throw UseCaseException.Precondition(
-                $"volume {volume} is being restored from the present target; "
-                + $"wait, or run \"swarmctl volume cancel {volume}\"");
+                $"volume {volume} is being restored; wait, or run \"swarmctl volume cancel {volume}\"");
         }
     }
 

@@ -142,6 +142,7 @@ public static class RestoreRows
         {
             AddLeftBehind(view, rows, plan);
             RequireStoppable(view, rows);
+            AddUnused(view, rows[0], plan);
             foreach (var row in rows.Where(row => row.Swaps() && HasProjectDirectory(view, row)))
             {
                 plan.Warnings.Add($"{row.Volume} includes the project's own files, which are replaced too");
@@ -211,6 +212,22 @@ public static class RestoreRows
     private static bool HasProjectDirectory(StoreView view, VolumeRestore row) => row.Bind is { IsBoundHere: true }
         && RestoreFacts.UsersOf(view, row)
             .Any(user => ProjectPins.DirectoryOf(view, user) is { } path && BindMounts.IsWithin(path, row.Volume));
+
+    // A Compose file calls a volume "data" that is "shop_data" here, and the restore creates whatever it is given.
+    private static void AddUnused(StoreView view, VolumeRestore row, RestorePlan plan)
+    {
+        if (row.Progress.UserIds.Count > 0 || row.Progress.BackupOf != row.Volume || row.Progress.UndoesId.Length > 0)
+        {
+            return;
+        }
+
+        var meant = view.All<VolumeClaim>()
+            .Select(claim => claim.Volume)
+            .Where(name => name.EndsWith($"_{row.Volume}", StringComparison.Ordinal))
+            .Min(StringComparer.Ordinal);
+        var hint = meant is null ? "" : $" Did you mean {meant}?";
+        plan.NextSteps.Add($"No service uses {row.Title()} on {row.TargetNodeName}.{hint}");
+    }
 
     private static void AddLeftBehind(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
     {

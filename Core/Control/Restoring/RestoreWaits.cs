@@ -16,6 +16,9 @@ internal static class RestoreWaits
     private static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LoaderTimeout = TimeSpan.FromMinutes(15);
 
+    // A container without a health check is ready from its start, also if it is about to refuse the data.
+    private static readonly TimeSpan StableTime = TimeSpan.FromSeconds(5);
+
     /// <summary>A backup that ran through the swap would hold parts of both contents.</summary>
     public static RestoreWait? ForOtherWork(RestoreDraft draft)
     {
@@ -90,19 +93,21 @@ internal static class RestoreWaits
             return null;
         }
 
-        var waits = draft.Plan.Services
+        var services = draft.Plan.Services
             .Where(entry => entry.WasRunning)
             .Select(entry => draft.View.Find<Service>(entry.Id))
             .OfType<Service>()
             .Where(service => !service.PendingDelete && (!service.IsStopped() || service.PendingStart is not null))
             .OrderBy(service => service.PendingStart is not null)
-            .Select(service => ForService(draft, service, waited))
-            .OfType<RestoreWait>()
             .ToList();
+        var waits = services.Select(service => ForService(draft, service, waited)).OfType<RestoreWait>().ToList();
         var wait = waits.Find(wait => wait.HasFailed) ?? waits.FirstOrDefault();
-        return wait is { HasFailed: false } && waited > OperationSteps.StartTimeout
-            ? new RestoreWait($"it is still {wait.Text}", HasFailed: true)
-            : wait;
+        if (waited <= OperationSteps.StartTimeout)
+        {
+            return wait ?? ForStability(draft, services);
+        }
+
+        return wait is { HasFailed: false } ? new RestoreWait($"it is still {wait.Text}", HasFailed: true) : wait;
     }
 
     // The tasks of a dead node never report their end.
@@ -141,6 +146,14 @@ internal static class RestoreWaits
         var task = failed.FollowsFailure ? failed.Failures[^1] : failed.Task;
         var cause = task.Status.Err.Length > 0 ? task.Status.Err : task.Lifecycle()?.LastExit?.Describe();
         return new RestoreWait($"{LocalVolumeQueries.NameOf(task)} is not running: {cause ?? "it has ended"}", true);
+    }
+
+    private static RestoreWait? ForStability(RestoreDraft draft, List<Service> services)
+    {
+        var hasNewStart = services
+            .SelectMany(service => draft.View.Tasks.OfService(service.Id))
+            .Any(task => task.IsWanted() && task.IsServing() && draft.Now - task.StateTime() < StableTime);
+        return hasNewStart ? new RestoreWait("verifying that the services are stable") : null;
     }
 
     private static bool HasFailed(RestoreDraft draft, Service service, SlotAssessment slot, TimeSpan waited)

@@ -228,6 +228,21 @@ public sealed class RestoreTests
     });
 
     [Fact]
+    public void ServiceThatExitsSoonAfterItsStart_FailsTheRestore_AndKeepsTheFormerContent() => Run(async shop =>
+    {
+        var request = new StartRestoreRequest { Project = Shop.Name, Force = true, DiscardsFormer = true };
+        var row = (await shop.BeginAsync(request))[0];
+        await shop.UntilAsync("the application has started", () => shop.Contents is [1, 1, 1] && shop.Runs("files"));
+        await shop.World.PauseAsync(2);
+
+        var machine = shop.World.Agents["w02"].Machine;
+        machine.End(machine.UsersOf("files").Single().Task.Id, exitCode: 1);
+
+        Assert.Contains("app.1 is not running", (await shop.EndOfAsync(row))[0].Plan.StartError);
+        Assert.Equal(3, RestoreFacts.SetAsideIn(shop.View).Count());
+    });
+
+    [Fact]
     public void StoppedProject_LoadsItsDump_AndStaysStopped() => Run(async shop =>
     {
         foreach (var service in shop.View.All<Service>())

@@ -95,6 +95,19 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
     }
 
     [Fact]
+    public async Task ArchiveWithoutAnEntryForItsRoot_KeepsTheModeOfTheVolume()
+    {
+        const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+            | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute;
+        File.SetUnixFileMode(Content, Mode);
+
+        await ImportAsync(isBind: false);
+        await RunAsync(Verb.Install, 1);
+
+        Assert.Equal(("new", Mode), (In(Content), File.GetUnixFileMode(Content)));
+    }
+
+    [Fact]
     public async Task CrashRightAfterTheExchange_IsSeen_AndNoCleanUpDeletesTheFormerContent()
     {
         await ImportAsync(isBind: false);
