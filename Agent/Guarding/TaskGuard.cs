@@ -60,6 +60,12 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
 
         return await DecideAsync(async () =>
         {
+            var mayHaveRebooted = container.State == RunState.Exited && _copies is null;
+            if (mayHaveRebooted && await LostBindSources.CheckAsync(engine, task, cancellationToken) is { } lost)
+            {
+                return lost;
+            }
+
             var isUnchanged = _copies is not null && _copies.Zip(await ObserveAsync(cancellationToken)).All(Continues);
             return await guard.CheckStartAsync(task, container.Id, isUnchanged, cancellationToken);
         });

@@ -94,6 +94,24 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
         return observed;
     }
 
+    public Task<bool> LacksPathAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = File.GetAttributes(path);
+            return Task.FromResult(false);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            // An agent in a container sees only some of the machine's paths.
+            return Task.FromResult(isLocal && OwnContainer.ReadId() is null);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return Task.FromResult(false);
+        }
+    }
+
     public async Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken)
     {
         var (presence, directory) = await LocateAsync(update.Volume, cancellationToken);

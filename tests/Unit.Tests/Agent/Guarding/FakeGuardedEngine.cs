@@ -23,6 +23,11 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
 
     public List<string> Stops { get; } = [];
 
+    public HashSet<string> MissingPaths { get; } = [];
+
+    public Task<bool> LacksPathAsync(string path, CancellationToken cancellationToken) =>
+        Task.FromResult(MissingPaths.Contains(path));
+
     public Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<EngineContainer>>([.. Containers]);
 

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.Restarting;
 using SwarmOrleans.Contracts;
 using Kind = SwarmOrleans.Contracts.ContainerVerdict.Types.Kind;
 
@@ -57,6 +58,31 @@ public sealed class VolumeGuardTests : IDisposable
         Pass(3);
         Assert.True(HasStarted);
         Assert.Equal(new { State = TaskState.Running, Err = "" }, new { _reports[^1].State, _reports[^1].Err });
+    }
+
+    [Theory]
+    [InlineData("/mnt/disk/db", RunState.Exited, true)]
+    [InlineData("/mnt/disk/db", RunState.Created, false)]
+    [InlineData("/tmp/cache", RunState.Exited, false)]
+    public void MissingBindSource_IsWaitedFor_IfTheContainerHadIt(string path, RunState state, bool waits)
+    {
+        var mount = new Mount { Type = Mount.Types.Type.Bind, Source = path, Target = "/data" };
+        var spec = new TaskSpec { Container = new ContainerSpec { Mounts = { mount } } };
+        var guard = _guard.Starts.For(new SwarmTask { Id = "new", Spec = spec });
+        _ = _guard.RunAsync(_engine, _session.Token);
+
+        _engine.MissingPaths.Add(path);
+        Assert.Equal(waits, Check().WaitReason.Contains("mount its disk", StringComparison.Ordinal));
+        _engine.MissingPaths.Clear();
+        Assert.False(Check().Waits);
+
+        GuardDecision Check()
+        {
+            var check = guard.CheckAsync(new ContainerObservation("new", state), _session.Token);
+            _thread.Settle();
+            Assert.True(check.IsCompleted);
+            return check.Result;
+        }
     }
 
     [Fact]
