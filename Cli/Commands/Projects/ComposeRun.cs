@@ -100,7 +100,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
         await mounts.Seeds.ReseedAsync(request, cancellationToken);
         var scope = new StackScope(project.Name, IsProject: true);
         var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
-        if (response.Changes.Any(change => change.Action != StackChange.Types.Action.Keep))
+        if (response.Changes.Any(change => change.Action != StackChange.Types.Action.Keep || change.Reason != ""))
         {
             var style = new DifferenceStyle(ShowsDigests: globals.ShowsDigests(result));
             StackReport.Write(globals.Error, response, isDryRun: false, style);

@@ -103,6 +103,23 @@ public sealed class ReleaseFactTests
     }
 
     [Fact]
+    public async Task RunAfterARollback_LeavesItsDependenciesAsTheyAre_UntilTheNextDeployment()
+    {
+        await _world.DeployAsync(Spec("api", "good:1"));
+        await _world.DeployAsync(Spec("api", "good:2"));
+        await _world.RollBackAsync();
+
+        var run = await _world.RunToolAsync(Spec("api", "good:2"));
+        await _world.PassAsync(20);
+        Assert.Equal("good:1", _world.Images("api"));
+        Assert.Contains(run.Changes, change => change.Reason.Contains("was rolled back", StringComparison.Ordinal));
+
+        await _world.DeployAsync(Spec("api", "good:3"));
+        await _world.EndAsync(await _world.RunToolAsync(Spec("api", "good:4")));
+        Assert.Equal("good:4", _world.Images("api"));
+    }
+
+    [Fact]
     public async Task RunBeforeTheFirstUp_IsNoRollbackTarget()
     {
         await _world.EndAsync(await _world.RunToolAsync(Spec("db", "good:1")));

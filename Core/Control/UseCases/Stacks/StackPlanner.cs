@@ -181,6 +181,13 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         });
         var order = SafeDefaults.Apply(spec, stored, UnsetSettingsOf(view, name));
         var isSame = stored.Spec.Equals(spec) && stored.SkippedRun is not { RemovesService: true };
+        if (!isSame && request.OneOffService is not null && RolledBackStacks.WouldUndo(view, request.Name, stored, spec))
+        {
+            RecordChange(StackChange.Types.Action.Keep, "service", name, stored.Id, stored.Spec, stored.Spec);
+            _changes[^1].Reason = RolledBackStacks.Reason;
+            return null;
+        }
+
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
         _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
         _changes[^1].Note = isSame && stored.HasSafeDefaults ? "" : order;
