@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using SwarmOrleans.Cli;
 using SwarmOrleans.Cli.Help;
 
@@ -34,7 +35,8 @@ public sealed class HelpTests
         foreach (var example in CommandExamples.ByPath[path])
         {
             var parsed = _root.Parse(ArgumentOrder.Arrange(_root, example.Split(' ')));
-            Assert.Null(UsageErrors.Describe("swarmctl", parsed));
+            Assert.Empty(parsed.Errors);
+            Assert.DoesNotContain(parsed.Tokens, token => token is { Type: TokenType.Argument, Value: ['-', '-', ..] });
             Assert.StartsWith(path, HelpPages.PathOf(parsed.CommandResult.Command), StringComparison.Ordinal);
             Assert.Contains($"\n  swarmctl {example}\n", help, StringComparison.Ordinal);
         }

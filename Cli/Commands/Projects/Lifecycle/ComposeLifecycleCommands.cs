@@ -90,7 +90,9 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
                 globals, input, result, followsLinks ? [] : named, cancellationToken);
             var selected = followsLinks ? WithLinked(project, project.Select(named)) : project.Select(named);
             var jobs = selected.FindAll(state => Revivals.IsJob(state.Service.Spec));
-            Warn(jobs, "is a job, and is not restarted; \"up --force-recreate\" runs it again");
+            var scheduled = jobs.FindAll(state => state.Service.Spec.Schedule is not null);
+            Warn(scheduled, "is a scheduled job, and is not restarted; \"service update --force\" runs it now");
+            Warn(jobs.Except(scheduled), "is a job, and is not restarted; \"up --force-recreate\" runs it again");
             await actions.StartAsync(Action.Restart, [.. selected.Except(jobs)], WaitGoal.Started, cancellationToken);
             SayIfEmpty(selected, "restart");
         });
@@ -109,7 +111,11 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
             {
                 stoppable.Add(state);
             }
-            else if (spec.Schedule is not null || state.OnNodes.Any())
+            else if (spec.Schedule is not null)
+            {
+                StackReport.Warn(globals, [$"{state.Name} keeps running on its schedule; \"compose down\" removes it"]);
+            }
+            else if (state.OnNodes.Any())
             {
                 StackReport.Warn(globals, [$"{state.Name} is a job, which only its removal stops"]);
             }

@@ -33,12 +33,12 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
         Action action, IReadOnlyList<ServiceState> selected, WaitGoal goal, CancellationToken cancellationToken)
     {
         await _commander.RequireSupportAsync(cancellationToken);
+        var held = selected.Where(state => KeepsPreviousSpec(action, state)).ToList();
         if (action == Action.Start)
         {
-            RequireAwaitedDependencies(selected);
+            RequireAwaitedDependencies(selected.Except(held), selected);
         }
 
-        var held = selected.Where(s => action == Action.Restart && s.Service.DependencyWait is not null).ToList();
         var services = selected.Except(held).Select(state => state.Service).ToList();
         var commanded = selected.Except(held).Where(state => TakesCommand(action, state)).ToList();
         var isStored = action == Action.Start && await _commander.ManagersOrderStartsAsync(cancellationToken);
@@ -58,18 +58,25 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
         var failures = await start.RunAsync(action, commanded.ConvertAll(state => state.Name), cancellationToken);
 
         // Their rollout may wait for ever, and meanwhile they run their previous spec.
-        await _commander.RunAsync(Action.Restart, held.Select(state => state.Service), cancellationToken);
+        await _commander.RunAsync(action, held.Select(state => state.Service), cancellationToken);
+        var verb = action == Action.Start ? "starts" : "restarts";
         StackReport.Warn(
             globals,
-            held.Select(s => $"{s.Name} restarts with its previous spec, if any: {s.Service.DependencyWait.Message}"));
+            held.Select(s => $"{s.Name} {verb} with its previous spec, if any: {s.Service.DependencyWait.Message}"));
         var whole = $"{selected.Count} services";
         await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
     }
 
+    // A service that served until its stop must not stay down for a migration that has failed.
+    private static bool KeepsPreviousSpec(Action action, ServiceState state) => action == Action.Restart
+        ? state.Service.DependencyWait is not null
+        : state.Service is { DependencyWait.Failed: true, PreviousSpec: not null } && state.Service.IsStopped();
+
     // The wait could not tell whether a service outside the selection will ever release the rollout.
-    private static void RequireAwaitedDependencies(IReadOnlyList<ServiceState> selected)
+    private static void RequireAwaitedDependencies(
+        IEnumerable<ServiceState> started, IReadOnlyList<ServiceState> selected)
     {
-        foreach (var state in selected)
+        foreach (var state in started)
         {
             if (state.Service.DependencyWait is { } wait && selected.All(other => other.Name != wait.Service))
             {
