@@ -68,7 +68,10 @@ internal static class OffsiteBackupCommands
                 await CheckCommand.RequireSupportAsync(globals, result, cancellationToken);
             }
 
+            var present = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
+            var warnings = present.Settings is null ? [] : settings.Reconcile(result, request.Settings, present.Settings);
             var run = await client.EnableBackupsAsync(request, cancellationToken: cancellationToken);
+            Stacks.StackReport.Warn(globals, warnings);
             var output = globals.IsJson(result) ? globals.Error : globals.Output;
             await output.WriteLineAsync($"Backups to {request.Access.Url} are enabled.");
             await output.WriteLineAsync(

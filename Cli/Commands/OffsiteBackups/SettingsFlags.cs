@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.OffsiteBackups;
@@ -59,6 +60,41 @@ internal sealed class SettingsFlags
         }
 
         return settings;
+    }
+
+    /// <summary>Keeps an omitted flag from shortening the retention, which would delete backups at once.</summary>
+    /// <returns>A warning for each setting that an omitted flag changes, or leaves above its default.</returns>
+    public List<string> Reconcile(ParseResult result, BackupSettings next, BackupSettings present)
+    {
+        var warnings = new List<string>();
+        next.KeepLast = Retain(_last, next.KeepLast, present.KeepLast);
+        next.KeepDaily = Retain(_daily, next.KeepDaily, present.KeepDaily);
+        next.KeepWeekly = Retain(_weekly, next.KeepWeekly, present.KeepWeekly);
+        next.KeepMonthly = Retain(_monthly, next.KeepMonthly, present.KeepMonthly);
+        NoteReset(_schedule, next.Schedule, present.Schedule);
+        NoteReset(_timeZone, next.TimeZone, present.TimeZone);
+        NoteReset(_checkSchedule, next.CheckSchedule, present.CheckSchedule);
+        NoteReset(_pauseLimit, Text.Span(next.PauseLimit), Text.Span(present.PauseLimit ?? next.PauseLimit));
+        return warnings;
+
+        uint Retain(Option option, uint wanted, uint kept)
+        {
+            if (SpecFlags.IsGiven(result, option) || wanted >= kept)
+            {
+                return wanted;
+            }
+
+            warnings.Add($"{option.Name} stays at {kept}; give the flag to keep fewer backups");
+            return kept;
+        }
+
+        void NoteReset(Option option, string wanted, string former)
+        {
+            if (!SpecFlags.IsGiven(result, option) && wanted != former)
+            {
+                warnings.Add($"{option.Name} was \"{former}\", and has its default again");
+            }
+        }
     }
 
     private BackupSettings ReadValues(ParseResult result) => new()
