@@ -59,7 +59,11 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
         }
 
         var lostNode = NodeRemedies.Restore(view, _nodeId).If(claims.Any(claim => LastBackupOf(claim) is not null));
-        foreach (var remedy in (lostNode.IsPossible ? [lostNode] : Restore(target)).Concat(OtherCopies()))
+        var restores = lostNode.IsPossible ? [lostNode] : Restore(target);
+
+        // A machine that has joined again probably has the very copy.
+        var hasRejoined = OtherCopyNodes().Any(HasSameName);
+        foreach (var remedy in hasRejoined ? OtherCopies().Concat(restores) : restores.Concat(OtherCopies()))
         {
             yield return remedy;
         }
@@ -152,14 +156,19 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
         yield return Remedy.Run("restore the last backup", lines).Losing(loss);
     }
 
-    private IEnumerable<Remedy> OtherCopies() => view.LocalVolumes.CopiesOf(claims[0].Volume)
+    private bool HasSameName(string nodeId) => view.NodeName(nodeId) == view.NodeName(_nodeId);
+
+    private IEnumerable<Remedy> OtherCopies() =>
+        OtherCopyNodes().Select(id => Claim(id).Losing($"all that was written only to the copy on {_node}"));
+
+    private IEnumerable<string> OtherCopyNodes() => view.LocalVolumes.CopiesOf(claims[0].Volume)
         .Select(copy => copy.NodeId)
         .Except(view.LocalVolumes.ClaimsOf(claims[0].Volume).Select(claim => claim.NodeId))
         .Order(StringComparer.Ordinal)
         .Take(MaxCandidates)
         .Where(id => HasFreeCopies(id) && CanRunOn(id))
-        .Take(MaxCopies)
-        .Select(id => Claim(id).Losing($"all that was written only to the copy on {_node}"));
+        .OrderByDescending(HasSameName)
+        .Take(MaxCopies);
 
     private Remedy Claim(string nodeId, string lead = "")
     {
