@@ -37,6 +37,7 @@ internal static class OperationPlans
         if (!(type == Type.Backup && request.Live))
         {
             AddUsers(operation, view);
+            RequireRoomToStartAgain(operation, view);
         }
 
         if (request.KeepsMinReady)
@@ -74,7 +75,11 @@ internal static class OperationPlans
     }
 
     public static UseCaseException UnmovableBind(StoreView view, string nodeId, string service, string path) => UseCaseException.Precondition(
-        $"service {service} writes to bind mount {path}, which cannot be moved; copy it yourself, then run \"swarmctl volume release {path} --node {view.NodeName(nodeId)}\"");
+        $"service {service} writes to bind mount {path}, which cannot be moved; copy it yourself, then run \"swarmctl volume release {path} --node {view.NodeName(nodeId)}\""
+        + (view.FindByName<Service>(service) is { } bound
+            && OffsiteBackups.ProjectPins.DirectoryOf(view, bound) is not null
+            ? ", and \"swarmctl compose up --relocate-mounts\" in the copy"
+            : ""));
 
     public static StoreView RequireEnabled(StoreView view)
     {
@@ -121,6 +126,19 @@ internal static class OperationPlans
         if (locks.FirstOrDefault(o => o.Volumes.Contains(volume) && o.NodeIds.Contains(nodeId)) is { } operation)
         {
             throw UseCaseException.Precondition($"the {operation.Title} is in progress; wait, or run \"swarmctl volume cancel {volume}\"").Because(ErrorReason.InUse);
+        }
+    }
+
+    // A task that still runs on a full disk would get no new container after its stop.
+    private static void RequireRoomToStartAgain(VolumeOperation operation, StoreView view)
+    {
+        var full = NodeConditions.Current(view.Find<Node>(operation.SourceNodeId)?.Status).FirstOrDefault(
+            condition => condition is { IsExhausted: true, Type: NodeCondition.Types.Type.DiskPressure });
+        if (operation is { Type: Type.Backup, ServiceIds.Count: > 0 } && full is not null)
+        {
+            throw UseCaseException.Precondition(
+                $"the tasks of volume {operation.Volumes[0]} might not start again on {operation.SourceNodeName}: "
+                + $"{full.Message}; free space, move the volume, or copy it with --live");
         }
     }
 

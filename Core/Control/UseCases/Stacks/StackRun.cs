@@ -118,6 +118,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         foreach (var ((stored, spec, _), next) in plan.Services.Zip(written))
         {
             StackObjects.Check("service", spec.Annotations, () => requireSupported?.Invoke(view, stored?.Spec, spec));
+            RequireNoPortOf(plan.Removed, next);
             PublishedPorts.Take(transaction, view, next, _cursor);
             RequireOwnPorts(ports, next);
             ServiceReferences.Require(stored is null ? transaction.Create(next) : transaction.Update(next), view, spec);
@@ -166,6 +167,26 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         }
 
         return created;
+    }
+
+    // A removed service keeps its ports until its tasks have stopped, which is after this transaction.
+    private static void RequireNoPortOf(IEnumerable<Service> removed, Service next)
+    {
+        var wanted = (next.Spec.Endpoint?.Ports ?? []).Select(port => (port.Protocol, port.PublishedPort)).ToHashSet();
+        foreach (var holder in removed)
+        {
+            var held = holder.Endpoint?.Ports.FirstOrDefault(
+                port => port.PublishMode == PortConfig.Types.PublishMode.Ingress
+                    && wanted.Contains((port.Protocol, port.PublishedPort)));
+            if (held is not null)
+            {
+                var name = holder.Spec.Annotations.Name;
+                throw UseCaseException.Invalid(
+                    $"port '{held.PublishedPort}' is already in use by service '{name}' until that has stopped; "
+                    + $"run \"swarmctl service rm {name}\" first, and expect the port to be closed until you deploy")
+                    .Because(ErrorReason.InUse);
+            }
+        }
     }
 
     // The store's view does not know what the transaction itself takes.
