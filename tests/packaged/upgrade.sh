@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Upgrades three managers with apt, under traffic through a route to examples/counter and its database. As root.
+# Upgrades three managers with apt, under traffic through a route to examples/counter and its database, and restores a
+# backup from before. As root.
 # Usage: tests/packaged/upgrade.sh OLD.deb NEW.deb
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
@@ -52,7 +53,7 @@ cp "$new" "$lab/checkout/new.deb"
 echo '== the earlier release'
 for host in 0 1 2; do
   boot $host "m$((host + 1))"
-  run_on $host apt-get install ./old.deb docker.io iproute2 nftables > /dev/null
+  run_on $host apt-get install ./old.deb docker.io iproute2 nftables restic > /dev/null
 done
 import_images
 run_on 0 systemctl enable --quiet --now swarmd
@@ -66,6 +67,13 @@ deploy
 for host in 0 1 2; do
   until_true 120 "the route works on host $host" visit $host
 done
+backed_up=''
+if dpkg --compare-versions "$(dpkg-deb -f "$old" Version)" ge 0.2.0; then
+  backed_up=$(visit 0)
+  mkdir "$lab/checkout/target"
+  echo secret > "$lab/checkout/password"
+  swarm backup enable /srv/checkout/target --password-file password
+fi
 before=$(containers)
 is "three containers" "$(wc -l <<< "$before")" 3
 
@@ -91,3 +99,10 @@ is "no row is lost" "$(awk '$2 <= rows { print } { rows = $2 }' "$lab/visits")" 
 is "no request has failed" "$(cat "$lab/failures")" ''
 deploy
 is "the new client deploys the project, with its rows" "$(visit 0)" "$(awk 'END { print $1, $2 + 1 }' "$lab/visits")"
+
+[ "$backed_up" ] || exit 0
+echo '== a backup of the earlier release'
+swarm backup verify
+swarm backup restore counter --force
+until_true 120 "the site is back" run_on 0 swarmctl status
+is "it has the rows of that time" "$(visit 0)" "$(awk '{ print $1, $2 + 1 }' <<< "$backed_up")"
