@@ -11,7 +11,7 @@ internal static class CommandExamples
         ["compose up"] = ["compose up --build", "compose up --dry-run"],
         ["compose down"] = ["compose down", "compose down worker"],
         ["compose ps"] = ["compose ps", "compose -p shop ps web"],
-        ["compose log"] = ["compose logs --follow --tail 100 web", "compose logs --since 10m"],
+        ["compose logs"] = ["compose logs --follow --tail 100 web", "compose logs --since 10m"],
         ["compose exec"] = ["compose exec db psql -U postgres"],
         ["compose run"] = ["compose run web ./manage.py createsuperuser"],
         ["compose history"] = ["compose -p shop history"],

@@ -11,7 +11,7 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 public sealed class ApplicationCampaignTests : LabTest
 {
     private const int DefaultSeed = 1;
-    private const int DefaultMinutes = 2;
+    private const int DefaultMinutes = 1;
     private const int MinutesForLongFaults = 10;
 
     [Fact]

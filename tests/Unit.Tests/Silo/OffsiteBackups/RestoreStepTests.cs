@@ -41,7 +41,7 @@ public sealed class RestoreStepTests
         RestoreRows.Group(world.View, [row], new RestorePlan(), DateTimeOffset.UnixEpoch);
         world.Commit(new StoreTransaction().Create(RestoreCommands.Answered(row, new() { Content = content })));
 
-        while (RestoreSteps.Next(world.View, row, TimeSpan.Zero, DateTimeOffset.UnixEpoch) is { } write)
+        while (RestoreSteps.Next(world.View, row, TimeSpan.Zero, DateTimeOffset.MaxValue.AddYears(-1)) is { } write)
         {
             world.Commit(write);
             await world.SettleAsync();
