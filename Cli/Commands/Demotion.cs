@@ -3,7 +3,7 @@ using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
 
 namespace SwarmOrleans.Cli.Commands;
 
-/// <summary><c>node demote</c> returns at once, and the leader takes the node out of the Raft group afterwards.</summary>
+/// <summary><c>node demote</c> returns at once, and the node leaves the Raft group afterwards.</summary>
 internal static class Demotion
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -20,7 +20,7 @@ internal static class Demotion
             if (time.GetElapsedTime(began) > Timeout)
             {
                 throw new CommandException(
-                    $"node {node.Id} is demoted, but still a member of the Raft group; see \"swarmctl cluster status\"");
+                    $"node {node.Id} is demoted, but still in the Raft group; see \"swarmctl cluster status\"");
             }
 
             await time.DelayAsync(Interval, cancellationToken);

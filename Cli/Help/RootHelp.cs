@@ -18,7 +18,7 @@ internal static class RootHelp
             WriteSection(output, group.Title, lines);
         }
 
-        var options = root.Options.Where(option => !option.Hidden).OrderBy(option => option.Action is not null).ToList();
+        var options = root.Options.Where(each => !each.Hidden).OrderBy(each => each.Action is not null).ToList();
         var optionWidth = options.Max(option => LabelOf(option).Length);
         WriteSection(
             output, "Options", options.Select(option => $"{LabelOf(option).PadRight(optionWidth)}  {TextOf(option)}"));

@@ -69,7 +69,9 @@ internal static class OffsiteBackupCommands
             }
 
             var present = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
-            var warnings = present.Settings is null ? [] : settings.Reconcile(result, request.Settings, present.Settings);
+            var warnings = present.Settings is null
+                ? []
+                : settings.Reconcile(result, request.Settings, present.Settings);
             var run = await client.EnableBackupsAsync(request, cancellationToken: cancellationToken);
             Stacks.StackReport.Warn(globals, warnings);
             var output = globals.IsJson(result) ? globals.Error : globals.Output;

@@ -11,7 +11,7 @@ internal static class RolledBackStacks
 {
     public const string Reason = "the project was rolled back, and only \"up\" deploys the files again";
 
-    /// <summary>Whether the stack's last release went back, and the spec is more than a restart of the service.</summary>
+    /// <summary>Whether the stack's last release went back, and the spec is more than a restart.</summary>
     public static bool WouldUndo(StoreView view, string stack, Service stored, ServiceSpec spec)
     {
         var last = view.ReleasesOf(stack).LastOrDefault(release => !release.IsForRun);

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
-/// <summary>Restores each backup that is listed as good into a volume of its own, and starts PostgreSQL on it.</summary>
+/// <summary>Restores each backup that is listed as good into another volume, and starts PostgreSQL on it.</summary>
 internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger, History history)
 {
     private const string Copy = "copy";
@@ -56,7 +56,8 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
 
         var missing = ledger.OwedAt(backup.Time.ToDateTimeOffset());
         history.Note($"backup {backup.Id[..8]} owes {missing.Count} orders");
-        missing.ExceptWith(result.StandardOutput.Lines().Select(line => long.Parse(line, CultureInfo.InvariantCulture)));
+        var rows = result.StandardOutput.Lines();
+        missing.ExceptWith(rows.Select(line => long.Parse(line, CultureInfo.InvariantCulture)));
         return missing.Count > 0 ? $"it lacks {missing.Count} orders from before its time" : null;
     }
 }

@@ -201,7 +201,8 @@ internal sealed class CampaignRun : IDisposable
     private async Task<bool> OrderFromOneOffTaskAsync()
     {
         var order = _site.NextOrder();
-        var hasSucceeded = await _operator.RunAsync($"compose run -T web psql -c 'insert into orders values ({order})'");
+        var sql = $"insert into orders values ({order})";
+        var hasSucceeded = await _operator.RunAsync($"compose run -T web psql -c '{sql}'");
         if (hasSucceeded)
         {
             _ledger.Acknowledge(order);

@@ -6,7 +6,7 @@ using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
-/// <summary>Runs swarmctl in the project's directory on the client, through a context that names all managers.</summary>
+/// <summary>Runs swarmctl in the client's checkout, through a context that names all managers.</summary>
 internal sealed partial class Operator(TestLab lab, History history)
 {
     private const string TimeoutSeconds = "240";

@@ -45,7 +45,7 @@ internal sealed class Releases(Host client, Operator @operator, History history)
         return await @operator.RunAsync("compose rollback");
     }
 
-    /// <summary>Takes the last release from the history, once a manager answers. If it has succeeded, it must serve.</summary>
+    /// <summary>Waits until a manager answers. If the last release has succeeded, it must serve.</summary>
     public Task ReadHistoryAsync() => history.ExpectAsync("the history can be read", async () =>
     {
         var releases = await @operator.QueryAsync<Release>("compose history");

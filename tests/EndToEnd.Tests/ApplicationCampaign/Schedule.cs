@@ -25,7 +25,8 @@ internal static class Schedule
             var step = OnTheDatabase(FaultKind.None, isLong ? LongDuration : ConditionDuration);
             foreach (var name in (isLong ? item[..^LongSuffix.Length] : item).Split('+'))
             {
-                Assert.True(known.Contains(name), $"CAMPAIGN_FAULTS: '{name}' is not one of {string.Join(", ", known)}");
+                Assert.True(
+                    known.Contains(name), $"CAMPAIGN_FAULTS: '{name}' is not one of {string.Join(", ", known)}");
                 if (Enum.TryParse<CommandKind>(name, out var command))
                 {
                     var host = command == CommandKind.MoveVolume ? 1 : 0;

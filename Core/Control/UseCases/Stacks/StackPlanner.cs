@@ -181,7 +181,8 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         });
         var order = SafeDefaults.Apply(spec, stored, UnsetSettingsOf(view, name));
         var isSame = stored.Spec.Equals(spec) && stored.SkippedRun is not { RemovesService: true };
-        if (!isSame && request.OneOffService is not null && RolledBackStacks.WouldUndo(view, request.Name, stored, spec))
+        var isForRun = request.OneOffService is not null;
+        if (!isSame && isForRun && RolledBackStacks.WouldUndo(view, request.Name, stored, spec))
         {
             RecordChange(StackChange.Types.Action.Keep, "service", name, stored.Id, stored.Spec, stored.Spec);
             _changes[^1].Reason = RolledBackStacks.Reason;
