@@ -72,6 +72,7 @@ else
   # That commit has no unit of its own, and its swarmd refuses the later options.
   sed -i 's|^ExecStart=.*|ExecStart=/usr/bin/swarmd --listen-control-api /run/swarmd.sock $SWARMD_OPTIONS|' \
     "$work/new/deploy/debian/swarmd.service"
+  touch "$work/old/programs/$platform/THIRD-PARTY-NOTICES"
   "$work/new/deploy/debian/build" "$work/old/programs/$platform" 0.0.1 "$work" > /dev/null
   old=$(ls "$work"/*.deb)
 fi
