@@ -138,7 +138,7 @@ internal static class OperationPlans
         {
             throw UseCaseException.Precondition(
                 $"the tasks of volume {operation.Volumes[0]} might not start again on {operation.SourceNodeName}: "
-                + $"{full.Message}; free space, move the volume, or copy it with --live");
+                + $"{full.Message}; free space, or move the volume. --live stops nothing, but is unsafe for databases");
         }
     }
 

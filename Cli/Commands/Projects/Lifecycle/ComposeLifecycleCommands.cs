@@ -113,7 +113,8 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
             }
             else if (spec.Schedule is not null)
             {
-                StackReport.Warn(globals, [$"{state.Name} keeps running on its schedule; \"compose down\" removes it"]);
+                var removal = $"\"swarmctl service rm {state.Name}\" removes it";
+                StackReport.Warn(globals, [$"{state.Name} keeps running on its schedule; {removal}"]);
             }
             else if (state.OnNodes.Any())
             {
