@@ -21,6 +21,7 @@ internal sealed class InPlacePolicy(
 {
     private static readonly TimeSpan StartingPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SteadyPoll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan EngineStopTime = TimeSpan.FromSeconds(15);
 
     private ContainerLifecycle _lifecycle =
         task.Status.Current.Container?.Lifecycle ?? new() { Phase = Phase.Starting };
@@ -40,6 +41,9 @@ internal sealed class InPlacePolicy(
     /// <summary>A tool has stopped the container, and may start it again.</summary>
     public bool IsHeldByClient => _lifecycle is { Phase: Phase.Stopped, LastExit.Cause: Cause.EngineClient };
 
+    private bool AwaitsExit =>
+        _watch is not null && !_hasExited && _lifecycle.Phase is not (Phase.Restarting or Phase.Stopped);
+
     private RestartPolicy? Policy => task.Assigned().Spec.Restart;
 
     private ServiceCommand? NewCommand =>
@@ -50,7 +54,7 @@ internal sealed class InPlacePolicy(
     {
         while (true)
         {
-            var observed = await container.ObserveAsync(cancellationToken);
+            var observed = await InspectAsync(cancellationToken);
             _watch ??= container.Watch(observed.Id, changed, OnExit, time);
             if (RestartRules.IsNewStart(_lifecycle, observed))
             {
@@ -179,10 +183,28 @@ internal sealed class InPlacePolicy(
         else if (error is TaskException && _hasExited && _lifecycle.Phase is not (Phase.Restarting or Phase.Stopped))
         {
             // The exit is noted when the engine answers again. Until then the container must not count as running.
-            _lifecycle = new ContainerLifecycle(_lifecycle) { Phase = Phase.Stopped };
+            _lifecycle = new ContainerLifecycle(_lifecycle) { Phase = Phase.Stopped, LastExit = null };
             var known = task.Status.Current.Container ?? new();
             var status = new ContainerStatus(known) { Pid = 0, Lifecycle = _lifecycle };
             task.Status.ReportContainer(status, _ports, _decision, "stopped with its engine");
+        }
+    }
+
+    // An engine that shuts down refuses requests before its containers exit. Only the open watch tells of the exit,
+    // and an error would end it.
+    private async Task<ContainerObservation> InspectAsync(CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await container.ObserveAsync(cancellationToken);
+            }
+            catch (TaskException e) when (e.IsTemporary && AwaitsExit && time.GetElapsedTime(began) < EngineStopTime)
+            {
+                await changed.WaitAsync(StartingPoll, time, cancellationToken);
+            }
         }
     }
 

@@ -180,6 +180,10 @@ internal sealed class SlotAssessor(Workspace work)
         && task.NodeId.Length > 0
         && !TaskPhases.IsUnreachable(task, work.NodeOf(task));
 
+    // Its agent reports the exit only when the engine answers again, and the node's condition takes longer too.
+    private bool HasStoppedWithEngine(SwarmTask task) =>
+        task.Lifecycle() is { StartedAt: not null, LastExit: null } && !work.Service.IsStopped();
+
     private SlotObstacle ObstacleOnNode(SlotAssessment slot)
     {
         var task = slot.Task;
@@ -209,6 +213,7 @@ internal sealed class SlotAssessor(Workspace work)
         {
             _ when task.Status.WaitsForVolume => SlotObstacle.VolumeGuard,
             Phase.Unhealthy => SlotObstacle.Unhealthy,
+            Phase.Stopped when HasStoppedWithEngine(task) => SlotObstacle.EngineUnresponsive,
             Phase.Stopped => SlotObstacle.Stopped,
             Phase.Paused => SlotObstacle.Paused,
             Phase.Restarting => SlotObstacle.Failed,

@@ -47,6 +47,7 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             SlotObstacle.ClosedPorts => new([], RouteProblems.CorrectPort),
             SlotObstacle.VolumeLock => new([], Remedy.Manual("wait until that operation has ended")),
             _ when lost is not null => OfLostNode(lost),
+            SlotObstacle.EngineUnresponsive => new([], NodeRemedies.RestartEngine(view.NodeName(slot.Task.NodeId))),
             _ => new([], Remedy.Manual($"remove the obstacle that {Explain} names")),
         };
     }

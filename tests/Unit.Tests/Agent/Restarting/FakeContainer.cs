@@ -81,7 +81,7 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     {
         _exited = exited;
         _changed = changed;
-        return Stream.Null;
+        return new Subscription(this);
     }
 
     public Task StartAsync(CancellationToken cancellationToken)
@@ -157,4 +157,9 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     public ITaskController CreateController(SwarmTask task, TaskFiles files) => this;
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private sealed class Subscription(FakeContainer container) : IDisposable
+    {
+        public void Dispose() => container._exited = null;
+    }
 }

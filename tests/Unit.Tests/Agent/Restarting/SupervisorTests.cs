@@ -127,14 +127,18 @@ public sealed class SupervisorTests : IDisposable
         Assert.Equal((TaskState.Running, expected, 0ul), (_runner.Status.State, Lifecycle.Phase, Lifecycle.Failures));
     }
 
-    [Fact]
-    public void ContainerThatExitsWithItsEngine_IsNeitherABackendNorRunning_WhileTheEngineIsDown()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12)]
+    public void ContainerThatExitsWithItsEngine_IsNeitherABackendNorRunning_WhileTheEngineIsDown(int stopSeconds)
     {
         Start();
         _container.IsEngineDown = true;
+        Pass(stopSeconds);
         _container.Exit(0, Cause.EngineRestart);
         Pass(30);
         Assert.Equal((true, Phase.Stopped), (_container.IsWithdrawn, Lifecycle.Phase));
+        Assert.Null(Lifecycle.LastExit);
 
         _container.IsEngineDown = false;
         Pass(2);

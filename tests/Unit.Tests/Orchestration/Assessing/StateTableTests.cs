@@ -57,6 +57,8 @@ public sealed class StateTableTests
             "node a is down", "lost with node a", "has failed", "not ready", "0 Lost", "Unplaced: the node"),
         ["engine hangs"] = new(s => s.HangEngine(), SlotPhase.Unknown, SlotObstacle.EngineUnresponsive,
             "not responding", "not responding", Waits, "not ready", "0 Lost", "Unplaced: the engine"),
+        ["engine stops"] = new(s => s.StopEngine(), SlotPhase.Down, SlotObstacle.EngineUnresponsive,
+            "not responding", "not responding", Waits, "not ready", "0 Waiting", "Unplaced: the engine"),
         ["recovery"] = new(s => s.Recover(), SlotPhase.Unknown, SlotObstacle.NodeDown,
             "held by the recovery", "held by the", Waits, "held by the", "held by the", "Unplaced: held by the"),
     };
@@ -188,6 +190,9 @@ public sealed class StateTableTests
 
         public void HangEngine() =>
             Node.Status.Conditions.Add(new NodeCondition { Type = NodeCondition.Types.Type.EngineUnresponsive });
+
+        public void StopEngine() =>
+            Task.Status.Container.Lifecycle = new() { Phase = Phase.Stopped, StartedAt = new() };
 
         public void Recover()
         {
