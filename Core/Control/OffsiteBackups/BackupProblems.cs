@@ -37,7 +37,14 @@ public static class BackupProblems
             return symptoms;
         }
 
-        var volumes = units.Where(u => u.IsVolume && u.Repository.Length > 0).Select(u => u.Volume).Distinct().ToList();
+        // Enabling backups would not cover these.
+        var uncovered = units.FindAll(unit => unit.Gap is BackupGap.DriverOptions or BackupGap.Unmounted);
+        symptoms.AddRange(uncovered.Select(unit => CoverageProblems.Of(unit, new BackupSettings())).OfType<Symptom>());
+        var volumes = units.Except(uncovered)
+            .Where(unit => unit.IsVolume && unit.Repository.Length > 0)
+            .Select(unit => unit.Volume)
+            .Distinct()
+            .ToList();
         if (volumes.Count > 0)
         {
             var more = volumes.Count > MaxNamed ? $" and {volumes.Count - MaxNamed} more" : "";

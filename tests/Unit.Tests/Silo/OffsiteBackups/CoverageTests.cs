@@ -166,6 +166,22 @@ public sealed class CoverageTests
     }
 
     [Fact]
+    public async Task VolumeThatBackupsWouldLeaveOut_IsNotAdvisedToEnableThem()
+    {
+        var spec = Spec("web", "data");
+        var driver = new Driver { Options = { ["type"] = "ext4" } };
+        spec.Task.Container.Mounts[0].VolumeOptions = new() { DriverConfig = driver };
+        await _world.DeployAsync(spec);
+
+        var gap = Assert.Single(BackupProblems.Of(_world.View, default));
+
+        Assert.Equal((Severity.Advice, "it is not backed up: it has driver options"), (gap.Severity, gap.Cause));
+        Assert.DoesNotContain(gap.Remedies, remedy => remedy.Text.Contains("backup enable"));
+        await _world.UpdateAsync("web", next => next.Task.Container.Mounts.Clear());
+        Assert.DoesNotContain(BackupProblems.Of(_world.View, default), other => other.Cause.Contains("no backup"));
+    }
+
+    [Fact]
     public async Task SwarmWithEarlierBackups_GetsAdvice_UntilItOptsIn()
     {
         var earlier = new BackupTarget { Id = BackupTarget.RowId, Access = new(), Settings = new() };
