@@ -65,6 +65,7 @@ public sealed class BackupTests
         Assert.Contains("the backup is damaged at offset", refusal.StandardError, StringComparison.Ordinal);
         var warning = (await swarm.TryAsync("cluster", "restore", file, "--passphrase-file", passphrase)).StandardError;
         Assert.Contains($"client certificate alice: swarmctl login revoke {serial}", warning, StringComparison.Ordinal);
+        Assert.Contains("remove the containers of services created since", warning, StringComparison.Ordinal);
         Assert.Contains("console token carol", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("certificate bob", warning, StringComparison.Ordinal);
 
