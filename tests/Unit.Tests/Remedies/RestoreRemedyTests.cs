@@ -73,7 +73,7 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     private Task StepAsync()
     {
         if (View.All<VolumeRestore>().FirstOrDefault(RestoreFacts.IsInProgress) is { } row
-            && RestoreSteps.Next(View, row, TimeSpan.Zero, Now) is { } write)
+            && RestoreSteps.Next(View, row, TimeSpan.Zero, WithVolumes!.Now) is { } write)
         {
             Commit(write);
         }

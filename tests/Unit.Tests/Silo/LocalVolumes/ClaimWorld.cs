@@ -162,6 +162,8 @@ internal sealed class ClaimWorld : IVolumeAgents
         }
     }
 
+    public DateTimeOffset Now => _time.GetUtcNow();
+
     public void SetState(SwarmTask task, TaskState state) =>
         Commit(new StoreTransaction().Update(new SwarmTask(task) { Status = new() { State = state, Timestamp = Timestamp.FromDateTimeOffset(_time.GetUtcNow()) } }));
 
