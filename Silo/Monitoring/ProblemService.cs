@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
@@ -19,20 +20,29 @@ internal sealed class ProblemService(ISwarmStore store, ProblemList list, Proble
         await monitor.Begun.WaitAsync(context.CancellationToken);
         await monitor.WaitForCatchUpAsync(context.CancellationToken);
         var view = store.Current;
-        var chosen = new ListProblemsResponse { Problems = { ProblemQueries.Select(view, request, list.List()) } };
+
+        // In this order, so that a symptom whose delay ends in between is in one of them.
+        var pending = Choose(view, request, list.Pending());
+        var problems = Choose(view, request, list.List());
+        return new ListProblemsResponse
+        {
+            Problems = { ProblemList.First(MaxProblems, problems) },
+            Omitted = (uint)Math.Max(0, problems.Count - MaxProblems),
+            Summary = Summarize(view),
+            Pending = { pending.Take(MaxProblems) },
+        };
+    }
+
+    private static RepeatedField<Problem> Choose(StoreView view, ListProblemsRequest request, IEnumerable<Problem> all)
+    {
+        var chosen = new ListProblemsResponse { Problems = { ProblemQueries.Select(view, request, all) } };
         if (UserCall.Deployer is { } deployer)
         {
             // Before the limit, which the problems of others could fill.
             chosen = (ListProblemsResponse)DeployerResponses.Filter(new DeployerScope(view, deployer.Stacks), chosen);
         }
 
-        var problems = chosen.Problems;
-        return new ListProblemsResponse
-        {
-            Problems = { ProblemList.First(MaxProblems, problems) },
-            Omitted = (uint)Math.Max(0, problems.Count - MaxProblems),
-            Summary = Summarize(view),
-        };
+        return chosen.Problems;
     }
 
     private SwarmSummary Summarize(StoreView view)

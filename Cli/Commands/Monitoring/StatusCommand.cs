@@ -83,8 +83,24 @@ internal static class StatusCommand
 
         if (response.Problems.All(problem => problem.Severity == Severity.Advice))
         {
-            output.WriteLine(IsStale(response.Summary) ? "Health is unknown without a leader." : "No problems found.");
+            output.WriteLine(VerdictWithoutProblems(response));
         }
+    }
+
+    private static string VerdictWithoutProblems(ListProblemsResponse response)
+    {
+        if (IsStale(response.Summary))
+        {
+            return "Health is unknown without a leader.";
+        }
+
+        if (response.Pending is not [var first, ..])
+        {
+            return "No problems found.";
+        }
+
+        var more = response.Pending.Count > 1 ? $" (and {response.Pending.Count - 1} more)" : "";
+        return ControlCharacters.EscapeCell($"A problem if it lasts: {first.Object.Title()}: {first.Cause}{more}");
     }
 
     // An older manager does not set the flag.

@@ -37,7 +37,11 @@ public static class DeployerResponses
                 Warnings = { r.Warnings },
             },
             ListUsageResponse r => new ListUsageResponse { Rows = { r.Rows.Where(row => scope.MayReadUsage(row.Id)) } },
-            ListProblemsResponse r => new ListProblemsResponse { Problems = { scope.Shown(r.Problems) } },
+            ListProblemsResponse r => new ListProblemsResponse
+            {
+                Problems = { scope.Shown(r.Problems) },
+                Pending = { scope.Shown(r.Pending) },
+            },
             _ => response,
         };
     }

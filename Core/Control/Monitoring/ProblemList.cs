@@ -111,6 +111,13 @@ public sealed class ProblemList(TimeProvider time)
     public IReadOnlyList<Problem> List() =>
         [.. InOrder(Observe().Where(observed => observed.IsListed).Select(observed => observed.Problem))];
 
+    /// <summary>The critical symptoms that have not outlasted their delay, in order.</summary>
+    public IReadOnlyList<Problem> Pending()
+    {
+        var unlisted = Observe().Where(observed => !observed.IsListed).Select(observed => observed.Problem);
+        return [.. InOrder(unlisted.Where(problem => problem.Severity == Problem.Types.Severity.Critical))];
+    }
+
     // Every command of a remedy changes the swarm.
     private static Problem WithoutCommands(Problem problem)
     {

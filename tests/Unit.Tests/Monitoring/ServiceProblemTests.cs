@@ -226,6 +226,32 @@ public sealed class ServiceProblemTests
     }
 
     [Fact]
+    public async Task ContainerThatStoppedWithItsEngine_AsksForTheEngine_BeforeItsNodeReportsIt()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        await _world.ChangeTasksAsync(
+            task => task.Status.Container.Lifecycle = new() { Phase = Phase.Stopped, StartedAt = new() });
+
+        Assert.Contains("is not responding", _world.Only.Cause, StringComparison.Ordinal);
+        Assert.Contains("restart the engine", _world.Only.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ServiceWithoutAReadyTask_IsPending_UntilItIsListed()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        Assert.Empty(_world.List.Pending());
+
+        await _world.ChangeTasksAsync(task => task.Status.Container.Lifecycle = new() { Phase = Phase.Starting });
+
+        Assert.Equal("", _world.Kinds);
+        Assert.StartsWith("0 of 1 replicas", Assert.Single(_world.List.Pending()).Cause, StringComparison.Ordinal);
+        await _world.PassAsync(40);
+        Assert.Equal("below-replicas", _world.Kinds);
+        Assert.Empty(_world.List.Pending());
+    }
+
+    [Fact]
     public async Task ServiceThatIsScaledToZero_IsNoProblem()
     {
         await _world.CreateAsync(ProblemWorld.Plain("missing"), 40);

@@ -44,6 +44,18 @@ public sealed class StatusCommandTests : CommandLineTest
     }
 
     [Fact]
+    public async Task OutageThatIsNotListedYet_IsNamed_NotACleanBill()
+    {
+        var web = new ProblemObject { Type = ProblemObject.Types.Type.Service, Name = "web" };
+        var outage = new Problem { Object = web, Cause = "port 80\nis closed" };
+        OtherServices.Add(new Answer(new ListProblemsResponse { Pending = { outage, outage } }));
+
+        var screen = await RunAsync("", 0, ["status"]);
+
+        Assert.Equal(@"A problem if it lasts: service web: port 80\nis closed (and 1 more)", screen);
+    }
+
+    [Fact]
     public async Task UnknownStackOrAnOlderManager_IsAnError_NotACleanBill()
     {
         await FailsAsync("stack shopp has no services", "status", "--stack", "shopp");
