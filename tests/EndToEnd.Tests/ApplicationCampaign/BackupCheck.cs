@@ -18,6 +18,8 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
 
     public async Task RunAsync()
     {
+        // The site can be back before the node of the last fault, and a node that is down takes no restore.
+        await lab.Swarm.UntilReadyAsync(lab.Hosts);
         List<BackupSnapshot> good = [];
         await history.ExpectAsync("a good backup is listed", async () =>
         {
