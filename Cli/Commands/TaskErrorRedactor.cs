@@ -41,6 +41,7 @@ internal sealed class TaskErrorRedactor : Interceptor
         else if (response is ListProblemsResponse problems)
         {
             Redact(problems.Problems);
+            Redact(problems.Pending);
         }
         else if (response is Diagnosis diagnosis)
         {

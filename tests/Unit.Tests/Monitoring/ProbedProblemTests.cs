@@ -197,10 +197,12 @@ public sealed class ProbedProblemTests
         }
 
         response.Problems.Add(new Problem { Id = "quorum-lost", Object = new ProblemObject() });
+        response.Pending.AddRange(response.Problems);
 
         var shown = (ListProblemsResponse)DeployerResponses.Filter(new DeployerScope(Swarm.View, ["mine"]), response);
 
         Assert.Equal("mine", Assert.Single(shown.Problems).Id);
+        Assert.Equal("mine", Assert.Single(shown.Pending).Id);
         Assert.Null(shown.Summary);
     }
 

@@ -1,4 +1,6 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
+using SwarmOrleans.Cli.Commands;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -53,6 +55,19 @@ public sealed class StatusCommandTests : CommandLineTest
         var screen = await RunAsync("", 0, ["status"]);
 
         Assert.Equal(@"A problem if it lasts: service web: port 80\nis closed (and 1 more)", screen);
+    }
+
+    [Fact]
+    public async Task SupportBundle_HasNoTaskError_OfAListedOrAPendingProblem()
+    {
+        var problem = new Problem { Cause = $"it is starting{ProblemTexts.TaskError}PASSWORD=hunter2" };
+        var answer = new Answer(new ListProblemsResponse { Problems = { problem }, Pending = { problem.Clone() } });
+        var client = new Problems.ProblemsClient(new LoopbackInvoker([answer]).Intercept(new TaskErrorRedactor()));
+
+        var response = await client.ListProblemsAsync(new(), cancellationToken: TestContext.Current.CancellationToken);
+
+        Assert.Equal("it is starting (error redacted)", Assert.Single(response.Problems).Cause);
+        Assert.Equal("it is starting (error redacted)", Assert.Single(response.Pending).Cause);
     }
 
     [Fact]
