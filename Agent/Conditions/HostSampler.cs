@@ -24,7 +24,7 @@ internal sealed class HostSampler(Func<string, string?> read, Func<string, FileS
     internal static long? Number(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private static long? BytesOf(string[] memoryInfo, string name)
+    internal static long? BytesOf(string[] memoryInfo, string name)
     {
         var line = Array.Find(memoryInfo, line => line.StartsWith(name, StringComparison.Ordinal));
         return Number(line?[name.Length..].Replace("kB", "", StringComparison.Ordinal)) * 1024;

@@ -125,15 +125,31 @@ public sealed class BackupAgent : IAsyncDisposable
         {
             Verb.Backup => _backups.RunAsync(
                 "", () => _uploader.RunAsync(command, reply, exchange, cancellationToken), cancellationToken),
-            Verb.Verify when command.Command.Length > 0 =>
-                _scratch.RunAsync(command, RepositoryOf(command), cancellationToken),
-            Verb.Verify => _downloader.VerifyAsync(item, RepositoryOf(command), cancellationToken),
+            Verb.Verify => VerifyAsync(command, cancellationToken),
             Verb.Load => _commands.LoadAsync(
                 command,
                 (read, stop) => RepositoryOf(command).DumpAsync(item.Snapshot.Id, BackupNames.DumpFile, read, stop),
                 cancellationToken),
             _ => throw new BackupException($"invalid backup command {command.Verb}"),
         };
+    }
+
+    private async Task VerifyAsync(BackupCommand command, CancellationToken cancellationToken)
+    {
+        if (command.IsTrial)
+        {
+            var (root, _) = await _volumes.Engine.DescribeAsync(cancellationToken);
+            SpareResources.RequireDisk(_volumes.Disks, root, command.Items[0].Snapshot);
+        }
+
+        if (command.Command.Length > 0)
+        {
+            await _scratch.RunAsync(command, RepositoryOf(command), cancellationToken);
+        }
+        else
+        {
+            await _downloader.VerifyAsync(command.Items[0], RepositoryOf(command), cancellationToken);
+        }
     }
 
     // The staging volume outlives the reply, so it is held by a task of its own.

@@ -58,14 +58,25 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
             throw new TaskException("backup and restore commands cannot run on a node with --disable-exec");
         }
 
+        var id = await ContainerOfAsync(taskId, cancellationToken);
+        return await Errors.TranslateAsync(() => ExecProcess.StartAsync(client.Exec, id, spec, cancellationToken));
+    }
+
+    public async Task<bool> HasHealthCheckAsync(string taskId, CancellationToken cancellationToken)
+    {
+        var id = await ContainerOfAsync(taskId, cancellationToken);
+        return await InspectAsync(id, cancellationToken) is { State.Health.Status: not null };
+    }
+
+    private async Task<string> ContainerOfAsync(string taskId, CancellationToken cancellationToken)
+    {
         var containers = await ListAsync("label", $"com.docker.swarm.task.id={taskId}", cancellationToken);
         if (containers.FirstOrDefault(c => c.State == "running") is not { } container)
         {
             throw new TaskException($"task {taskId} has no running container", isTemporary: true);
         }
 
-        return await Errors.TranslateAsync(
-            () => ExecProcess.StartAsync(client.Exec, container.ID, spec, cancellationToken));
+        return container.ID;
     }
 
     private Task<IList<ContainerListResponse>> ListAsync(string key, string value, CancellationToken cancellationToken)

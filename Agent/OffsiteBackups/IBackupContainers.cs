@@ -14,6 +14,9 @@ internal interface IBackupContainers
     /// <summary>Succeeds too if the container is not paused, or is gone.</summary>
     Task UnpauseAsync(string id, CancellationToken cancellationToken);
 
+    /// <summary>Whether the running container of a task has a health check, which may be its image's.</summary>
+    Task<bool> HasHealthCheckAsync(string taskId, CancellationToken cancellationToken);
+
     /// <summary>Starts a process in the running container of a task.</summary>
     Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken);
 }

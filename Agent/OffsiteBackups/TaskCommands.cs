@@ -1,30 +1,52 @@
-using System.Text;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
+/// <summary>Opens a dump, and passes it to <paramref name="read"/>.</summary>
+internal delegate Task DumpReader(Func<Stream, CancellationToken, Task> read, CancellationToken cancellationToken);
+
 /// <summary>Runs a service's backup and restore commands in its task.</summary>
 internal sealed class TaskCommands(IBackupContainers containers, TimeProvider time)
 {
-    // Otherwise "pg_dump | gzip" would succeed without a database.
-    private const string Preamble = "if (set -o pipefail) 2>/dev/null; then set -o pipefail; fi\n";
-
     private static readonly TimeSpan ExitWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromHours(1);
 
-    /// <summary>Copies the command's output. Fails if the command does, or prints nothing.</summary>
-    public async Task DumpAsync(BackupCommand command, Stream output, CancellationToken cancellationToken)
+    /// <summary>What the task listens on, for the dump's snapshot; empty if it does not tell.</summary>
+    public async Task<string> ListenersAsync(BackupCommand command, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(ProbeTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return (await Listeners.ReadAsync(ShellOf(command), either.Token))?.Text ?? "";
+        }
+        catch (Exception) when (timeout.IsCancellationRequested)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>Copies the command's output. Fails if the command does, or its output is empty or cut off.</summary>
+    public async Task DumpAsync(
+        BackupCommand command, BackupReply reply, Stream output, CancellationToken cancellationToken)
     {
         var errors = new OutputTail();
+        var end = new OutputTail();
         var isEmpty = true;
-        await using var process = await StartAsync(command, hasInput: false, cancellationToken);
+        var container = ShellOf(command);
         var timeout = command.CommandTimeout?.ToTimeSpan() ?? DefaultTimeout;
         using var silence = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(silence.Token, cancellationToken);
         int status;
         try
         {
+            var shell = await container.FindPipefailAsync(command, either.Token);
+            reply.HasPipefail = shell is not null;
+            await using var process = await container.StartAsync(
+                shell, command.Command, hasInput: false, cancellationToken);
+            silence.CancelAfter(timeout);
             status = await process.RunAsync(WriteAsync, errors.WriteAsync, either.Token);
         }
         catch (Exception) when (silence.IsCancellationRequested)
@@ -45,32 +67,79 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
             throw new BackupException($"the backup command exited with status 0, but printed nothing{errors}");
         }
 
+        if (!end.IsClosedBy(command.ClosingLine))
+        {
+            throw new BackupException(
+                $"the dump is incomplete: it does not end with \"{command.ClosingLine}\"{errors}", isTransient: true);
+        }
+
         async ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken stop)
         {
             isEmpty &= data.IsEmpty;
+            await end.WriteAsync(data, stop);
             silence.CancelAfter(Timeout.InfiniteTimeSpan);
             await output.WriteAsync(data, stop);
             silence.CancelAfter(timeout);
         }
     }
 
-    /// <summary>Passes a dump to the command. Its input ends only after the whole dump.</summary>
+    /// <summary>Loads a downloaded dump into the command's task.</summary>
+    public async Task LoadAsync(BackupCommand command, Stream file, CancellationToken cancellationToken)
+    {
+        var bytes = new byte[Math.Min(file.Length, OutputTail.MaxBytes)];
+        var end = new OutputTail();
+        file.Position = file.Length - bytes.Length;
+        await file.ReadExactlyAsync(bytes, cancellationToken);
+        await end.WriteAsync(bytes, cancellationToken);
+        RequireOfPreset(command, end);
+        file.Position = 0;
+        await LoadAsync(command, (read, stop) => read(file, stop), cancellationToken);
+    }
+
+    /// <summary>Loads a dump into the command's task.</summary>
+    public async Task LoadAsync(BackupCommand command, DumpReader readDump, CancellationToken cancellationToken)
+    {
+        var container = ShellOf(command);
+        var isHealthy = await containers.HasHealthCheckAsync(command.TaskId, cancellationToken);
+        await LoadAsync(container, isHealthy, command, readDump, cancellationToken);
+    }
+
+    /// <summary>Waits for the server, and runs the restore command. Its input ends only after the whole dump.</summary>
     public async Task LoadAsync(
+        ContainerShell container,
+        bool isHealthy,
         BackupCommand command,
-        Func<Func<Stream, CancellationToken, Task>, CancellationToken, Task> readDump,
-        CancellationToken cancellationToken) =>
-        await LoadAsync(await StartAsync(command, hasInput: true, cancellationToken), readDump, cancellationToken);
-
-    /// <summary>The process that runs a backup or restore command.</summary>
-    public static ExecSpec SpecOf(BackupCommand command, bool hasInput) =>
-        new() { Command = { "/bin/sh", "-ec", Preamble + command.Command }, Stdin = hasInput };
-
-    /// <summary>Passes a dump to a restore command that has been started, and disposes of it.</summary>
-    public async Task LoadAsync(
-        IExecChannel process,
-        Func<Func<Stream, CancellationToken, Task>, CancellationToken, Task> readDump,
+        DumpReader readDump,
         CancellationToken cancellationToken)
     {
+        var hasServer = await new ServerWait(container, time).RunAsync(command, isHealthy, cancellationToken);
+        var shell = await container.FindPipefailAsync(command, cancellationToken);
+        var process = await container.StartAsync(shell, command.Command, hasInput: true, cancellationToken);
+        try
+        {
+            await PassAsync(process, command, readDump, cancellationToken);
+        }
+        catch (BackupException e) when (!hasServer)
+        {
+            throw new BackupException(
+                $"{e.Message}; no server was listening yet, so give the service a health check that waits for it");
+        }
+    }
+
+    private static void RequireOfPreset(BackupCommand command, OutputTail end)
+    {
+        if (!end.IsClosedBy(command.ClosingLine))
+        {
+            throw new BackupException(
+                $"the dump does not end with \"{command.ClosingLine}\"; if another command has made it, "
+                + $"load it with {BackupNames.ModeLabel}=command and the restore command of that time");
+        }
+    }
+
+    private async Task PassAsync(
+        IExecChannel process, BackupCommand command, DumpReader readDump, CancellationToken cancellationToken)
+    {
+        var end = new OutputTail();
         var errors = new OutputTail();
         var hasInput = false;
         var isRefused = false;
@@ -97,6 +166,7 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
             }
 
             await feeding;
+            RequireOfPreset(command, end);
             CloseInput(process);
             RequireSuccess(await running);
         }
@@ -127,6 +197,7 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
             while (await dump.ReadAsync(buffer, stop) is var count and > 0)
             {
                 hasInput = true;
+                await end.WriteAsync(buffer.AsMemory(0, count), stop);
                 try
                 {
                     await process.WriteAsync(buffer.AsMemory(0, count), stop);
@@ -152,35 +223,13 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         }
     }
 
-    private Task<IExecChannel> StartAsync(BackupCommand command, bool hasInput, CancellationToken cancellationToken)
+    private ContainerShell ShellOf(BackupCommand command)
     {
         if (string.IsNullOrWhiteSpace(command.Command) || command.TaskId.Length == 0)
         {
             throw new BackupException("the request has no command, or no task to run it");
         }
 
-        return containers.ExecAsync(command.TaskId, SpecOf(command, hasInput), cancellationToken);
-    }
-
-    private sealed class OutputTail
-    {
-        private const int MaxBytes = 400;
-
-        private byte[] _tail = [];
-
-        public ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            byte[] all = [.. _tail, .. data.Span];
-            _tail = all[Math.Max(0, all.Length - MaxBytes)..];
-            return default;
-        }
-
-        /// <summary>The last line after a colon; empty if there is none.</summary>
-        public override string ToString()
-        {
-            var line = Encoding.UTF8.GetString(_tail).TrimEnd().Split('\n')[^1];
-            return line.Length == 0 ? "" : ": " + string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c)).Trim();
-        }
+        return new ContainerShell((spec, stop) => containers.ExecAsync(command.TaskId, spec, stop));
     }
 }

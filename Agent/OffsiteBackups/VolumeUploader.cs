@@ -63,9 +63,11 @@ internal sealed class VolumeUploader(
                 await UploadStagedAsync(jobs.FindAll(job => !job.HasFailed));
                 break;
             case BackupMode.Command when jobs.Count == 1:
+                await ForEachAsync(
+                    async job => job.Snapshot.Listeners = await commands.ListenersAsync(command, cancellationToken));
                 await UploadEachAsync(job => job.Repository.UploadAsync(
                     BackupNames.DumpFile,
-                    (output, stop) => commands.DumpAsync(command, output, stop),
+                    (output, stop) => commands.DumpAsync(command, reply, output, stop),
                     job.Snapshot,
                     cancellationToken));
                 break;

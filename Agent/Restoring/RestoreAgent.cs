@@ -193,7 +193,7 @@ internal sealed class RestoreAgent(
 
         using var disk = VolumeFiles.OpenDirectory(place.DownloadDirectory);
         await using var dump = File.OpenRead(Path.Combine(place.DownloadDirectory, BackupNames.DumpFile));
-        await commands.LoadAsync(command.Backup, (read, stop) => read(dump, stop), cancellationToken);
+        await commands.LoadAsync(command.Backup, dump, cancellationToken);
         await VolumeFiles.SyncAsync(disk);
     }
 }

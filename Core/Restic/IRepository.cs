@@ -67,8 +67,9 @@ public interface IRepository
     /// <summary>Removes snapshots. Their data stays until it is pruned.</summary>
     Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken);
 
-    /// <summary>Applies the retention to the complete snapshots with this one's owner, lineage and series.</summary>
-    Task ApplyRetentionAsync(BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken);
+    /// <summary>The complete snapshots of this one's owner, lineage and series that a retention lets go.</summary>
+    Task<IReadOnlyList<string>> FindExpiredAsync(
+        BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken);
 
     /// <summary>Removes the data that no snapshot uses. Fails while a snapshot is damaged or unreadable.</summary>
     Task PruneAsync(CancellationToken cancellationToken);

@@ -23,6 +23,15 @@ internal static partial class ResticOutput
     /// <summary>The list of <c>snapshots --json</c>.</summary>
     public static SnapshotList SnapshotsOf(string output) => Parse(output, "a list of snapshots", ListOf);
 
+    /// <summary>What <c>forget --dry-run --json</c> would remove. Without snapshots, it prints nothing.</summary>
+    public static List<string> ExpiredOf(string output) =>
+        Parse(string.IsNullOrWhiteSpace(output) ? "[]" : output, "a retention plan", root => root.EnumerateArray()
+            .Select(group => group.GetProperty("remove"))
+            .Where(removed => removed.ValueKind == JsonValueKind.Array)
+            .SelectMany(removed => removed.EnumerateArray())
+            .Select(snapshot => snapshot.GetProperty("id").ToString())
+            .ToList());
+
     /// <summary>Whether <c>tag</c> has changed a snapshot. It succeeds even if it has not.</summary>
     public static bool HasTagged(string output) => Tagged().IsMatch(output);
 
@@ -94,6 +103,7 @@ internal static partial class ResticOutput
             Series = host.Series,
             Run = ValueOf(SnapshotTags.Run),
             Ownership = ValueOf(SnapshotTags.Ownership),
+            Listeners = ValueOf(SnapshotTags.Listeners),
             Lineage = ValueOf(SnapshotTags.Lineage),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,

@@ -8,6 +8,7 @@ namespace SwarmOrleans.Restic;
 internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider time) : IRepository
 {
     private const int MaxListAttempts = 3;
+    private const int MaxIdsPerCommand = 1000;
 
     // Somebody may be reading the repository with a lock. Giving up would pause or stop the tasks once more.
     private static readonly TimeSpan CompletionLockWait = TimeSpan.FromMinutes(10);
@@ -132,29 +133,29 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
 
     public async Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken)
     {
-        if (snapshotIds.Count > 0)
+        foreach (var batch in snapshotIds.Chunk(MaxIdsPerCommand))
         {
-            await launcher.RunAsync(Transfer(["forget", "--quiet", "--", .. snapshotIds]), cancellationToken);
+            await launcher.RunAsync(Transfer(["forget", "--quiet", "--", .. batch]), cancellationToken);
         }
     }
 
-    public async Task ApplyRetentionAsync(
+    public async Task<IReadOnlyList<string>> FindExpiredAsync(
         BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken)
     {
         // Without any rule, everything is kept.
         if (settings is { KeepLast: 0, KeepDaily: 0, KeepWeekly: 0, KeepMonthly: 0 })
         {
-            return;
+            return [];
         }
 
         string[] arguments =
         [
-            "forget", "--quiet", "--group-by=host",
+            "forget", "--dry-run", "--no-lock", "--json", "--group-by=host",
             $"--host={BackupSeries.HostOf(newest)}", $"--tag={SnapshotTags.OfRetention(newest)}",
             $"--keep-last={settings.KeepLast}", $"--keep-daily={settings.KeepDaily}",
             $"--keep-weekly={settings.KeepWeekly}", $"--keep-monthly={settings.KeepMonthly}",
         ];
-        await launcher.RunAsync(Transfer(arguments), cancellationToken);
+        return ResticOutput.ExpiredOf(await launcher.RunAsync(Transfer(arguments), cancellationToken));
     }
 
     public Task PruneAsync(CancellationToken cancellationToken) =>

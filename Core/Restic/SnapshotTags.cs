@@ -12,6 +12,7 @@ internal static class SnapshotTags
     public const string Size = "size=";
     public const string Run = "run=";
     public const string Ownership = "ownership=";
+    public const string Listeners = "listeners=";
     public const string SeriesMark = "swarmorleans-series";
 
     public static string OfUpload(BackupSnapshot snapshot)
@@ -19,7 +20,8 @@ internal static class SnapshotTags
         var mode = snapshot.Mode == BackupMode.Unspecified ? "" : $",{Mode}{BackupNames.WordOf(snapshot.Mode)}";
         var run = snapshot.Run.Length == 0 ? "" : $",{Run}{snapshot.Run}";
         var ownership = snapshot.Ownership.Length == 0 ? "" : $",{Ownership}{snapshot.Ownership}";
-        return Ours + mode + LineageOf(snapshot) + run + ownership;
+        var listeners = snapshot.Listeners.Length == 0 ? "" : $",{Listeners}{snapshot.Listeners}";
+        return Ours + mode + LineageOf(snapshot) + run + ownership + listeners;
     }
 
     public static string OfCompletion(Upload upload) => $"{Complete},{Size}{upload.SizeBytes}";

@@ -68,9 +68,15 @@ internal sealed class BackupControlService(
         EnableBackupsRequest request, CancellationToken cancellationToken)
     {
         var target = await writes.CheckAsync(request, cancellationToken);
-        await repositories.AdoptAsync(target, store.Current.Cluster!.Id, cancellationToken);
+        var hasBackups = await repositories.AdoptAsync(target, store.Current.Cluster!.Id, cancellationToken);
+        if (hasBackups && RetentionGuard.IsInDoubt(store.Current, request))
+        {
+            await repositories.RequireNoneExpiredAsync(target, time.GetUtcNow(), cancellationToken);
+        }
+
         await writes.EnableAsync(target, cancellationToken);
         var response = await RequestAsync([], cancellationToken);
+        response.Warnings.AddRange(RetentionGuard.WarningsOf(request.Settings, target.Settings));
         if (TargetRules.IsDirectory(target.Access))
         {
             response.Warnings.Add(
@@ -97,7 +103,8 @@ internal sealed class BackupControlService(
         var repository = BackupUnits.RepositoryOf(name);
         var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
         var list = await repositories.ReadAsync(target, repository, cancellationToken);
-        return new ListSnapshotsResponse { Snapshots = { list.Complete }, UnreadableIds = { list.UnreadableIds } };
+        var snapshots = SizeDrops.Marked(list.Complete, time.GetUtcNow());
+        return new ListSnapshotsResponse { Snapshots = { snapshots }, UnreadableIds = { list.UnreadableIds } };
     }
 
     private async Task<VolumeRestore> FindRestoreAsync(string id, CancellationToken cancellationToken)

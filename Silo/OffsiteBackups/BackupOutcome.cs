@@ -24,6 +24,9 @@ internal sealed record BackupOutcome(BackupResult? Result, string Message = "", 
         var record = new BackupRecord(stored) { IsRunning = false, RetryAt = null };
         if (Result is not null)
         {
+            var isSameKind = stored.LastGood?.Snapshot.Mode == Result.Snapshot.Mode
+                && stored.LastGood.Dump?.Preset == Result.Dump?.Preset;
+            record.Trial = isSameKind ? record.Trial : null;
             record.LastGood = Result;
             record.Warning = Message;
             record.Error = "";

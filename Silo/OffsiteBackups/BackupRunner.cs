@@ -145,6 +145,7 @@ internal sealed class BackupRunner(
                 Pause = reply.Pause,
                 PauseLimit = reply.Pause is null ? null : limit,
                 Staging = reply.Staging,
+                Dump = command.Mode == BackupMode.Command ? DumpCommands.OriginOf(view, command, reply) : null,
             };
             outcomes.Add(await ConfirmAsync(target, unit, result, cancellationToken));
         }
@@ -176,7 +177,9 @@ internal sealed class BackupRunner(
             return new BackupOutcome(null, $"the leader does not find the new snapshot at {target.Access.Url}");
         }
 
+        var drops = SizeDrops.In(snapshots.Complete, time.GetUtcNow());
         result.Snapshot = found;
+        result.Drop = SizeDrops.Of(found, drops);
         try
         {
             await checker.AfterBackupAsync(target, unit.Repository, snapshots, cancellationToken);
@@ -187,7 +190,8 @@ internal sealed class BackupRunner(
 
             if (series.Count > target.Settings.KeepLast)
             {
-                await repository.ApplyRetentionAsync(found, target.Settings, cancellationToken);
+                var expired = await repository.FindExpiredAsync(found, target.Settings, cancellationToken);
+                await repository.ForgetAsync(SizeDrops.Spare(expired, drops), cancellationToken);
             }
 
             return new BackupOutcome(result);

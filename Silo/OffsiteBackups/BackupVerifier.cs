@@ -15,16 +15,13 @@ internal sealed class BackupVerifier(
     BackupWrites writes,
     TargetRepositories repositories,
     IBackupAgents agents,
-    BlobReplica blobs,
     TimeProvider time)
 {
-    private string ScratchPath => Path.Combine(Path.GetDirectoryName(blobs.Directory.BlobPath)!, "verify");
-
     /// <summary>Deletes the copy of the images that a verification of an earlier release has left.</summary>
-    public async Task CleanUpAsync(CancellationToken cancellationToken)
+    public static async Task CleanUpAsync(BlobReplica blobs, CancellationToken cancellationToken)
     {
         // If it fails, the next start tries again.
-        await Task.WhenAny(Task.Run(RemoveScratch, cancellationToken));
+        await Task.WhenAny(Task.Run(() => RemoveScratch(blobs), cancellationToken));
     }
 
     /// <exception cref="UseCaseException">It cannot be restored, or that could not be tried.</exception>
@@ -36,38 +33,76 @@ internal sealed class BackupVerifier(
             ?? throw UseCaseException.NotFound("backup", request.Id);
         var snapshot = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot
             ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
-        var load = request.Load && snapshot.Mode == BackupMode.Command ? ScratchLoads.For(view, unit, request) : null;
-        var error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
-        if (error.Length > 0 && WasCheckedSince(view, unit, target))
-        {
-            // Pruning may have moved the data while it was read.
-            error = await FindErrorAsync(target, unit, snapshot, request.NodeId, cancellationToken);
-        }
-
-        var loadError = load is not null && error.Length == 0
-            ? await AskAgentAsync(target, unit, snapshot, unit.NodeId, load, cancellationToken)
-            : null;
-        await writes.UpdateAsync(target, unit.Repository, Record, cancellationToken);
+        var error = await RunAsync(new Attempt(target, unit, snapshot, request, IsTrial: false), cancellationToken);
         if (error.Length > 0)
         {
             throw UseCaseException.Precondition(error);
         }
 
-        if (loadError?.Length > 0)
+        return snapshot;
+    }
+
+    /// <summary>A verification that loads a dump, with what the node can spare. Throws if it cannot be tried.</summary>
+    public Task TryAsync(
+        BackupTarget target, BackupUnit unit, BackupSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        if (!NodeCapabilities.BackupPresets.IsSupportedBy(store.Current.Find<Node>(unit.NodeId)))
         {
-            throw UseCaseException.Precondition($"the dump does not load: {loadError}");
+            throw UseCaseException.Precondition("its node does not support trial restores; upgrade its swarmd");
         }
 
-        return snapshot;
+        var request = new VerifyBackupRequest { Load = true };
+        return RunAsync(new Attempt(target, unit, snapshot, request, IsTrial: true), cancellationToken);
+    }
+
+    // Returns what it has recorded against the backup; empty if nothing.
+    private async Task<string> RunAsync(Attempt attempt, CancellationToken cancellationToken)
+    {
+        var (target, unit, snapshot, request, isTrial) = attempt;
+        var view = store.Current;
+        var isDump = snapshot.Mode == BackupMode.Command;
+        var load = request.Load && isDump ? ScratchLoads.For(view, unit, request) : null;
+        var error = await FindErrorAsync(attempt, cancellationToken);
+        if (error.Length > 0 && WasCheckedSince(view, unit, target))
+        {
+            // Pruning may have moved the data while it was read.
+            error = await FindErrorAsync(attempt, cancellationToken);
+        }
+
+        var present = store.Current.Find<BackupRecord>(unit.Id);
+        var mayHaveExpired = present is { IsRunning: true } || present?.LastGood?.Snapshot.Id != snapshot.Id;
+        if (error.Length > 0 && isTrial && mayHaveExpired)
+        {
+            throw UseCaseException.Precondition($"a new backup was made meanwhile: {error}");
+        }
+
+        var loadError = load is not null && error.Length == 0
+            ? await AskAgentAsync(attempt, load, cancellationToken)
+            : null;
+        cancellationToken.ThrowIfCancellationRequested();
+        await writes.UpdateAsync(target, unit.Repository, Record, cancellationToken);
+        return loadError?.Length > 0 ? $"the dump does not load: {loadError}" : error;
 
         void Record(BackupRecord record)
         {
             record.Health.IsSuspect |= error.Length > 0;
-            if (record.Id == unit.Id)
+            if (record.Id != unit.Id)
             {
-                record.VerifiedAt = time.GetUtcNow().ToTimestamp();
-                record.VerifyError = error;
-                record.LoadError = loadError ?? record.LoadError;
+                return;
+            }
+
+            record.VerifiedAt = time.GetUtcNow().ToTimestamp();
+            record.VerifyError = error;
+            record.LoadError = loadError ?? record.LoadError;
+            var isRestored = error.Length == 0 && (!isDump || loadError?.Length == 0);
+            if (isRestored)
+            {
+                record.RestoredAt = record.VerifiedAt;
+            }
+
+            if (isRestored || isTrial)
+            {
+                record.Trial = new BackupTrial { EndedAt = record.VerifiedAt, SnapshotId = snapshot.Id };
             }
         }
     }
@@ -85,13 +120,9 @@ internal sealed class BackupVerifier(
     }
 
     // Empty if there is none. What says nothing about the backup, such as a node that is down, is thrown.
-    private async Task<string> FindErrorAsync(
-        BackupTarget target,
-        BackupUnit unit,
-        BackupSnapshot snapshot,
-        string nodeId,
-        CancellationToken cancellationToken)
+    private async Task<string> FindErrorAsync(Attempt attempt, CancellationToken cancellationToken)
     {
+        var (target, unit, snapshot, _, _) = attempt;
         try
         {
             // With the operator's password, as a recovery would.
@@ -105,7 +136,7 @@ internal sealed class BackupVerifier(
             if (unit.IsVolume)
             {
                 var command = new BackupCommand { Verb = BackupCommand.Types.Verb.Verify };
-                return await AskAgentAsync(target, unit, snapshot, nodeId, command, cancellationToken);
+                return await AskAgentAsync(attempt, command, cancellationToken);
             }
 
             if (unit.Id == BackupNames.State)
@@ -134,16 +165,13 @@ internal sealed class BackupVerifier(
     }
 
     private async Task<string> AskAgentAsync(
-        BackupTarget target,
-        BackupUnit unit,
-        BackupSnapshot snapshot,
-        string nodeId,
-        BackupCommand command,
-        CancellationToken cancellationToken)
+        Attempt attempt, BackupCommand command, CancellationToken cancellationToken)
     {
-        nodeId = nodeId.Length > 0 ? nodeId : unit.NodeId;
+        var (target, unit, snapshot, request, isTrial) = attempt;
+        var nodeId = request.NodeId.Length > 0 ? request.NodeId : unit.NodeId;
         BackupCommands.RequireAgent(store.Current, nodeId);
         var password = await repositories.PasswordAsync(target, unit.Repository, cancellationToken);
+        command.IsTrial = isTrial;
         command.Access = target.Access;
         command.Items.Add(new BackupItem { Volume = unit.Volume, Password = password, Snapshot = snapshot });
         try
@@ -157,11 +185,15 @@ internal sealed class BackupVerifier(
         }
     }
 
-    private void RemoveScratch()
+    private static void RemoveScratch(BlobReplica blobs)
     {
-        if (Directory.Exists(ScratchPath))
+        var path = Path.Combine(Path.GetDirectoryName(blobs.Directory.BlobPath)!, "verify");
+        if (Directory.Exists(path))
         {
-            Directory.Delete(ScratchPath, recursive: true);
+            Directory.Delete(path, recursive: true);
         }
     }
+
+    private sealed record Attempt(
+        BackupTarget Target, BackupUnit Unit, BackupSnapshot Snapshot, VerifyBackupRequest Request, bool IsTrial);
 }

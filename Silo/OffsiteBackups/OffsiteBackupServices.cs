@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Images;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
@@ -25,7 +26,7 @@ internal static class OffsiteBackupServices
         services.AddSingleton<BackupWrites>();
         services.AddRpc<BackupControlService>();
         services.AddRpc<RestoreService>();
-        services.AddBackground((s, stop) => s.Get<BackupVerifier>().CleanUpAsync(stop));
+        services.AddBackground((s, stop) => BackupVerifier.CleanUpAsync(s.Get<BlobReplica>(), stop));
         services.AddLeaderLoop((store, s) => new OffsiteBackupLoop(
             store,
             s.Get<IBackupRunner>(),
@@ -33,6 +34,7 @@ internal static class OffsiteBackupServices
             s.Get<SeriesGuard>(),
             s.Time(),
             s.Logger<OffsiteBackupLoop>()));
+        services.AddLeaderLoop((store, s) => new BackupTrialLoop(store, s.Get<BackupVerifier>(), s.Time()));
         services.AddLeaderLoop((store, s) => new RestoreLoop(
             store, s.Get<RestoreJobs>(), s.Time(), s.Logger<RestoreLoop>()));
     }

@@ -38,7 +38,8 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
     }
 
     /// <summary>Creates the repository of the state, or checks that the one that is there is this cluster's.</summary>
-    public async Task AdoptAsync(BackupTarget target, string clusterId, CancellationToken cancellationToken)
+    /// <returns>Whether it was there.</returns>
+    public async Task<bool> AdoptAsync(BackupTarget target, string clusterId, CancellationToken cancellationToken)
     {
         var state = Open(target, BackupNames.State);
         try
@@ -55,10 +56,39 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
             {
                 throw SeriesGuard.Superseded(target);
             }
+
+            return true;
         }
         catch (ResticException e) when (e.Error == ResticError.NoRepository)
         {
             await state.CreateAsync(cancellationToken);
+            return false;
+        }
+    }
+
+    /// <exception cref="UseCaseException">The target has backups that its retention would delete.</exception>
+    public async Task RequireNoneExpiredAsync(
+        BackupTarget target, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        foreach (var unit in BackupUnits.Of(store.Current).Where(unit => unit.Repository.Length > 0))
+        {
+            var snapshots = await ListAsync(target, unit.Repository, cancellationToken);
+            var own = snapshots.Where(snapshot => snapshot.Owner == unit.Owner).ToList();
+            if (own.Count <= target.Settings.KeepLast)
+            {
+                continue;
+            }
+
+            var repository = Open(target, unit.Repository);
+            var expired = await repository.FindExpiredAsync(own[^1], target.Settings, cancellationToken);
+            var lost = SizeDrops.Spare(expired, SizeDrops.In(own, now));
+            if (lost.Count > 0)
+            {
+                throw UseCaseException.Precondition(
+                    $"retention: it would delete {lost.Count} of the {own.Count} backups of {unit.Title} at "
+                    + $"{target.Access.Url}; choose a longer one, or confirm it by giving all of --keep-last, "
+                    + "--keep-daily, --keep-weekly and --keep-monthly");
+            }
         }
     }
 

@@ -2,10 +2,12 @@ using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Docker.Exec;
-using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.OffsiteBackups.Scratch;
+
+/// <summary>Loads a dump into a scratch task, which has either passed its health check or has none.</summary>
+internal delegate Task ScratchLoad(ContainerShell shell, bool isHealthy);
 
 /// <summary>
 /// Runs a restore command in a scratch copy of its task, one at a time. Only a failure of that command is not
@@ -18,6 +20,7 @@ namespace SwarmOrleans.Agent.OffsiteBackups.Scratch;
 internal sealed class ScratchContainers(DockerClient client, string owner, bool disablesExec, TimeProvider time)
 {
     private const string Label = "swarmorleans.scratch";
+    private const string Hint = "it has empty volumes, no network and no bind mounts";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -26,7 +29,7 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
     /// <summary>Removes what an earlier agent has left.</summary>
     public Task CleanUpAsync() => _turn.RunAsync("", RemoveAllAsync, CancellationToken.None);
 
-    public Task RunAsync(BackupCommand command, Func<IExecChannel, Task> load, CancellationToken cancellationToken)
+    public Task RunAsync(BackupCommand command, ScratchLoad load, CancellationToken cancellationToken)
     {
         return _turn.RunAsync("", RunAndRemoveAsync, cancellationToken);
 
@@ -47,25 +50,53 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
         }
     }
 
-    private async Task LoadAsync(
-        BackupCommand command, Func<IExecChannel, Task> load, CancellationToken cancellationToken)
+    private async Task LoadAsync(BackupCommand command, ScratchLoad load, CancellationToken cancellationToken)
     {
-        var id = await CreateAsync(command, cancellationToken);
-        await client.Containers.StartContainerAsync(id, new ContainerStartParameters(), cancellationToken);
-        await AwaitHealthyAsync(id, cancellationToken);
+        var task = await FindTaskAsync(command, cancellationToken);
+        var lacking = string.Join(", ", ScratchParameters.LackingIn(task, command));
+        var id = await CreateAsync(task, command, cancellationToken);
         try
         {
-            var spec = TaskCommands.SpecOf(command, hasInput: true);
-            await load(await ExecProcess.StartAsync(client.Exec, id, spec, cancellationToken));
+            await Errors.TranslateAsync(() => StartAndLoadAsync(id, load, cancellationToken));
+        }
+        catch (Exception e) when (lacking.Length > 0 && e is TaskException or BackupException)
+        {
+            var isInconclusive = command.IsTrial || e is TaskException;
+            throw new BackupException($"{e.Message}; the scratch task lacks the bound {lacking}", isInconclusive);
+        }
+    }
+
+    private async Task StartAndLoadAsync(string id, ScratchLoad load, CancellationToken cancellationToken)
+    {
+        await client.Containers.StartContainerAsync(id, new ContainerStartParameters(), cancellationToken);
+        var isHealthy = await AwaitHealthyAsync(id, cancellationToken);
+        var shell = new ContainerShell((spec, stop) => ExecProcess.StartAsync(client.Exec, id, spec, stop));
+        try
+        {
+            await load(shell, isHealthy);
         }
         catch (BackupException)
         {
             await InspectAsync(id, cancellationToken);
             throw;
         }
+        catch (Exception e) when (e is TaskException or DockerApiException)
+        {
+            RequireRunning(await InspectAsync(id, cancellationToken));
+            throw;
+        }
     }
 
-    private async Task<string> CreateAsync(BackupCommand command, CancellationToken cancellationToken)
+    private static void RequireRunning(ContainerInspectResponse scratch)
+    {
+        if (scratch.State is { Running: false } state)
+        {
+            throw new TaskException($"it exited with status {state.ExitCode}; {Hint}");
+        }
+    }
+
+    private async Task<ContainerInspectResponse> FindTaskAsync(
+        BackupCommand command, CancellationToken cancellationToken)
     {
         if (disablesExec)
         {
@@ -77,11 +108,21 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
             throw new TaskException($"task {command.TaskId} has no container");
         }
 
-        var task = await client.Containers.InspectContainerAsync(original.ID, cancellationToken);
+        return await client.Containers.InspectContainerAsync(original.ID, cancellationToken);
+    }
+
+    private async Task<string> CreateAsync(
+        ContainerInspectResponse task, BackupCommand command, CancellationToken cancellationToken)
+    {
         var parameters = ScratchParameters.Of(task, command.TaskId, command.MemoryBytes);
         parameters.Name = $"swarmorleans-scratch-{command.TaskId}";
         parameters.Labels = new Dictionary<string, string> { [Label] = owner };
         await RemoveAllAsync();
+        if (command.IsTrial)
+        {
+            var memoryInfo = await File.ReadAllLinesAsync("/proc/meminfo", cancellationToken);
+            SpareResources.RequireMemory(memoryInfo, parameters.HostConfig!.Memory);
+        }
 
         // The engine would complete a cancelled request after the clean-up.
         var id = (await client.Containers.CreateContainerAsync(parameters, CancellationToken.None)).ID;
@@ -100,21 +141,18 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
         }
     }
 
-    private async Task AwaitHealthyAsync(string id, CancellationToken cancellationToken)
+    // False if it has no health check.
+    private async Task<bool> AwaitHealthyAsync(string id, CancellationToken cancellationToken)
     {
-        const string Hint = "it has empty volumes, no network and no bind mounts";
         var began = time.GetTimestamp();
         while (true)
         {
-            var state = (await InspectAsync(id, cancellationToken)).State!;
-            if (!state.Running)
+            var scratch = await InspectAsync(id, cancellationToken);
+            RequireRunning(scratch);
+            var health = scratch.State!.Health?.Status;
+            if (health is null or "healthy")
             {
-                throw new TaskException($"it exited with status {state.ExitCode}; {Hint}");
-            }
-
-            if (state.Health?.Status is null or "healthy")
-            {
-                return;
+                return health is not null;
             }
 
             if (time.GetElapsedTime(began) >= ScratchParameters.StartLimit)
@@ -133,7 +171,9 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
         var container = await client.Containers.InspectContainerAsync(id, cancellationToken);
         if (container.State is { OOMKilled: true })
         {
-            throw new TaskException($"it needs more than {container.HostConfig?.Memory >> 20} MiB; raise --memory");
+            throw new TaskException(
+                $"it needs more than {container.HostConfig?.Memory >> 20} MiB of memory; "
+                + "give the service a higher limit, or raise --memory of \"swarmctl backup verify --load\"");
         }
 
         return container;

@@ -23,8 +23,8 @@ internal sealed class ScratchLoader(VolumeAccess volumes, ScratchContainers cont
             throw new BackupException((download ?? e).Message, isTransient: true);
         }
 
-        Task LoadAsync(CancellationToken stop) =>
-            containers.RunAsync(command, process => commands.LoadAsync(process, ReadAsync, stop), stop);
+        Task LoadAsync(CancellationToken stop) => containers.RunAsync(
+            command, (shell, isHealthy) => commands.LoadAsync(shell, isHealthy, command, ReadAsync, stop), stop);
 
         async Task ReadAsync(Func<Stream, CancellationToken, Task> read, CancellationToken stop)
         {

@@ -1,4 +1,5 @@
 using Docker.DotNet.Models;
+using BackupCommand = SwarmOrleans.Contracts.BackupCommand;
 
 namespace SwarmOrleans.Agent.OffsiteBackups.Scratch;
 
@@ -51,6 +52,23 @@ internal static class ScratchParameters
                 LogConfig = new LogConfig { Type = "none" },
             },
         };
+    }
+
+    /// <summary>The paths at which the task has files that the copy lacks, and that a load may need.</summary>
+    public static IEnumerable<string> LackingIn(ContainerInspectResponse task, BackupCommand command)
+    {
+        return (task.Mounts ?? [])
+            .Where(mount => IsInput(mount) && Replace(mount, command.TaskId) is not { Type: "bind" })
+            .Select(mount => mount.Destination)
+            .Where(path => path is not ("/etc/localtime" or "/etc/timezone") && !IsReplacedByDump(path))
+            .Order(StringComparer.Ordinal);
+
+        bool IsInput(MountPoint mount) =>
+            (mount.Type == "bind" || !mount.RW) && mount.Source.TrimEnd('/') != command.Items[0].Volume;
+
+        // A preset removes what init scripts create.
+        bool IsReplacedByDump(string path) =>
+            command.ClosingLine.Length > 0 && path.StartsWith("/docker-entrypoint-initdb.d", StringComparison.Ordinal);
     }
 
     private static HealthcheckConfig? HealthOf(HealthcheckConfig? own) => own is null ? null : new HealthcheckConfig

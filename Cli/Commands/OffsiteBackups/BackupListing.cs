@@ -52,19 +52,20 @@ internal static class BackupListing
     public static void WriteTable(TextWriter output, IEnumerable<BackupInfo> backups)
     {
         var table = new TextTable(
-            "Name", "Node", "Mode", "Last good backup", "Size", "Added", "Duration", "Pause", "Status");
+            "Name", "Node", "Mode", "Last good backup", "Size", "Added", "Duration", "Pause", "Last restored", "Status");
         foreach (var backup in backups)
         {
             var good = backup.Status.LastGood;
             table.Add(
                 NameOf(backup),
                 backup.NodeName,
-                BackupNames.WordOf(backup.Mode),
+                backup.Preset.Length > 0 ? backup.Preset : BackupNames.WordOf(backup.Mode),
                 good is null ? "never" : Text.Time(good.Snapshot?.Time),
                 good?.Snapshot is null ? "" : Text.Size(good.Snapshot.SizeBytes),
                 good is null ? "" : Text.Size(good.AddedBytes),
                 SpanOf(good?.Duration),
                 SpanOf(good?.Pause),
+                LastRestoreOf(backup.Status),
                 StatusOf(backup));
         }
 
@@ -114,6 +115,27 @@ internal static class BackupListing
         return string.Join(": ", new[] { stage, restore.Error, restore.Note }.Where(part => part.Length > 0));
     }
 
+    /// <summary>What is doubtful about the last good backup.</summary>
+    public static IEnumerable<string> WarningsOf(BackupRecord status)
+    {
+        if (status.Warning.Length > 0)
+        {
+            yield return status.Warning;
+        }
+
+        if (status.LastGood is { Drop: { Before: var before } drop } good)
+        {
+            yield return $"it has shrunk from {Text.Size(before.SizeBytes)} to {Text.Size(good.Snapshot.SizeBytes)}; "
+                + $"backup {BackupNames.ShortId(before)} of {Text.Time(before.Time)} "
+                + $"is kept until {Text.Time(drop.KeptUntil)}";
+        }
+
+        if (status.LastGood?.Dump is { PipelineWarning.Length: > 0 } dump)
+        {
+            yield return dump.PipelineWarning;
+        }
+    }
+
     private static string HeaderOf(ListBackupsResponse list)
     {
         var zone = list.Settings?.TimeZone is { Length: > 0 } named ? named : "UTC";
@@ -124,7 +146,17 @@ internal static class BackupListing
     {
         { IsDamaged: true } => "damaged",
         { IsForeign: true } => "by another swarm",
+        { HasShrunk: true, KeptUntil: { } until } => $"shrunk, kept until {Text.Time(until)}",
+        { HasShrunk: true } => "shrunk",
+        { KeptUntil: { } until } => $"kept until {Text.Time(until)}",
         _ => "",
+    };
+
+    private static string LastRestoreOf(BackupRecord status) => status switch
+    {
+        { RestoredAt: { } time } => Text.Time(time),
+        { Trial.SkipReason.Length: > 0 } => "skipped",
+        _ => "never",
     };
 
     private static string SpanOf(Duration? span) => span is null ? "" : Text.Span(span);
@@ -140,6 +172,8 @@ internal static class BackupListing
         { Status.Health.IsSuspect: true } => "needs a check",
         { Status: { Health: { } health, LastGood.Snapshot.Id: var id } }
             when health.DamagedIds.Contains(id) || health.UnreadableIds.Contains(id) => "damaged",
+        { Status.LastGood.Drop: not null } => "shrunk",
+        { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
         _ => "ok",
     };
 
@@ -190,9 +224,14 @@ internal static class BackupListing
             yield return $"{title}: {fault}";
         }
 
-        if (status.Warning.Length > 0)
+        if (status.Trial is { SkipReason.Length: > 0 } trial)
         {
-            yield return $"{title}: warning: {status.Warning}";
+            yield return $"{title}: trial restore skipped at {Text.Time(trial.EndedAt)}: {trial.SkipReason}";
+        }
+
+        foreach (var warning in WarningsOf(status))
+        {
+            yield return $"{title}: warning: {warning}";
         }
     }
 }

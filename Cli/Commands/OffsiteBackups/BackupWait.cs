@@ -38,12 +38,9 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
             {
                 failures.Add($"{title}: no backup was made");
             }
-            else if (backup.Status.Warning.Length > 0)
-            {
-                await globals.Error.WriteLineAsync($"Warning: {title}: {backup.Status.Warning}");
-            }
 
-            foreach (var fault in CheckCommand.FaultsOf(backup.Status.Health))
+            var warnings = error.Length > 0 ? [] : BackupListing.WarningsOf(backup.Status);
+            foreach (var fault in warnings.Concat(CheckCommand.FaultsOf(backup.Status.Health)))
             {
                 await globals.Error.WriteLineAsync($"Warning: {title}: {fault}");
             }

@@ -51,6 +51,7 @@ internal static class OffsiteBackupCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var request = new EnableBackupsRequest { Settings = settings.Read(result) };
+            request.ExplicitRetention = settings.ReadExplicit(result);
             try
             {
                 var (access, password) = target.Read(result);
@@ -71,7 +72,7 @@ internal static class OffsiteBackupCommands
             var present = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
             var warnings = present.Settings is null
                 ? []
-                : settings.Reconcile(result, request.Settings, present.Settings);
+                : settings.Reconcile(result, request.Settings, present.Settings, present.GuardsRetention);
             var run = await client.EnableBackupsAsync(request, cancellationToken: cancellationToken);
             Stacks.StackReport.Warn(globals, warnings);
             var output = globals.IsJson(result) ? globals.Error : globals.Output;

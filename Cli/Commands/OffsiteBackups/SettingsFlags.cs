@@ -62,9 +62,17 @@ internal sealed class SettingsFlags
         return settings;
     }
 
-    /// <summary>Keeps an omitted flag from shortening the retention, which would delete backups at once.</summary>
+    public ExplicitRetention ReadExplicit(ParseResult result) => new()
+    {
+        Last = SpecFlags.IsGiven(result, _last),
+        Daily = SpecFlags.IsGiven(result, _daily),
+        Weekly = SpecFlags.IsGiven(result, _weekly),
+        Monthly = SpecFlags.IsGiven(result, _monthly),
+    };
+
+    /// <summary>Keeps an omitted flag from shortening the retention if the manager is too old to guard it.</summary>
     /// <returns>A warning for each setting that an omitted flag changes, or leaves above its default.</returns>
-    public List<string> Reconcile(ParseResult result, BackupSettings next, BackupSettings present)
+    public List<string> Reconcile(ParseResult result, BackupSettings next, BackupSettings present, bool isGuarded)
     {
         var warnings = new List<string>();
         next.KeepLast = Retain(_last, next.KeepLast, present.KeepLast);
@@ -79,7 +87,7 @@ internal sealed class SettingsFlags
 
         uint Retain(Option option, uint wanted, uint kept)
         {
-            if (SpecFlags.IsGiven(result, option) || wanted >= kept)
+            if (isGuarded || SpecFlags.IsGiven(result, option) || wanted >= kept)
             {
                 return wanted;
             }

@@ -157,6 +157,17 @@ public static class NodeCapabilities
             .Any(key => key is BackupNames.StopLimitLabel or BackupNames.CommandTimeoutLabel) == true,
     };
 
+    /// <summary>
+    /// Managers know the presets for databases, and run trial restores. The agent checks a dump's closing line, and
+    /// gives a trial only what it can spare.
+    /// </summary>
+    public static NodeCapability BackupPresets { get; } = new("backup-presets", "backup presets and trial restores")
+    {
+        IsUsedByService = spec => spec.Annotations?.Labels is { } labels
+            && (labels.ContainsKey(BackupNames.TrialLabel)
+                || (labels.TryGetValue(BackupNames.ModeLabel, out var modes) && BackupNames.NamesPreset(modes))),
+    };
+
     /// <summary>Managers restore volumes in groups, and the agent sets aside what a restore replaces.</summary>
     public static NodeCapability Restores { get; } = new("reversible-restores", "restores that can be undone");
 
@@ -191,6 +202,7 @@ public static class NodeCapabilities
         OffsiteBackups,
         Restores,
         BackupChecks,
+        BackupPresets,
         BindBackups,
         RouteOptions,
         AccessLog,

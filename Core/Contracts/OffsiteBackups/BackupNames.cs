@@ -50,12 +50,18 @@ public static class BackupNames
     /// <summary>The label with the time for which the backup command may print nothing.</summary>
     public const string CommandTimeoutLabel = CommandLabel + "-timeout";
 
+    /// <summary>The label that turns the trial restores of a service's backups on or off.</summary>
+    public const string TrialLabel = ModeLabel + "-trial";
+
     /// <summary>All labels.</summary>
     public static IReadOnlyList<string> Labels { get; } =
     [
         ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel,
-        StopLimitLabel, CommandTimeoutLabel,
+        StopLimitLabel, CommandTimeoutLabel, TrialLabel,
     ];
+
+    /// <summary>The words of <see cref="ModeLabel"/> for the mode command with built-in commands.</summary>
+    public static IReadOnlyList<string> Presets { get; } = ["postgres", "mariadb"];
 
     /// <summary>The repository of a volume, or of the path of a bind mount.</summary>
     public static string RepositoryOf(string volume)
@@ -82,4 +88,7 @@ public static class BackupNames
         ArgumentNullException.ThrowIfNull(snapshot);
         return snapshot.Id[..Math.Min(8, snapshot.Id.Length)];
     }
+
+    internal static bool NamesPreset(string modes) => modes.Split(',')
+        .Any(entry => Presets.Contains(entry.Split('=')[^1].Trim(), StringComparer.OrdinalIgnoreCase));
 }

@@ -35,26 +35,10 @@ public static class BackupCommands
 
         if (command.Mode == BackupMode.Command)
         {
-            var slot = BackupUnits.OwnerOf(job[0].Claims[0]);
-            var task = ReadyTaskOf(view, job[0].Claims[0])
-                ?? throw UseCaseException.Precondition($"{slot} is not ready, so it cannot run its backup command");
-            command.TaskId = task.Id;
-            command.Command = LabelOf(view, task, BackupNames.CommandLabel);
-            if (command.Command.Length == 0)
-            {
-                throw UseCaseException.Precondition($"{slot} still runs a spec that has no backup command");
-            }
+            command.MergeFrom(DumpOf(view, job[0]));
         }
 
         return command;
-    }
-
-    /// <summary>The restore command of the spec that a task runs; empty if that has none.</summary>
-    public static string RestoreCommandOf(StoreView view, SwarmTask task)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(task);
-        return LabelOf(view, task, BackupNames.RestoreCommandLabel);
     }
 
     /// <exception cref="UseCaseException">The node cannot serve backups now.</exception>
@@ -77,18 +61,27 @@ public static class BackupCommands
             task => task.ServiceId == serviceId && task.Slot == claim.Slot && task.IsWanted() && task.IsServing());
     }
 
-    // A command was authorized together with the access of its own spec, and a task of another spec may have more.
-    // New labels alone replace no task, so those that it was created with may be out of date.
-    private static string LabelOf(StoreView view, SwarmTask task, string label)
+    private static BackupCommand DumpOf(StoreView view, BackupUnit unit)
     {
-        var service = view.Find<Service>(task.ServiceId);
-        ServiceSpec?[] specs = [service?.ActiveSpec(), service?.PreviousSpec];
-        var own = Array.Find(specs, spec => spec is not null && HasSameAccess(spec.Task, task.Spec));
-        return (own?.Annotations ?? task.ServiceAnnotations)?.Labels.GetValueOrDefault(label) ?? "";
-    }
+        var slot = BackupUnits.OwnerOf(unit.Claims[0]);
+        if (ReadyTaskOf(view, unit.Claims[0]) is not { } task)
+        {
+            throw UseCaseException.Precondition($"{slot} is not ready, so it cannot run its backup command");
+        }
 
-    private static bool HasSameAccess(TaskSpec wanted, TaskSpec running) =>
-        NormalSpec.Equal(new TaskSpec(wanted) { Placement = running.Placement }, running);
+        if (DumpCommands.DumpOf(view, task) is not { } dump)
+        {
+            throw UseCaseException.Precondition($"{slot} still runs a spec that has no backup command");
+        }
+
+        if (dump.ClosingLine.Length > 0 && !NodeCapabilities.BackupPresets.IsSupportedBy(view.Find<Node>(unit.NodeId)))
+        {
+            throw UseCaseException.Precondition(
+                $"node {view.NodeName(unit.NodeId)} does not support backup presets; upgrade its swarmd");
+        }
+
+        return dump;
+    }
 
     // A backup of the wrong data would become the latest one.
     private static void RequireRightCopy(StoreView view, BackupUnit unit)

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>Reads and checks the labels by which a service chooses how its volumes are backed up. Pure.</summary>
 internal static class BackupLabels
 {
-    private const string Modes = "pause, live, stop, command or off";
+    private const string Modes = "pause, live, stop, command, postgres, mariadb or off";
 
     /// <summary>The mode of one of the service's mounts. A label from before it was checked counts as none.</summary>
     public static BackupMode ModeOf(ServiceSpec spec, Mount mount)
@@ -24,11 +24,7 @@ internal static class BackupLabels
                 return given;
             }
 
-            // An image can declare volumes beside the one that the dump stands for, and a bind mount may be anything.
-            var isDeclared = AnonymousVolumes.IsAnonymous(mount)
-                && VolumesOf(spec).Any(other => !AnonymousVolumes.IsAnonymous(other));
-            var isBesideDump = given == BackupMode.Command && (isDeclared || mount.Type != Mount.Types.Type.Volume);
-            if (key.Length == 0 && !isBesideDump)
+            if (key.Length == 0 && (given != BackupMode.Command || IsDumpedByDefault(spec, word, mount)))
             {
                 mode = given;
             }
@@ -39,7 +35,22 @@ internal static class BackupLabels
 
     /// <summary>Whether the label gives this mount a mode of its own.</summary>
     public static bool IsNamed(ServiceSpec spec, Mount mount) =>
-        EntriesOf(spec).Any(entry => entry.Key.Length > 0 && Names(spec, entry.Key, mount));
+        EntriesOf(spec).Any(entry => entry.Key.Length > 0
+            ? Names(spec, entry.Key, mount)
+            : DumpPreset.Named(entry.Word)?.DataMountOf(spec)?.Target == mount.Target);
+
+    /// <summary>Null if the service has none.</summary>
+    public static DumpPreset? PresetOf(ServiceSpec? spec) => spec is null
+        ? null
+        : EntriesOf(spec).Select(entry => DumpPreset.Named(entry.Word)).FirstOrDefault(preset => preset is not null);
+
+    /// <summary>Whether the service has turned trial restores on or off; null if it has done neither.</summary>
+    public static bool? TrialOf(ServiceSpec? spec) => ValueOf(spec, BackupNames.TrialLabel).ToUpperInvariant() switch
+    {
+        "TRUE" or "ON" => true,
+        "FALSE" or "OFF" => false,
+        _ => null,
+    };
 
     /// <summary>The volumes and paths in the label that are none of the service's mounts.</summary>
     public static IEnumerable<string> UnmatchedKeysOf(ServiceSpec spec) => EntriesOf(spec)
@@ -111,13 +122,28 @@ internal static class BackupLabels
             throw Invalid(BackupNames.PauseLimitLabel, BackupTimes.PauseLimitRule);
         }
 
+        if (labels.ContainsKey(BackupNames.TrialLabel) && TrialOf(spec) is null)
+        {
+            throw Invalid(BackupNames.TrialLabel, "must be true or false");
+        }
+
         ValidateCommands(spec);
         BackupLimits.Validate(spec, [.. EntriesOf(spec).Select(entry => Parse(entry.Word))]);
     }
 
     private static void ValidateCommands(ServiceSpec spec)
     {
-        var usesCommand = EntriesOf(spec).Any(entry => Parse(entry.Word) == BackupMode.Command);
+        var words = EntriesOf(spec)
+            .Select(entry => entry.Word)
+            .Where(word => Parse(word) == BackupMode.Command)
+            .Distinct(StringComparer.OrdinalIgnoreCase)
+            .ToList();
+        if (words.Count > 1)
+        {
+            throw Invalid(BackupNames.ModeLabel, $"a service has one kind of dump; choose {words[0]} or {words[1]}");
+        }
+
+        var usesCommand = words.Count > 0 && PresetOf(spec) is null;
         foreach (var label in (string[])[BackupNames.CommandLabel, BackupNames.RestoreCommandLabel])
         {
             if (usesCommand && string.IsNullOrWhiteSpace(ValueOf(spec, label)))
@@ -140,8 +166,21 @@ internal static class BackupLabels
         if (dumped.Count > 1)
         {
             throw Invalid(
-                BackupNames.ModeLabel, $"a dump stands for one volume; name it, as in \"{dumped[0]}=command\"");
+                BackupNames.ModeLabel, $"a dump stands for one volume; name it, as in \"{dumped[0]}={words[0]}\"");
         }
+    }
+
+    private static bool IsDumpedByDefault(ServiceSpec spec, string word, Mount mount)
+    {
+        if (DumpPreset.Named(word)?.DataMountOf(spec) is { } data)
+        {
+            return data.Target == mount.Target;
+        }
+
+        // An image can declare volumes beside the one that the dump stands for, and a bind mount may be anything.
+        var isDeclared = AnonymousVolumes.IsAnonymous(mount)
+            && VolumesOf(spec).Any(other => !AnonymousVolumes.IsAnonymous(other));
+        return !isDeclared && mount.Type == Mount.Types.Type.Volume;
     }
 
     private static IEnumerable<(string Key, string Word)> EntriesOf(ServiceSpec spec)
@@ -170,6 +209,7 @@ internal static class BackupLabels
         "STOP" => BackupMode.Stop,
         "COMMAND" => BackupMode.Command,
         "OFF" => BackupMode.Off,
+        _ when DumpPreset.Named(word) is not null => BackupMode.Command,
         _ => null,
     };
 

@@ -20,6 +20,7 @@ public static class BackupListing
         {
             Url = target?.Access.Url ?? "",
             Settings = target?.Settings,
+            GuardsRetention = true,
             IsRecovering = recovery is { IsDone: false },
             IsRehearsal = recovery is { IsRehearsal: true },
         };
@@ -34,7 +35,8 @@ public static class BackupListing
                 Volume = unit.Volume,
                 NodeName = NameOf(view, recovery, unit.NodeId),
                 Mode = unit.Mode,
-                Status = status,
+                Preset = unit.Preset,
+                Status = BackupTrials.IsWanted(unit) ? status : new BackupRecord(status) { Trial = null },
                 NextDue = isScheduled ? BackupTimes.DueAt(unit, status, target!.Settings, now)?.ToTimestamp() : null,
                 Exclusion = unit.Exclusion,
                 NestedPaths = { unit.NestedPaths },

@@ -95,8 +95,9 @@ public static class BackupProblems
 
         if (status.LoadError.Length > 0)
         {
+            var step = unit.Preset.Length > 0 ? "remove the cause" : "correct its backup and restore commands";
             var load = Remedy.Run(
-                "correct its backup and restore commands, then take and load another",
+                $"{step}, then take and load another",
                 command,
                 $"backup verify --load {unit.Name}");
             return Warning(ProblemKinds.BackupFailed, $"does not load: {status.LoadError}", load);

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Control.OffsiteBackups;
 
@@ -60,6 +61,9 @@ public sealed record BackupUnit(string Id, string Repository)
         BackupGap.ClusterVolume => "it is a cluster volume",
         _ => "",
     };
+
+    /// <summary>The preset that dumps it; empty if none does.</summary>
+    public string Preset => Mode == BackupMode.Command ? BackupLabels.PresetOf(Service?.ActiveSpec())?.Name ?? "" : "";
 
     /// <summary>Whether it is a volume or a bind mount.</summary>
     public bool IsVolume => Volume.Length > 0;

@@ -6,6 +6,9 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>Enables, requests and disables off-site backups. Refusals are <see cref="UseCaseException"/>s.</summary>
 public sealed class BackupWrites(ISwarmStore store)
 {
+    /// <summary>What the run of a requested backup starts with.</summary>
+    internal const string RequestedRun = "request-";
+
     private const int MaxPasswordLength = 4096;
     private const uint MaxKept = 10_000;
 
@@ -48,7 +51,7 @@ public sealed class BackupWrites(ISwarmStore store)
             Id = BackupTarget.RowId,
             Access = request.Access,
             Password = request.Password,
-            Settings = CoverageSettings.Resolve(view, request.Settings),
+            Settings = CoverageSettings.Resolve(view, RetentionGuard.Resolve(view, request)),
         };
     }
 
@@ -65,7 +68,7 @@ public sealed class BackupWrites(ISwarmStore store)
             }
 
             var transaction = new StoreTransaction().Update(new BackupTarget(target) { Meta = stored.Meta });
-            return stored.Access.Url == target.Access.Url ? transaction : WithoutStatuses(transaction, view);
+            return stored.Access.Url == target.Access.Url ? transaction : LeaveTarget(transaction, view);
         }
     }
 
@@ -84,7 +87,7 @@ public sealed class BackupWrites(ISwarmStore store)
         static StoreTransaction Disable(StoreView view)
         {
             RequireNoRestore(view);
-            return WithoutStatuses(new StoreTransaction().Remove(TargetIn(view)), view);
+            return LeaveTarget(new StoreTransaction().Remove(TargetIn(view)), view);
         }
     }
 
@@ -98,7 +101,7 @@ public sealed class BackupWrites(ISwarmStore store)
         static void Request(StoreView view, BackupRecord record)
         {
             record.IsRequested = true;
-            record.Run = FormattableString.Invariant($"request-{view.Version}");
+            record.Run = FormattableString.Invariant($"{RequestedRun}{view.Version}");
         }
     }
 
@@ -211,14 +214,14 @@ public sealed class BackupWrites(ISwarmStore store)
             unit => unit.Exclusion.Length == 0 && (names.Count == 0 || repositories.Contains(unit.Repository)));
     }
 
-    private static StoreTransaction WithoutStatuses(StoreTransaction transaction, StoreView view)
+    private static StoreTransaction LeaveTarget(StoreTransaction transaction, StoreView view)
     {
         foreach (var status in view.All<BackupRecord>())
         {
             transaction.Remove(status);
         }
 
-        return transaction;
+        return RetentionGuard.Remember(transaction, view);
     }
 
     private static void RequireNoRehearsal(StoreView view)

@@ -38,18 +38,14 @@ public static class ScratchLoads
             throw UseCaseException.Precondition($"{owner} is not ready, and the scratch task is a copy of it");
         }
 
-        var command = BackupCommands.RestoreCommandOf(view, task);
-        if (command.Length == 0)
+        var dump = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot;
+        if (DumpCommands.LoadOf(view, task, dump) is not { } command)
         {
             throw UseCaseException.Precondition($"{owner} does not have the label {BackupNames.RestoreCommandLabel}");
         }
 
-        return new BackupCommand
-        {
-            Verb = BackupCommand.Types.Verb.Verify,
-            Command = command,
-            TaskId = task.Id,
-            MemoryBytes = request.MemoryBytes,
-        };
+        command.Verb = BackupCommand.Types.Verb.Verify;
+        command.MemoryBytes = request.MemoryBytes;
+        return command;
     }
 }

@@ -141,10 +141,7 @@ public static class VolumeRestores
             return null;
         }
 
-        var command = BackupCommands.RestoreCommandOf(view, task);
-        return command.Length == 0
-            ? null
-            : new BackupCommand { Verb = BackupCommand.Types.Verb.Load, Command = command, TaskId = task.Id };
+        return DumpCommands.LoadOf(view, task, restore.Snapshot);
     }
 
     /// <summary>The row after the volume's content has been replaced.</summary>
@@ -267,7 +264,7 @@ public static class VolumeRestores
 
     /// <summary>The claim whose service has a restore command; null if none has.</summary>
     internal static VolumeClaim? LoaderOf(StoreView view, VolumeRestore restore) =>
-        ClaimsOf(view, restore).Find(c => RestoreCommandOf(view, c).Length > 0 && BackupUnits.MayChoose(view, c));
+        ClaimsOf(view, restore).Find(c => CanLoad(view, c) && BackupUnits.MayChoose(view, c));
 
     private static void Replace(StoreTransaction transaction, VolumeRestore other)
     {
@@ -287,6 +284,6 @@ public static class VolumeRestores
         }
     }
 
-    private static string RestoreCommandOf(StoreView view, VolumeClaim claim) =>
-        BackupLabels.ValueOf(view.FindByName<Service>(claim.Service)?.ActiveSpec(), BackupNames.RestoreCommandLabel);
+    private static bool CanLoad(StoreView view, VolumeClaim claim) =>
+        DumpCommands.CanLoad(view.FindByName<Service>(claim.Service)?.ActiveSpec());
 }

@@ -60,6 +60,11 @@ public static class LabelWarnings
                 + "so it has no effect unless the image declares a volume there";
         }
 
+        foreach (var warning in DumpWarnings.Of(view, spec))
+        {
+            yield return warning;
+        }
+
         var lacksDump = BackupLabels.ValueOf(spec, BackupNames.CommandLabel).Length > 0
             && BackupLabels.MountsOf(spec).All(mount => BackupLabels.ModeOf(spec, mount) != BackupMode.Command);
         if (lacksDump && BindMounts.Of(spec).FirstOrDefault(mount => !mount.Readonly) is { } bind)

@@ -118,7 +118,7 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
             Func<Stream, CancellationToken, Task> read,
             CancellationToken cancellationToken) => throw Unused();
 
-        public Task ApplyRetentionAsync(
+        public Task<IReadOnlyList<string>> FindExpiredAsync(
             BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken) => throw Unused();
 
         public Task MarkSeriesAsync(long series, CancellationToken cancellationToken) => throw Unused();

@@ -16,7 +16,7 @@ public sealed class BackupSettingsTests
         var result = command.Parse("--keep-monthly 2");
         var next = flags.Read(result);
 
-        var warnings = flags.Reconcile(result, next, present);
+        var warnings = flags.Reconcile(result, next, present, isGuarded: false);
 
         Assert.Equal(new BackupSettings(present) { KeepMonthly = 2, KeepDaily = 7, Schedule = "0 3 * * *" }, next);
         string[] expected =

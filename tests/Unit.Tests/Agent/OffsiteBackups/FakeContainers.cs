@@ -19,6 +19,8 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
     /// <summary>A pause takes effect when this completes.</summary>
     public Task PauseDelay { get; set; } = Task.CompletedTask;
 
+    public Func<ExecSpec, IExecChannel> Exec { get; set; } = _ => throw new TaskException("no running container");
+
     public bool RefusesUnpause { get; set; }
 
     public int FreezeTimeouts { get; set; }
@@ -58,8 +60,10 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
         return Task.CompletedTask;
     }
 
+    public Task<bool> HasHealthCheckAsync(string taskId, CancellationToken cancellationToken) => Task.FromResult(false);
+
     public Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken) =>
-        throw new TaskException($"task {taskId} has no running container");
+        Task.FromResult(Exec(spec));
 
     public Task<IWatchdog> StartAsync(IReadOnlyList<string> ids, TimeSpan limit, CancellationToken cancellationToken)
     {

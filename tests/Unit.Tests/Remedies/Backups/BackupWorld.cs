@@ -24,9 +24,13 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
         var checker = new RepositoryChecker(store, Repositories, guard, writes, time);
         var runner = new BackupRunner(store, Repositories, this, this, null!, checker, guard, time);
         var loop = new OffsiteBackupLoop(store, runner, checker, guard, time, NullLogger<OffsiteBackupLoop>.Instance);
-        var verifier = new BackupVerifier(store, writes, Repositories, this, null!, time);
+        var verifier = new BackupVerifier(store, writes, Repositories, this, time);
+        var trials = new BackupTrialLoop(store, verifier, time);
         Service = new BackupControlService(store, writes, Repositories, verifier, null!, time);
-        _work.Enqueue(() => _loop = loop.RunAsync(store.Leadership.Term, CancellationToken.None));
+        _work.Enqueue(() => _loop = LoopGroup.RunAsync(
+            CancellationToken.None,
+            stop => loop.RunAsync(store.Leadership.Term, stop),
+            stop => trials.RunAsync(store.Leadership.Term, stop)));
     }
 
     public BackupControlService Service { get; }
@@ -40,6 +44,11 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
     public BackupReply Reply { get; set; } = new();
 
     public bool DumpsLoad { get; set; } = true;
+
+    public long SizeBytes { get; set; } = 200 << 20;
+
+    /// <summary>What a scratch task does before it loads its dump.</summary>
+    public Func<CancellationToken, Task> BeforeLoad { get; set; } = _ => Task.CompletedTask;
 
     public FakeRepository At(string path)
     {
@@ -75,18 +84,23 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
         BackupSnapshot snapshot,
         CancellationToken cancellationToken) => Task.FromResult(((FakeRepository)repository).Add(snapshot, "state"));
 
-    public Task<BackupReply> RunAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken)
+    public async Task<BackupReply> RunAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken)
     {
         if (Reply.Error.Length > 0)
         {
             throw new NodeStreamException(Reply.Error, Reply.IsTransient);
         }
 
+        if (command is { Verb: BackupCommand.Types.Verb.Verify, Command.Length: > 0 })
+        {
+            await BeforeLoad(cancellationToken);
+        }
+
         var item = Assert.Single(command.Items);
         var repository = At($"{command.Access.Url}/{BackupNames.RepositoryOf(item.Volume)}");
         if (command.Verb == BackupCommand.Types.Verb.Backup)
         {
-            repository.Add(new BackupSnapshot(item.Snapshot) { SizeBytes = 200 << 20 }, Content);
+            repository.Add(new BackupSnapshot(item.Snapshot) { SizeBytes = SizeBytes }, Content);
         }
         else if (!repository.CanRestore(item.Snapshot.Id) || (command.Command.Length > 0 && !DumpsLoad))
         {
@@ -94,7 +108,7 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
         }
 
         var result = new BackupReply.Types.Item { Volume = item.Volume };
-        return Task.FromResult(new BackupReply(Reply) { Items = { result } });
+        return new BackupReply(Reply) { Items = { result } };
     }
 
     public Task<BackupReply> RunStagedAsync(

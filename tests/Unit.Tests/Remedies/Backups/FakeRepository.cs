@@ -96,9 +96,11 @@ internal sealed class FakeRepository : IRepository
 
     public Task AddKeyAsync(string password, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task ApplyRetentionAsync(
+    /// <summary>Knows only keep-last.</summary>
+    public Task<IReadOnlyList<string>> FindExpiredAsync(
         BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+        Task.FromResult<IReadOnlyList<string>>(
+            [.. _snapshots.SkipLast((int)settings.KeepLast).Select(entry => entry.Snapshot.Id)]);
 
     public Task<Upload> UploadAsync(
         string directory,

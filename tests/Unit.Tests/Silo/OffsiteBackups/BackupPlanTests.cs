@@ -42,6 +42,8 @@ public sealed class BackupPlanTests
     [InlineData("backup", "live,stop", "two modes")]
     [InlineData("backup", "command", "backup-command: is required")]
     [InlineData("backup-command", "pg_dump", "needs swarmorleans.backup=command")]
+    [InlineData("backup", "postgres,data=mariadb", "one kind of dump")]
+    [InlineData("backup-trial", "weekly", "must be true or false")]
     [InlineData("backup-schedule", "daily", "five fields")]
     [InlineData("backup-pause-limit", "1h", "from 1s to 10m")]
     [InlineData("backup-stop-limit", "0s", "from 1s to 24h")]
