@@ -56,6 +56,10 @@ public abstract class BackupLabTest : LabTest
     protected static async Task<long> NumberAsync(Host host, string line) =>
         long.Parse(await host.ShellAsync(line), CultureInfo.InvariantCulture);
 
+    /// <summary>Waits for the real server of shop_db, which may have no health check.</summary>
+    protected static Task UntilListeningAsync(Host host) => host.UntilPrintsAsync(
+        "docker exec $(docker ps -qf label=com.docker.swarm.service.name=shop_db) netstat -ltn", @"0\.0\.0\.0:\d");
+
     protected Task<string> CtlAsync(string arguments) => RunAsync(Swarm.Contact, $"swarmctl {arguments}");
 
     /// <summary>Runs a part of a long test. After a failure the other parts still run.</summary>
@@ -147,6 +151,15 @@ public abstract class BackupLabTest : LabTest
         var status = (await BackupOfAsync(volume)).Status;
         Assert.True(status.LastGood is not null, $"{volume} has no good backup: {status.Error}");
         return status.LastGood;
+    }
+
+    /// <summary>Waits for the end of a trial restore of the last backup.</summary>
+    protected async Task<BackupRecord> UntilTriedAsync(string volume)
+    {
+        var id = (await LastGoodAsync(volume)).Snapshot.Id;
+        await Wait.UntilAsync(
+            "its trial ends", async () => (await BackupOfAsync(volume)).Status.Trial?.SnapshotId == id, seconds: 300);
+        return (await BackupOfAsync(volume)).Status;
     }
 
     protected Task UntilIdleAsync() => Wait.UntilAsync(

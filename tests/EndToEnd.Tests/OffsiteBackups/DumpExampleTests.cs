@@ -98,7 +98,8 @@ public sealed class DumpExampleTests : BackupLabTest
         Assert.DoesNotContain("12345", await InsideAsync("ps"));
     }
 
-    private Task<string> InsideAsync(string script) => Node.InsideAsync("shop_db", $"set -e\n{script}");
+    private Task<string> InsideAsync(string script) =>
+        Node.InsideAsync("shop_db", $"set -e; export PGUSER=postgres\n{script}");
 
     private Task EnableToDirectoryAsync()
     {
@@ -114,6 +115,7 @@ public sealed class DumpExampleTests : BackupLabTest
         var example = page.Split("```").Single(block => block.Contains($"image: {official}", StringComparison.Ordinal));
         await Node.WriteAsync("shop/db.password", "hunter2\n");
         await DeployAsync(example["yaml\n".Length..].Replace(official, image.Name, StringComparison.Ordinal));
+        await UntilListeningAsync(Node);
     }
 
     private async Task BackUpAndRestoreAsync(string mistake)

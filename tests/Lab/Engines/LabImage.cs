@@ -31,7 +31,7 @@ public sealed record LabImage(string Name)
         Programs =
         [
             "busybox", $"{PostgresBin}/initdb", $"{PostgresBin}/pg_dump", $"{PostgresBin}/pg_isready",
-            $"{PostgresBin}/postgres", $"{PostgresBin}/psql",
+            $"{PostgresBin}/pg_dumpall", $"{PostgresBin}/postgres", $"{PostgresBin}/psql",
         ],
         Files =
         [
