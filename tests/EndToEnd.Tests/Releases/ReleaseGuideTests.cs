@@ -19,12 +19,14 @@ public sealed class ReleaseGuideTests : LabTest
             deploy:
               labels: {swarmorleans.route: "shop.test:3000,plain-http"}
           migrate:
-            image: postgres
+            image: postgres:15
+            environment: {PGUSER: postgres, PGPASSWORD: "${DB_PASSWORD}"}
             command: [psql, -h, db, -v, ON_ERROR_STOP=1, -f, /schema.sql]
             configs: [schema.sql]
             depends_on: {db: {condition: service_healthy}}
           db:
-            image: postgres
+            image: postgres:15
+            environment: {POSTGRES_PASSWORD: "${DB_PASSWORD}"}
             restart: unless-stopped
             volumes: ["data:/var/lib/postgresql/data"]
             healthcheck: {test: pg_isready -h db, interval: 2s, start_period: 2m}
@@ -107,7 +109,7 @@ public sealed class ReleaseGuideTests : LabTest
         {
             Managers = 3,
             ClientEngine = true,
-            Images = [NodeJs, LabImage.Postgres],
+            Images = [NodeJs, LabImage.Postgres with { Name = "postgres:15" }],
             SwarmdFlags = ["--election-timeout", "5000"],
         };
         await StartAsync(options, "node", "git", "curl");
@@ -116,6 +118,7 @@ public sealed class ReleaseGuideTests : LabTest
         await Swarm.CtlAsync("grant", "add", "shop", "--host", "shop.test");
         await Client.WriteAsync("shop/compose.yaml", Project);
         await Client.WriteAsync("shop/schema.sql", Schema);
+        await Client.WriteAsync("shop/.env", "DB_PASSWORD=secret\n");
         await Client.WriteAsync("shop/Dockerfile", Dockerfile);
         await Client.ShellAsync("cd shop; git init -q; git config user.name Ada; git config user.email ada@shop.test");
         await ReleaseAsync("Open the shop", Server(1));
