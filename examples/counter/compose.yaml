@@ -23,6 +23,9 @@ services:
       test: pg_isready -h 127.0.0.1 -U postgres
       interval: 3s
       start_period: 2m
+    deploy:
+      labels:
+        swarmorleans.backup: postgres
 
 volumes:
   db:

@@ -116,6 +116,7 @@ is "the first leader still leads" "$(cat "$lab"/agent?.log | grep -c 'became the
 [ -z "${MEMORY:-}" ] || is "nothing was killed for memory" "$(oom_kills)" 0
 
 swarm backup ls
+is "the preset has dumped the database" "$(swarm backup ls | grep -c '^counter_db .* postgres .* ok')" 1
 old_certificate=$(certificate) built_image=$(web_images)
 engine "$user" save -o "$lab/public-images.tar" node:22-alpine postgres:15-alpine
 for host in 0 1 2; do destroy $host; done

@@ -47,6 +47,8 @@ create_hosts
 name_server "$(address "$user")"
 mkdir "$lab/checkout"
 cp -r "$root/examples" "$lab/checkout/"
+# The earlier release has no presets.
+sed -i 's/backup: postgres/backup: pause/' "$lab/checkout/examples/counter/compose.yaml"
 cp "$old" "$lab/checkout/old.deb"
 cp "$new" "$lab/checkout/new.deb"
 

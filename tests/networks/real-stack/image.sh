@@ -20,7 +20,7 @@ for name in busybox nginx node redis-server traefik; do
 done
 ln -s busybox "$root/bin/sh"
 
-postgres=(/usr/lib/postgresql/15/{bin/{initdb,pg_dump,pg_isready,postgres,psql},lib/{dict_snowball,plpgsql}.so})
+postgres=(/usr/lib/postgresql/15/{bin/{initdb,pg_dump,pg_dumpall,pg_isready,postgres,psql},lib/{dict_snowball,plpgsql}.so})
 cp -r --parents "${postgres[@]}" /usr/share/{postgresql/15,zoneinfo} "$root"
 libraries "${postgres[@]}"
 
