@@ -19,7 +19,7 @@ internal static class SpareResources
         }
 
         var needed = snapshot.SizeBytes * (snapshot.Mode == BackupMode.Command ? DumpExpansion : 1);
-        var reserve = DiskLimits.ReserveOf(DiskUse.Staging, usage.TotalBytes);
+        var reserve = DiskLimits.ReserveOf(DiskLimits.UseFor(DiskUse.Staging, needed, usage), usage.TotalBytes);
         Require("disk space", needed, disks.UnclaimedBytes(directory) - reserve);
     }
 

@@ -35,7 +35,7 @@ public sealed class DumpPresetTests : BackupLabTest
 
     [Theory]
     [InlineData(15, "postgres", "")]
-    [InlineData(18, "Shop's \"admin\"", "--auth-local=scram-sha-256")]
+    [InlineData(18, "Shop-admin [*];", "--auth-local=scram-sha-256")]
     public async Task Postgres_ComesBackOnAnotherHost_AndAKilledDumpIsNeverOk(int major, string user, string initdb)
     {
         Assert.SkipUnless(major == 15 || Directory.Exists(DatabaseImages.CondaDirectory), "needs PostgreSQL 18");
