@@ -85,6 +85,9 @@ public static class NodeCapabilities
     /// <summary>Managers keep lost tasks and the identities of volumes. The agent guards its volumes.</summary>
     public static NodeCapability VolumeGuard { get; } = new("volume-guard", "the volume guard");
 
+    /// <summary>Managers store the mount points of bind paths and devices, and mark migrations.</summary>
+    public static NodeCapability MountGuard { get; } = new("mount-guard", "the guard against unmounted disks");
+
     /// <summary>
     /// Managers know stopped services and the tasks of projects, and the agent restarts containers in place. A
     /// project's tasks also go to other nodes, with a warning, because they may have their data there.
@@ -193,6 +196,7 @@ public static class NodeCapabilities
         ImagePrefetch,
         ImageExpiry,
         VolumeGuard,
+        MountGuard,
         Lifecycle,
         Releases,
         SafeRollbacks,

@@ -47,6 +47,24 @@ public static class AnonymousVolumes
         return [.. declared.Select(Normalize).Except(taken.Select(Normalize)).Order(StringComparer.Ordinal)];
     }
 
+    /// <summary>
+    /// The writable named volume or bind mount that would have the data of a path, if the image did not declare a
+    /// VOLUME there; null for none.
+    /// </summary>
+    public static Mount? MountAbove(ContainerSpec container, string path)
+    {
+        var nearest = container.Mounts
+            .Where(mount => !IsFromImage(mount))
+            .Where(mount => path.StartsWith($"{Normalize(mount.Target)}/", StringComparison.Ordinal))
+            .MaxBy(mount => Normalize(mount.Target).Length);
+        if (nearest is not { Readonly: false, Source.Length: > 0 } || IsAnonymous(nearest))
+        {
+            return null;
+        }
+
+        return nearest.Type != Mount.Types.Type.Bind || LocalMounts.IsLocal(nearest) ? nearest : null;
+    }
+
     /// <summary>Makes a spec of a project, which is not frozen, mount exactly these volumes of its image.</summary>
     public static void SetImageTargets(TaskSpec task, IEnumerable<string> declared)
     {

@@ -28,7 +28,7 @@ internal static class DeployerFields
         (PortConfig.Descriptor, "name protocol target_port published_port publish_mode host_ip"),
         (TaskSpec.Descriptor, "container resources restart placement log_driver networks force_update project"),
         (ProjectService.Descriptor, "project service container_name has_default_hostname"),
-        (ProjectService.Descriptor, "volume_renewals prefers_anonymous_volumes"),
+        (ProjectService.Descriptor, "volume_renewals prefers_anonymous_volumes is_migration"),
         (ResourceRequirements.Descriptor, "limits reservations swap_bytes memory_swappiness"),
         (Resources.Descriptor, "nano_cpus memory_bytes"),
         (RestartPolicy.Descriptor, "condition delay max_attempts window in_place keep_unhealthy"),
