@@ -15,6 +15,8 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public IReadOnlyList<string> Warnings => inner.Warnings;
 
+    public IReadOnlyList<string>? NestedVolumes => inner.NestedVolumes;
+
     public Readiness.IPortScanner? PortScanner => inner.PortScanner;
 
     public string HealthOutput => inner.HealthOutput;
@@ -54,6 +56,8 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
         inner.Abandon();
         volumes.Release(task);
     }
+
+    public void KeepVolumes() => inner.KeepVolumes();
 
     public Task RemoveAsync(CancellationToken cancellationToken) => ReleaseAfterAsync(inner.RemoveAsync(cancellationToken));
 

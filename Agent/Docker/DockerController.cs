@@ -28,6 +28,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     // The engine completes a request even if the caller cancels, so the next step must wait for it.
     private Task _request = Task.CompletedTask;
     private bool _isPulled;
+    private bool _keepsVolumes;
 
     // These requests have timed out, and the engine may still carry them out.
     private bool _isCreateInDoubt;
@@ -36,6 +37,8 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     private List<string> _warnings = [];
 
     public IReadOnlyList<string> Warnings => _names.Warning is { } warning ? [.. _warnings, warning] : _warnings;
+
+    public IReadOnlyList<string>? NestedVolumes { get; private set; }
 
     public IPortScanner? PortScanner => engine.Routing.ChecksPorts
         ? new ContainerPortScanner(InspectAsync, engine.Routing, container => overlay?.ProxyTargetOf(container))
@@ -213,12 +216,14 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             id, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
     }
 
+    public void KeepVolumes() => _keepsVolumes = true;
+
     public async Task RemoveAsync(CancellationToken cancellationToken)
     {
         await ShutdownAsync(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);
         await EndAsync(() => _containers.RemoveContainerAsync(
-            id, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, cancellationToken));
+            id, new ContainerRemoveParameters { Force = true, RemoveVolumes = !_keepsVolumes }, cancellationToken));
         await EndAsync(() => engine.Networks.RemoveAsync(task));
     }
 
@@ -329,7 +334,9 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
             try
             {
                 var id = await _names.ResolveAsync(cancellationToken);
-                return await _containers.InspectContainerAsync(id, cancellationToken);
+                var container = await _containers.InspectContainerAsync(id, cancellationToken);
+                NestedVolumes ??= ImageVolumeCheck.NestedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
+                return container;
             }
             catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.NotFound)
             {

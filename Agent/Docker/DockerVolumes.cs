@@ -23,11 +23,24 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
         await OwnContainer.InspectAsync(_client, cancellationToken) is not null;
 
     // Another driver may list the same thousands of volumes on every node, so only those in use count.
-    public Task<VolumeInventory> ListAsync(CancellationToken cancellationToken) => Errors.TranslateAsync(async () => new VolumeInventory
+    public async Task<VolumeInventory> ListAsync(CancellationToken cancellationToken)
     {
-        Local = { await NamesAsync(("driver", "local"), isLocal: true, cancellationToken) },
-        Remote = { await NamesAsync(("dangling", "false"), isLocal: false, cancellationToken) },
-    });
+        var local = await NamedAsync("driver", "local", cancellationToken);
+        var used = await NamedAsync("dangling", "false", cancellationToken);
+        var inventory = new VolumeInventory { HasOptions = true };
+        foreach (var volume in local.UnionBy(used, v => v.Name).OrderBy(v => v.Name, StringComparer.Ordinal))
+        {
+            var names = LocalMounts.IsLocalDriver(volume.Driver, volume.Options) ? inventory.Local : inventory.Remote;
+            names.Add(volume.Name);
+            var options = VolumeSources.DescribeOptions(volume.Driver, volume.Options);
+            if (options.Length > 0 && !BindsItself(volume))
+            {
+                inventory.Options.Add(volume.Name, options);
+            }
+        }
+
+        return inventory;
+    }
 
     public Task<NodeVolume?> FindAsync(string name, CancellationToken cancellationToken) => Errors.TranslateAsync(async () =>
         await _client.Volumes.InspectAsync(name, cancellationToken).OrNullAsync() is not { } volume ? null : new NodeVolume
@@ -36,12 +49,23 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
             Mountpoint = volume.Mountpoint ?? "",
             Labels = { volume.Labels ?? new Dictionary<string, string>() },
             Problem = volume.Driver != "local" ? $"volume {name} belongs to driver {volume.Driver} and cannot be copied"
-                : volume.Options is { Count: > 0 } ? $"volume {name} has driver options ({string.Join(", ", volume.Options.Keys)}) and cannot be copied"
+                : volume.Options is { Count: > 0 } && !BindsItself(volume)
+                    ? $"volume {name} has driver options ({string.Join(", ", volume.Options.Keys)}) "
+                        + "and cannot be copied"
                 : "",
         });
 
     public Task<string> CreateAsync(string name, IDictionary<string, string> labels, CancellationToken cancellationToken) => Errors.TranslateAsync(async () =>
         (await _client.Volumes.CreateAsync(new VolumesCreateParameters { Name = name, Driver = "local", Labels = labels.ToDictionary() }, cancellationToken)).Mountpoint);
+
+    // The engine prunes no volume that has options. These bind its directory to itself, so they change nothing else.
+    public async Task CreateUnprunableAsync(string name, CancellationToken cancellationToken)
+    {
+        var device = Path.Combine((await DescribeAsync(cancellationToken)).Root, name, "_data");
+        var options = new Dictionary<string, string> { ["type"] = "none", ["o"] = "bind", ["device"] = device };
+        var parameters = new VolumesCreateParameters { Name = name, Driver = "local", DriverOpts = options };
+        await Errors.TranslateAsync(() => _client.Volumes.CreateAsync(parameters, cancellationToken));
+    }
 
     public async Task RemoveAsync(string name, CancellationToken cancellationToken)
     {
@@ -97,6 +121,9 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
 
     public void Dispose() => _events.Dispose();
 
+    private static bool BindsItself(VolumeResponse volume) =>
+        volume.Options?.TryGetValue("device", out var device) == true && device == volume.Mountpoint;
+
     private static async Task UnlessMissingAsync(Func<Task> remove)
     {
         try
@@ -110,10 +137,13 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
     }
 
     // Anonymous volumes have 64 hexadecimal digits as their name.
-    private async Task<IEnumerable<string>> NamesAsync((string Name, string Value) filter, bool isLocal, CancellationToken cancellationToken) =>
-        ((await _client.Volumes.ListAsync(new VolumesListParameters { Filters = EngineNetworkCalls.Filter(filter.Name, filter.Value) }, cancellationToken)).Volumes ?? [])
-            .Where(v => LocalMounts.IsLocalDriver(v.Driver, v.Options) == isLocal && !(v.Name.Length == 64 && v.Name.All(char.IsAsciiHexDigitLower)))
-            .Select(v => v.Name).Order(StringComparer.Ordinal);
+    private async Task<IEnumerable<VolumeResponse>> NamedAsync(
+        string filter, string value, CancellationToken cancellationToken)
+    {
+        var parameters = new VolumesListParameters { Filters = EngineNetworkCalls.Filter(filter, value) };
+        var listed = await Errors.TranslateAsync(() => _client.Volumes.ListAsync(parameters, cancellationToken));
+        return (listed.Volumes ?? []).Where(v => !(v.Name.Length == 64 && v.Name.All(char.IsAsciiHexDigitLower)));
+    }
 
     private sealed class MountEvents(string action, List<string> ids) : IProgress<Message>
     {

@@ -9,6 +9,17 @@ namespace SwarmOrleans.Agent.Docker;
 /// </summary>
 internal static class ImageVolumeCheck
 {
+    private const int MaxNested = 10;
+    private const int MaxPathLength = 1024;
+
+    /// <summary>Those of an image's VOLUME paths that hide a part of a named volume or bind mount (VOL-21).</summary>
+    public static List<string> NestedAmong(ContainerSpec spec, IEnumerable<string> declared) =>
+    [
+        .. AnonymousVolumes.Unmounted(spec, declared)
+            .Where(path => path.Length <= MaxPathLength && AnonymousVolumes.MountAbove(spec, path) is not null)
+            .Take(MaxNested),
+    ];
+
     /// <exception cref="ImageVolumesException">The task does not mount the volumes that its image declares.</exception>
     public static async Task RequireAsync(DockerClient client, SwarmTask task, CancellationToken cancellationToken)
     {

@@ -48,6 +48,9 @@ public interface ITaskController : IAsyncDisposable
     /// <summary>Settings of the task that could not be applied.</summary>
     IReadOnlyList<string> Warnings => [];
 
+    /// <summary>The volumes of its image that are below its own mounts; null while that is not known.</summary>
+    IReadOnlyList<string>? NestedVolumes => null;
+
     /// <summary>Null if the task is ready whatever its routed ports do.</summary>
     Readiness.IPortScanner? PortScanner => null;
 
@@ -82,6 +85,11 @@ public interface ITaskController : IAsyncDisposable
 
     /// <summary>Ends a task that was never started, without a call to its runtime: gives up its addresses.</summary>
     void Abandon()
+    {
+    }
+
+    /// <summary>Its removal is to leave its anonymous volumes.</summary>
+    void KeepVolumes()
     {
     }
 

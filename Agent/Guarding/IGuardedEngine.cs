@@ -24,8 +24,9 @@ public interface IGuardedEngine
     /// <summary>Whether a named volume exists, and its identity.</summary>
     Task<ObservedCopy> ObserveAsync(string volume, CancellationToken cancellationToken);
 
-    /// <summary>Whether the engine's machine is known to lack a path.</summary>
-    Task<bool> LacksPathAsync(string path, CancellationToken cancellationToken) => Task.FromResult(false);
+    /// <summary>A bind path, or the directory that a volume binds; null if there is none that can be read.</summary>
+    Task<ObservedSource?> ObserveSourceAsync(string volume, CancellationToken cancellationToken) =>
+        Task.FromResult<ObservedSource?>(null);
 
     /// <summary>Stores an identity durably.</summary>
     /// <returns>False if the volume is gone, or does not have the update's previous identity.</returns>

@@ -3,8 +3,8 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Guarding;
 
 /// <summary>
-/// A container that has run had its bind sources. If one is gone after a reboot, its disk is probably not mounted, and
-/// the engine would put an empty directory in its place.
+/// A container that has run had its bind sources. If one is gone after a reboot, the engine would put an empty
+/// directory in its place. This needs no recorded mount point, so it also holds under earlier managers.
 /// </summary>
 internal static class LostBindSources
 {
@@ -20,7 +20,7 @@ internal static class LostBindSources
             var holdsData = mount.Type == Mount.Types.Type.Bind
                 && LocalMounts.IsLocal(mount)
                 && !Array.Exists(ClearedAtBoot, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
-            if (holdsData && await engine.LacksPathAsync(path, cancellationToken))
+            if (holdsData && await engine.ObserveSourceAsync(path, cancellationToken) is { IsMissing: true })
             {
                 var remedy = "mount its disk, or create the directory to start empty";
                 return new GuardDecision($"waiting for bind mount {path}: it is missing on this node; {remedy}", []);

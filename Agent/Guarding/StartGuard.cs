@@ -122,16 +122,16 @@ internal sealed class StartGuard(
             }
             else
             {
-                decision = await ExchangeIdentitiesAsync(task.Id, volumes, starts, cancellationToken);
+                decision = await ExchangeIdentitiesAsync(task, volumes, starts, cancellationToken);
             }
         }
     }
 
     // The node stores a generation before the managers do, so that a crash cannot make its copy look older.
     private async Task<GuardDecision> ExchangeIdentitiesAsync(
-        string taskId, List<string> volumes, bool starts, CancellationToken cancellationToken)
+        SwarmTask task, List<string> volumes, bool starts, CancellationToken cancellationToken)
     {
-        var response = await AskAsync(taskId, volumes, wantsUpdates: starts, cancellationToken);
+        var response = await AskAsync(task, volumes, wantsUpdates: starts, cancellationToken);
         var warnings = response.Warnings.ToList();
         if (response.Updates.Count == 0)
         {
@@ -151,19 +151,20 @@ internal sealed class StartGuard(
             }
         }
 
-        response = await AskAsync(taskId, volumes, wantsUpdates: false, cancellationToken);
+        response = await AskAsync(task, volumes, wantsUpdates: false, cancellationToken);
         return new GuardDecision(response.WaitReason, warnings);
     }
 
     private async Task<AdmitTaskResponse> AskAsync(
-        string taskId, List<string> volumes, bool wantsUpdates, CancellationToken cancellationToken)
+        SwarmTask task, List<string> volumes, bool wantsUpdates, CancellationToken cancellationToken)
     {
-        var request = new AdmitTaskRequest { TaskId = taskId, WantsUpdates = wantsUpdates };
+        var request = new AdmitTaskRequest { TaskId = task.Id, WantsUpdates = wantsUpdates };
         foreach (var volume in volumes)
         {
             request.Copies.Add(await engine.ObserveAsync(volume, cancellationToken));
         }
 
+        request.Sources.Add(await engine.ObserveSourcesAsync(task, cancellationToken));
         return await session.AdmitAsync(request, cancellationToken);
     }
 }

@@ -20,6 +20,7 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
 
     // As they were while the container ran; null until this agent has seen that.
     private List<ObservedCopy>? _copies;
+    private Dictionary<string, ObservedSource> _sources = [];
 
     /// <summary>The time between two checks of a task that waits. The first comes after zero.</summary>
     public static TimeSpan PauseAfter(TimeSpan previous) =>
@@ -30,7 +31,7 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
     /// <param name="cancellationToken">Gives up.</param>
     public async Task BeforePrepareAsync(Action<GuardDecision> report, CancellationToken cancellationToken)
     {
-        if (StartGuard.LocalVolumesOf(task).Count > 0)
+        if (LocalMounts.Any(task.Spec))
         {
             await WaitAsync(
                 () => DecideAsync(() => guard.CheckCopiesAsync(task, cancellationToken)), report, cancellationToken);
@@ -48,8 +49,11 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
     }
 
     /// <summary>The container runs, or has just been started.</summary>
-    public async Task RememberAsync(CancellationToken cancellationToken) =>
+    public async Task RememberAsync(CancellationToken cancellationToken)
+    {
         _copies = await ObserveAsync(cancellationToken);
+        _sources = await engine.ObserveReadableAsync(LocalMounts.SourcesOf(task, null), cancellationToken);
+    }
 
     public async Task<GuardDecision> CheckAsync(ContainerObservation container, CancellationToken cancellationToken)
     {
@@ -63,10 +67,14 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
             var mayHaveRebooted = container.State == RunState.Exited && _copies is null;
             if (mayHaveRebooted && await LostBindSources.CheckAsync(engine, task, cancellationToken) is { } lost)
             {
-                return lost;
+                // The managers may know which disk it was on.
+                var judged = await guard.CheckCopiesAsync(task, cancellationToken);
+                return judged.Waits ? judged : lost;
             }
 
-            var isUnchanged = _copies is not null && _copies.Zip(await ObserveAsync(cancellationToken)).All(Continues);
+            var isUnchanged = _copies is not null
+                && _copies.Zip(await ObserveAsync(cancellationToken)).All(Continues)
+                && await HasSameMountPointsAsync(cancellationToken);
             return await guard.CheckStartAsync(task, container.Id, isUnchanged, cancellationToken);
         });
     }
@@ -116,6 +124,12 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
 
         return copy.Known.Identity is not { } known
             || (copy.Now.Identity?.Id == known.Id && copy.Now.Identity.Generation >= known.Generation);
+    }
+
+    private async Task<bool> HasSameMountPointsAsync(CancellationToken cancellationToken)
+    {
+        var sources = await engine.ObserveSourcesAsync(task, cancellationToken);
+        return sources.All(source => source.Value.MountPoint == _sources.GetValueOrDefault(source.Key)?.MountPoint);
     }
 
     private async Task<List<ObservedCopy>> ObserveAsync(CancellationToken cancellationToken)

@@ -20,6 +20,9 @@ internal interface IEngineVolumes
     /// <summary>Creates a volume and returns its mount point.</summary>
     Task<string> CreateAsync(string name, IDictionary<string, string> labels, CancellationToken cancellationToken);
 
+    /// <summary>Creates a volume without labels that the engine's prune commands leave alone.</summary>
+    Task CreateUnprunableAsync(string name, CancellationToken cancellationToken);
+
     /// <summary>Deletes a volume, if it exists, and the exited task containers that would prevent that.</summary>
     Task RemoveAsync(string name, CancellationToken cancellationToken);
 

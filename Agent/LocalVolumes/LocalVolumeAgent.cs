@@ -44,6 +44,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
     public async Task ReportAsync(CallInvoker manager, CancellationToken cancellationToken)
     {
         (VolumeInventory? Inventory, long At) last = default;
+        var asked = new LocalVolumeResponse();
         while (true)
         {
             try
@@ -51,6 +52,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
                 var all = await _engine.ListAsync(cancellationToken);
                 var inventory = new VolumeInventory { Local = { all.Local.Where(name => !StagingArea.IsStaging(name)) }, Remote = { all.Remote } };
                 await AddIdentitiesAsync(inventory, cancellationToken);
+                await AddSourcesAsync(inventory, all, asked.WatchedPaths, cancellationToken);
                 var interval = RefreshInterval;
                 if (!inventory.Equals(last.Inventory) || _time.GetElapsedTime(last.At) >= RefreshInterval)
                 {
@@ -58,7 +60,9 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     var client = new LocalVolumeControl.LocalVolumeControlClient(manager);
                     var response = await client.ReportLocalVolumesAsync(
                         inventory, cancellationToken: cancellationToken);
-                    if (await StoreIdentitiesAsync(response.Updates, cancellationToken))
+                    var hasNewPaths = response.WatchedPaths.Except(asked.WatchedPaths).Any();
+                    asked = response;
+                    if (await StoreIdentitiesAsync(response.Updates, cancellationToken) || hasNewPaths)
                     {
                         interval = MinInterval;
                     }
@@ -70,6 +74,11 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     {
                         last = (inventory, _time.GetTimestamp());
                     }
+                }
+
+                if (asked.AwaitsSource && interval > RetryInterval)
+                {
+                    interval = RetryInterval;
                 }
 
                 await _staging.RemoveAbandonedAsync(all.Local, cancellationToken);
@@ -116,6 +125,18 @@ public sealed partial class LocalVolumeAgent : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             inventory.Identities.Clear();
+        }
+    }
+
+    private async Task AddSourcesAsync(
+        VolumeInventory inventory, VolumeInventory all, IEnumerable<string> paths, CancellationToken cancellationToken)
+    {
+        inventory.HasOptions = all.HasOptions;
+        inventory.Options.Add(all.Options);
+        if (Identities is not null)
+        {
+            var names = inventory.Local.Where(all.Options.ContainsKey).Concat(paths);
+            inventory.Sources.Add(await Identities.ObserveReadableAsync(names, cancellationToken));
         }
     }
 

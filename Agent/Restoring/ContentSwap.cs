@@ -12,9 +12,11 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
     /// <summary>Whether the content to restore is complete.</summary>
     public bool IsStaged => place.Journal?.OperationId == command.OperationId;
 
-    /// <summary>A later command has overtaken this one, or an undo has taken the place over.</summary>
+    /// <summary>A later command has overtaken this one, the restore has ended, or an undo has taken over.</summary>
     public bool IsOutdated => place.Journal is { } journal
-        && (journal.Sequence > command.Sequence || (!IsStaged && command.Verb != Verb.Reuse));
+        && (journal.Sequence > command.Sequence
+            || (!IsStaged && command.Verb != Verb.Reuse)
+            || (IsStaged && journal.IsFinished && command.Verb != Verb.Finish));
 
     public RestoreContent Content
     {
@@ -34,6 +36,8 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
             return place.ContentInode == journal.RestoredInode ? RestoreContent.Restored : RestoreContent.Unknown;
         }
     }
+
+    private bool IsAsideNeeded => place.HasAsideData || command.KeepsEmpty;
 
     /// <summary>Makes what is beside the volume the content to restore.</summary>
     public void Stage() => place.Journal = new SwapJournal
@@ -130,13 +134,17 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
         var reply = Reply();
         var isUnwanted = command.KeepsOnly != RestoreContent.Unknown
             && (command.KeepsOnly == reply.Content || reply.Content == RestoreContent.Unknown);
-        if (isUnwanted || !place.HasAsideData)
+        if (isUnwanted || !IsAsideNeeded)
         {
             await place.RemoveAsideAsync(cancellationToken);
             reply.AsidePath = "";
         }
 
-        Fence();
+        if (place.Journal is { } journal)
+        {
+            place.Journal = new SwapJournal(journal) { Sequence = command.Sequence, IsFinished = true };
+        }
+
         return reply;
     }
 
@@ -152,7 +160,7 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
     {
         Content = Content,
         Identity = place.Identity,
-        AsidePath = IsStaged && place.HasAsideData ? place.Aside : "",
+        AsidePath = IsStaged && IsAsideNeeded ? place.Aside : "",
     };
 
     private NodeStreamException Deleted() => new($"{place.Aside} has been deleted");

@@ -58,6 +58,15 @@ internal abstract class DiskPlace(string content, string directory) : ISwapPlace
         return path;
     }
 
+    /// <summary>Lets an empty directory stand for a former content that was missing, as the engine does.</summary>
+    public void CompleteAside()
+    {
+        if (AsideInode is null && Journal is { IsNew: true })
+        {
+            Directory.CreateDirectory(AsideContent);
+        }
+    }
+
     public abstract Task RequireUnusedAsync(CancellationToken cancellationToken);
 
     public abstract Task RequireReplaceableAsync(CancellationToken cancellationToken);

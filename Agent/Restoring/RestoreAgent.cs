@@ -113,6 +113,11 @@ internal sealed class RestoreAgent(
                 break;
             case Verb.Revert or Verb.Finish:
                 await VolumeFiles.RemoveAsync(place.DownloadDirectory, cancellationToken);
+                if (command.KeepsEmpty && swap.Content == RestoreContent.Restored)
+                {
+                    place.CompleteAside();
+                }
+
                 break;
         }
 

@@ -20,7 +20,7 @@ internal sealed class VolumePlace(VolumeAccess volumes, string root, RestoreComm
 
     // Without the project's labels, "compose down -v" leaves it alone.
     public override Task CreateAsideAsync(CancellationToken cancellationToken) =>
-        volumes.Engine.CreateAsync(command.AsideName, new Dictionary<string, string>(), cancellationToken);
+        volumes.Engine.CreateUnprunableAsync(command.AsideName, cancellationToken);
 
     /// <summary>A single file becomes the only entry of the volume.</summary>
     public override async Task PutAsideAsync(string staged, CancellationToken cancellationToken)

@@ -80,6 +80,12 @@ internal sealed class ReplacementPolicy(
             return TimeSpan.Zero;
         }
 
+        if (task.Controller.NestedVolumes?.Count > Status.NestedVolumes.Count)
+        {
+            // An earlier release has started it.
+            task.Status.ReportNotes();
+        }
+
         if (_exit is null)
         {
             WatchExit(cancellationToken);

@@ -50,6 +50,12 @@ internal sealed partial class TaskRunner
     /// <summary>The controller of a task that is prepared and has not ended; otherwise null.</summary>
     public ITaskController? LiveController => Status.State is >= TaskState.Ready and <= TaskState.Running ? _controller : null;
 
+    /// <summary>
+    /// A new session lacks the task, and nobody has asked for its removal. The managers may have been restored from a
+    /// backup, so its anonymous volumes stay.
+    /// </summary>
+    public bool IsForgotten { get; set; }
+
     /// <summary>Begins, when what was there of an earlier assignment of the task has been removed.</summary>
     public void Start(Task? removal = null) => _running = removal is null ? RunAsync() : RunAfterAsync(removal);
 
@@ -103,7 +109,7 @@ internal sealed partial class TaskRunner
     {
         _stop.Cancel();
         await _running;
-        var removal = new TaskRemoval(() => _controller ??= _executor.CreateController(_task, _inputs.FilesOf(_task)), _time);
+        var removal = new TaskRemoval(ControllerForRemoval, _time);
         var failure = await removal.RunAsync(timeout, cancellationToken);
         _inputs.FilesOf(_task).Remove();
         SavedLogs?.Delete(_task.Id);
@@ -113,6 +119,17 @@ internal sealed partial class TaskRunner
         }
 
         return failure;
+    }
+
+    private ITaskController ControllerForRemoval()
+    {
+        _controller ??= _executor.CreateController(_task, _inputs.FilesOf(_task));
+        if (IsForgotten)
+        {
+            _controller.KeepVolumes();
+        }
+
+        return _controller;
     }
 
     private async Task RunAfterAsync(Task removal)

@@ -77,7 +77,11 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             var kept = updated.Select(t => t.Id).ToHashSet();
             lock (_lock)
             {
-                removed.UnionWith(_runners.Keys.Where(id => !kept.Contains(id)));
+                foreach (var (id, runner) in _runners.Where(pair => !kept.Contains(pair.Key)))
+                {
+                    removed.Add(id);
+                    runner.IsForgotten = runner.Assigned is { ServiceId.Length: > 0, DesiredState: < TaskState.Remove };
+                }
             }
         }
 
@@ -278,7 +282,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             return [.. ids.Select(id => _runners.GetValueOrDefault(id)?.Assigned).OfType<SwarmTask>().Where(t => t.DesiredState != TaskState.Remove).Select(task =>
             {
                 var leaving = task.Clone();
-                leaving.DesiredState = TaskState.Remove;
+                leaving.DesiredState = _runners[task.Id].IsForgotten ? TaskState.Shutdown : TaskState.Remove;
                 return leaving;
             })];
         }

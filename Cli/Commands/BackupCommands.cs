@@ -94,7 +94,7 @@ internal static class BackupCommands
             WarnOfCredentials(globals.Error, restored);
             globals.Error.WriteLine(
                 "Warning: nodes that reconnect remove the containers of services created since the backup, and take "
-                + "changed services back to their old definitions. Named volumes stay. Repeat those deployments.");
+                + "changed services back to their old definitions. All volumes stay. Repeat those deployments.");
             var backup = restored.Backup;
             globals.Output.WriteLine(
                 $"cluster {backup.ClusterId} as of {backup.CreatedAt.ToDateTimeOffset():u} is restored; the manager restarts and, if the cluster was auto-locked, needs its unlock key");

@@ -68,7 +68,7 @@ internal static class RecoverySummary
                 ? "Surviving workers reconnect by themselves."
                 : $"Surviving workers look for a manager at {Join(recovery.OldManagerAddresses)}. "
                     + "Unless a new manager gets one of those addresses, they must leave and join again.";
-            yield return "They remove the containers of services created since the backup. Named volumes stay.";
+            yield return "They remove the containers of services created since the backup. All volumes stay.";
         }
 
         yield return "Tokens, logins and certificates that were revoked after the backup are valid again.";

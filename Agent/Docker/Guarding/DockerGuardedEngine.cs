@@ -20,6 +20,7 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
 
     // A container's mounts never change.
     private readonly ConcurrentDictionary<string, IReadOnlyList<string>> _writes = new();
+    private bool? _seesHost;
 
     public KeyedGate IdentityGate { get; } = new();
 
@@ -94,22 +95,20 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
         return observed;
     }
 
-    public Task<bool> LacksPathAsync(string path, CancellationToken cancellationToken)
+    public async Task<ObservedSource?> ObserveSourceAsync(string volume, CancellationToken cancellationToken)
     {
-        try
+        var path = volume;
+        if (!LocalMounts.IsBind(volume))
         {
-            _ = File.GetAttributes(path);
-            return Task.FromResult(false);
+            path = await InspectAsync(volume, cancellationToken) is { } found ? DeviceOf(found) : "";
         }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            // An agent in a container sees only some of the machine's paths.
-            return Task.FromResult(isLocal && OwnContainer.ReadId() is null);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return Task.FromResult(false);
-        }
+
+        // An agent in a container without the host's PID namespace sees only some of the machine's paths.
+        _seesHost ??= isLocal
+            && await OwnContainer.InspectAsync(_client, cancellationToken) is null or { HostConfig.PidMode: "host" };
+        return _seesHost.Value && path.Length > 0
+            ? await HostSources.Local.ObserveAsync(path, cancellationToken)
+            : null;
     }
 
     public async Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken)

@@ -27,6 +27,7 @@ internal static class BindUpload
     /// <returns>The absolute paths below it that the snapshot leaves out.</returns>
     public static List<string> Prepare(BindSite site, BackupItem item, BackupReply.Types.Item result)
     {
+        LocalVolumes.MountedSource.Require(item);
         using var source = site.Find() ?? throw BindSite.Missing(item.Volume);
         var isDirectory = source.Status.Kind == FileKind.Directory;
         if (item.Snapshot.Mode == BackupMode.Command && !isDirectory)

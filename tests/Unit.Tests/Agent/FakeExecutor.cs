@@ -41,6 +41,9 @@ internal sealed class FakeExecutor : IExecutor
 
     public IPortScanner? PortScanner { get; set; }
 
+    /// <summary>The tasks whose anonymous volumes outlive them.</summary>
+    public HashSet<string> KeptVolumes { get; } = [];
+
     public string HealthOutput { get; set; } = "";
 
     /// <summary>What each task has written.</summary>
@@ -142,6 +145,8 @@ internal sealed class FakeExecutor : IExecutor
         public Task WaitAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "wait", cancellationToken);
 
         public Task ShutdownAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "shutdown", cancellationToken);
+
+        public void KeepVolumes() => executor.KeptVolumes.Add(taskId);
 
         public void Abandon() => executor.Calls.Add($"{taskId} abandon");
 

@@ -25,8 +25,8 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
 
     public HashSet<string> MissingPaths { get; } = [];
 
-    public Task<bool> LacksPathAsync(string path, CancellationToken cancellationToken) =>
-        Task.FromResult(MissingPaths.Contains(path));
+    public Task<ObservedSource?> ObserveSourceAsync(string volume, CancellationToken cancellationToken) =>
+        Task.FromResult<ObservedSource?>(new() { IsMissing = MissingPaths.Contains(volume) });
 
     public Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<EngineContainer>>([.. Containers]);

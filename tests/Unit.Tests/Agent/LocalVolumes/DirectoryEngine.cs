@@ -55,6 +55,9 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
     public Task<string> CreateAsync(string name, IDictionary<string, string> labels, CancellationToken cancellationToken) =>
         Task.FromResult(Directory.CreateDirectory(PathOf(name)).FullName);
 
+    public Task CreateUnprunableAsync(string name, CancellationToken cancellationToken) =>
+        CreateAsync(name, new Dictionary<string, string>(), cancellationToken);
+
     public Task RemoveAsync(string name, CancellationToken cancellationToken) => ToolProcess.OutputOfAsync("rm", ["-rf", Path.Combine(Root, name)], cancellationToken);
 
     public Task<IReadOnlyList<VolumeUser>> UsersAsync(string name, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<VolumeUser>>(Users);

@@ -132,6 +132,38 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
         Assert.False(Path.Exists(Content));
     }
 
+    [Fact]
+    public async Task EndedLoad_ThatARestoredClusterRepeats_EmptiesNothing()
+    {
+        await ImportAsync(isBind: false);
+        await RunAsync(Verb.Install, 1);
+        await RunAsync(Verb.Finish, 2);
+
+        _command.LoadsDump = true;
+        Assert.True((await RunAsync(Verb.Install, 1000)).IsOutdated);
+        Assert.True((await RunAsync(Verb.Revert, 1001)).IsOutdated);
+        _command.KeepsOnly = RestoreContent.Former;
+        Assert.Equal("old", In((await RunAsync(Verb.Finish, 1002)).AsidePath));
+        Assert.Equal("new", In(Content));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task MissingFormerContent_IsEmptyAfterTheUndoOfItsGroup(bool isBind)
+    {
+        Directory.Delete(Path.GetDirectoryName(Content)!, recursive: true);
+        await ImportAsync(isBind);
+        await RunAsync(Verb.Install, 1);
+        _command.KeepsEmpty = true;
+        var aside = (await RunAsync(Verb.Finish, 2)).AsidePath;
+
+        _command.OperationId = "undo";
+        await RunAsync(Verb.Reuse, 3);
+        await RunAsync(Verb.Install, 4);
+        Assert.Equal(("", "new"), (In(Content), In(aside)));
+    }
+
     private static string In(string directory) =>
         string.Join(' ', Directory.GetFiles(directory).Select(Path.GetFileName));
 

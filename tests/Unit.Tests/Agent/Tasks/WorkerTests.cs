@@ -52,6 +52,21 @@ public sealed class WorkerTests : IDisposable
     }
 
     [Fact]
+    public void TaskThatARestoredClusterLacks_KeepsItsVolumes_UnlikeOneThatIsRemoved()
+    {
+        var forgotten = new SwarmTask(Assignments.Task("forgotten")) { ServiceId = "db" };
+        var reaped = new SwarmTask(forgotten) { Id = "reaped" };
+        var removed = new SwarmTask(forgotten) { Id = "removed", DesiredState = TaskState.Remove };
+        Apply(Assignments.Complete(forgotten, reaped, removed));
+
+        Apply(Assignments.Removed(reaped));
+        Apply(Assignments.Complete());
+
+        Assert.Equal(["forgotten"], _executor.KeptVolumes);
+        Assert.Empty(Saved());
+    }
+
+    [Fact]
     public void KnownTask_KeepsItsOwnState_AnUnknownOneBeginsWithTheManagers()
     {
         Apply(Assignments.Complete(Assignments.Task("a"), Assignments.Task("b", state: TaskState.Running)));
@@ -159,7 +174,7 @@ public sealed class WorkerTests : IDisposable
         _executor.FailNext("shutdown", new TaskException("no answer", isTemporary: true));
         _executor.FailNext("remove", new TaskException("no answer", isTemporary: true));
         Apply(Assignments.Complete());
-        Assert.Equal((TaskState.Remove, "a"), (Assert.Single(Saved()).DesiredState, Saved().Single().Id));
+        Assert.Equal((TaskState.Shutdown, "a"), (Assert.Single(Saved()).DesiredState, Saved().Single().Id));
         _thread.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal(["a shutdown", "a shutdown", "a remove", "a shutdown", "a remove"], _executor.Calls.TakeLast(5));
         Assert.Empty(Saved());
