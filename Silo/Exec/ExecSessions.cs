@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Exec;
@@ -18,14 +19,13 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
         if (request.ServiceSpec is not null)
         {
             var service = await OneOffServices.AdmitAsync(store, view, request, cancellationToken);
-            var task = OneOffPlanner.Plan(view, service, slot: null, request.Run, ids.NewId());
-            await RunAsync(task, request, client, cancellationToken);
+            await RunAsync(view, service, slot: null, request, client, cancellationToken);
         }
-        else if (request.Run is { } run)
+        else if (request.Run is not null)
         {
             var (service, slot) = ExecTargets.FindService(view, request.Target) ?? throw UseCaseException.NotFound("service", request.Target);
             await UserCall.BeginSessionAsync(view, service, request);
-            await RunAsync(OneOffPlanner.Plan(view, service, slot, run, ids.NewId()), request, client, cancellationToken);
+            await RunAsync(view, service, slot, request, client, cancellationToken);
         }
         else
         {
@@ -38,8 +38,20 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
 
     public void Dispose() => _stopped.Cancel();
 
-    private async Task RunAsync(SwarmTask planned, ExecRequest request, NodeStream client, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        StoreView view,
+        Service service,
+        string? slot,
+        ExecRequest request,
+        NodeStream client,
+        CancellationToken cancellationToken)
     {
+        if (await RunHolds.WaitAsync(store, service.Spec.Annotations, WarnAsync, time, cancellationToken))
+        {
+            view = store.Current;
+        }
+
+        var planned = OneOffPlanner.Plan(view, service, slot, request.Run, ids.NewId());
         try
         {
             await _oneOffs.CreateAsync(planned);
@@ -56,6 +68,12 @@ internal sealed class ExecSessions(ISwarmStore store, Func<SwarmTask, Cancellati
                     await WarnAsync(
                         $"the node has not reported volume {volume}; deploy once \"swarmctl volume ls\" shows it");
                 }
+            }
+
+            // A restore may have begun during the pull. It waits for a task that has its volumes, not the reverse.
+            if (!LocalMounts.Any(task.Spec))
+            {
+                await RunHolds.WaitAsync(store, service.Spec.Annotations, WarnAsync, time, cancellationToken);
             }
 
             await LoopGroup.RunAsync(cancellationToken, stop => RelayAsync(task, request, client, stop), stop => _oneOffs.WatchServiceAsync(task.Spec.OneOff.ServiceId, stop));

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Recovering;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.Restoring;
 using SwarmOrleans.Store;
@@ -60,6 +61,7 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
         // come to mean something else.
         transaction.BeginNewHistory();
         RestoredCopies.BeginCensus(transaction, view);
+        ReplayedWork.End(transaction, view, options.TimeProvider.GetUtcNow());
         if (view.Find<Node>(options.Security.Current.Self.NodeId) is null)
         {
             // This manager comes from another cluster, and brought back this one.

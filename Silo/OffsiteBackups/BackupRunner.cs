@@ -140,6 +140,7 @@ internal sealed class BackupRunner(
             {
                 Snapshot = item.Snapshot,
                 SkippedMounts = { answer.SkippedMounts },
+                NestedVolumes = { NestedVolumes.MissingFrom(view, unit) },
                 AddedBytes = answer.AddedBytes,
                 Duration = duration,
                 Pause = reply.Pause,

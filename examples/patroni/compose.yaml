@@ -56,6 +56,16 @@ services:
       labels:
         swarmorleans.keep-unhealthy: "true"
         swarmorleans.min-ready: "2"
+        swarmorleans.restore-step: |
+          No restored member becomes the primary unasked. To continue from postgres1, run:
+            swarmctl compose stop postgres
+            swarmctl compose down -v etcd
+            swarmctl compose up -d
+            swarmctl compose exec etcd bootstrap
+            swarmctl compose exec --index 1 postgres bootstrap
+            swarmctl compose exec postgres patronictl list # Repeat until all three are running.
+            swarmctl compose exec postgres patronictl reinit db postgres2 postgres3 --force
+            swarmctl compose up
 
   # etcd records which member is the primary, and which standby has every commit.
   etcd:

@@ -174,6 +174,7 @@ internal static class BackupListing
             when health.DamagedIds.Contains(id) || health.UnreadableIds.Contains(id) => "damaged",
         { Status.LastGood.Drop: not null } => "shrunk",
         { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
+        { Status.LastGood.NestedVolumes.Count: > 0 } => "incomplete",
         _ => "ok",
     };
 
@@ -190,6 +191,11 @@ internal static class BackupListing
         if (backup.NestedPaths.Count > 0)
         {
             yield return $"{title}: includes, in its own mode: {string.Join(", ", backup.NestedPaths)}";
+        }
+
+        foreach (var path in status.LastGood?.NestedVolumes ?? [])
+        {
+            yield return $"{title}: lacks {path}, which the image declares as a volume of its own";
         }
 
         var skipped = status.LastGood?.SkippedMounts.ToList() ?? [];

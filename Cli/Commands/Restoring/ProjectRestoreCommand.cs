@@ -56,15 +56,26 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     {
         var request = await ReadAsync(result, cancellationToken);
         var client = await SetAsideCommands.ConnectAsync(globals, result, cancellationToken);
-        var rows = (await client.StartRestoreAsync(request, cancellationToken: cancellationToken)).Volumes;
+        var list = await client.StartRestoreAsync(request, cancellationToken: cancellationToken);
+        var rows = list.Volumes;
         var output = globals.IsJson(result) ? globals.Error : globals.Output;
         RestoreReport.WritePlan(output, rows, TimeProvider.System.GetUtcNow());
         await output.FlushAsync(cancellationToken);
-        RestoreReport.WriteWarnings(globals.Error, rows[0]);
+        foreach (var row in rows)
+        {
+            RestoreReport.WriteWarnings(globals.Error, row);
+        }
+
         if (result.GetValue(_dryRun))
         {
             globals.WriteJson(globals.IsJson(result) ? rows : []);
+            RequireNone(list.Refusals);
             return;
+        }
+
+        foreach (var refusal in list.Refusals)
+        {
+            await globals.Error.WriteLineAsync($"Warning: {refusal}");
         }
 
         if (request.DryRun)
@@ -79,10 +90,40 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             // A backup that was made meanwhile must not take the place of the one that was shown.
             request.Snapshots.AddRange(rows.Select(row => row.Snapshot?.Id).OfType<string>());
             request.Before ??= rows.Select(row => row.Snapshot?.Time).MaxBy(time => time?.Seconds);
-            rows = (await client.StartRestoreAsync(request, cancellationToken: cancellationToken)).Volumes;
+            list = await client.StartRestoreAsync(request, cancellationToken: cancellationToken);
         }
 
-        await new RestoreWait(globals, result).FinishAsync(rows[0], cancellationToken);
+        await FinishAllAsync(result, list, cancellationToken);
+    }
+
+    private static void RequireNone(IReadOnlyCollection<string> failures)
+    {
+        if (failures.Count > 0)
+        {
+            throw new CommandException(string.Join(Environment.NewLine, failures));
+        }
+    }
+
+    // The restores of a lost node's projects run at the same time.
+    private async Task FinishAllAsync(ParseResult result, VolumeRestoreList list, CancellationToken cancellationToken)
+    {
+        var failures = list.Refusals.ToList();
+        var restores = list.Volumes.Where(row => row.Plan is not null).ToList();
+        var hasSeveral = restores.Count + failures.Count > 1;
+        foreach (var first in restores)
+        {
+            try
+            {
+                await new RestoreWait(globals, result).FinishAsync(first, cancellationToken);
+            }
+            catch (CommandException e) when (hasSeveral && !cancellationToken.IsCancellationRequested)
+            {
+                var projects = string.Join(", ", first.Progress.Projects);
+                failures.Add(projects.Length > 0 ? $"project {projects}: {e.Message}" : e.Message);
+            }
+        }
+
+        RequireNone(failures);
     }
 
     private async Task<StartRestoreRequest> ReadAsync(ParseResult result, CancellationToken cancellationToken)
@@ -103,6 +144,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             Force = result.GetValue(_force),
             DiscardsFormer = result.GetValue(_discard),
             SkipsUnreadable = result.GetValue(_skip),
+            SeparatesProjects = true,
             DryRun = result.GetValue(_dryRun) || !result.GetValue(_force),
         };
     }

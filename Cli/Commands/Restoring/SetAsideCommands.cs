@@ -22,11 +22,17 @@ internal static class SetAsideCommands
     public static Command Undo(GlobalOptions globals)
     {
         var name = NameArgument();
+        var partial = new Option<bool>("--partial")
+        {
+            Description = "leave a volume as it is if its former content is gone, and swap back the others",
+        };
         var command = new Command("undo", "Swap back what the last restore has replaced in a project") { name };
+        command.Add(partial);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = await ConnectAsync(globals, result, cancellationToken);
             var request = new NamedRestoreRequest { Name = result.GetValue(name) };
+            request.AllowsPartial = result.GetValue(partial);
             var undo = await client.UndoRestoreAsync(request, cancellationToken: cancellationToken);
             RestoreReport.WriteWarnings(globals.Error, undo.Volumes[0]);
             await new RestoreWait(globals, result).FinishAsync(undo.Volumes[0], cancellationToken);

@@ -74,15 +74,20 @@ public static class ClaimWrites
     internal static StoreTransaction RequireUnlocked(this StoreTransaction transaction, string nodeId, string volume) =>
         transaction.RequireKeyFree(ObjectKind.VolumeOperation, StoreKeys.VolumeLock(nodeId, volume));
 
-    /// <summary>Bind mounts and removed nodes have no copies.</summary>
+    /// <summary>Removed nodes have no copies. A bind path is only either stale or not.</summary>
     internal static StoreTransaction SetMark(
         this StoreTransaction transaction, StoreView view, string nodeId, string volume, Mark mark,
         string reason = "", CopyIdentity? installed = null)
     {
         var stored = view.LocalVolumes.Copy(nodeId, volume);
-        var copy = stored?.Clone()
-            ?? new VolumeCopy { Id = VolumeCopy.IdOf(nodeId, volume), NodeId = nodeId, Volume = volume };
-        copy.Mark = mark;
+        var isBind = LocalMounts.IsBind(volume);
+        if (isBind && stored is null && (mark != Mark.Stale || !CopySources.AreEnabled(view)))
+        {
+            return transaction;
+        }
+
+        var copy = stored?.Clone() ?? CopySources.Blank(nodeId, volume);
+        copy.Mark = isBind && mark != Mark.Stale ? Mark.Bound : mark;
         copy.Reason = reason;
         if (mark == Mark.Chosen)
         {
@@ -91,6 +96,7 @@ public static class ClaimWrites
             copy.IsMissing = false;
             copy.Warning = "";
             copy.WarnedTaskId = "";
+            CopySources.Accept(copy);
         }
 
         if (mark is Mark.Chosen or Mark.Stale)
@@ -100,7 +106,7 @@ public static class ClaimWrites
             copy.SettledVersion = Math.Max(view.Version + 1, seen);
         }
 
-        return LocalMounts.IsBind(volume) || view.Find<Node>(nodeId) is null || copy.Equals(stored) ? transaction
+        return view.Find<Node>(nodeId) is null || copy.Equals(stored) ? transaction
             : stored is null ? transaction.Create(copy)
             : transaction.Update(copy);
     }
@@ -119,7 +125,11 @@ public static class ClaimWrites
         if (change.IsNewNode && claim.Role != VolumeClaim.Types.Role.Unpinned)
         {
             ClearStale(transaction, view, claim.NodeId, claim.Volume);
-            if (stored is not null && claim.Warning.Length > 0 && change.RemainingWriters.All(name => view.FindByName<Service>(name) is null))
+
+            // A bind path may be on a file system that the nodes share.
+            var leavesCopy = claim.Warning.Length > 0 && !LocalMounts.IsBind(claim.Volume);
+            if (stored is not null && leavesCopy
+                && change.RemainingWriters.All(name => view.FindByName<Service>(name) is null))
             {
                 transaction.SetMark(view, stored.NodeId, claim.Volume, Mark.Stale, $"left behind when {claim.Service} moved to {view.NodeName(claim.NodeId)}");
             }

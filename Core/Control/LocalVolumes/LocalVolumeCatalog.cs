@@ -33,9 +33,10 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
         view =>
         {
             var volume = Unused(view, request);
-            if (view.LocalVolumes.Copy(volume.NodeId, volume.Name) is { IsMissing: true } missing)
+            var copy = view.LocalVolumes.Copy(volume.NodeId, volume.Name);
+            if (copy is { IsMissing: true } || copy.IsUnmounted() || LocalMounts.IsBind(volume.Name))
             {
-                return RemoveClaims(view, volume).Remove(missing);
+                return copy is null ? RemoveClaims(view, volume) : RemoveClaims(view, volume).Remove(copy);
             }
 
             return RemoveClaims(view, volume).SetMark(view, volume.NodeId, volume.Name, Mark.Stale, "released");
@@ -78,6 +79,7 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
             InventoryWrites.RequireValid(identity);
         }
 
+        CopySources.RequireValid(inventory.Sources.Values);
         var view = OperationPlans.RequireEnabled(store.Current);
         if (!InventoryWrites.Of(view, nodeId, inventory).IsEmpty)
         {
@@ -89,6 +91,7 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
         }
 
         var response = new LocalVolumeResponse { AwaitsUpgrade = !CopyIdentities.AreEnabled(view) };
+        BoundCopies.Watch(response, view, nodeId);
         if (inventory.HasIdentities && !response.AwaitsUpgrade)
         {
             response.Updates.AddRange(InventoryWrites.UpdatesFor(view, nodeId));

@@ -98,7 +98,11 @@ public static class LocalVolumeQueries
         var users = view.Tasks.OfNode(nodeId)
             .Where(t => t.IsOnNode() && !t.Status.WaitsForVolume && !TaskFacts.IsDown(node))
             .SelectMany(t => LocalMounts.SourcesOf(t, node), (task, name) => (Task: task, Name: name)).ToLookup(u => u.Name, u => u.Task);
-        var names = view.LocalVolumes.CopiesOn(nodeId).Select(c => c.Volume).Union(claims.Select(g => g.Key)).Union(users.Select(g => g.Key).Where(n => !LocalMounts.IsBind(n)));
+        var names = view.LocalVolumes.CopiesOn(nodeId)
+            .Where(c => !LocalMounts.IsBind(c.Volume) || c.IsLeftBehind() || c.IsUnmounted())
+            .Select(c => c.Volume)
+            .Union(claims.Select(g => g.Key))
+            .Union(users.Select(g => g.Key).Where(n => !LocalMounts.IsBind(n)));
         return
             from name in names
             let copy = view.LocalVolumes.Copy(nodeId, name)
@@ -106,6 +110,7 @@ public static class LocalVolumeQueries
             let state = StateOf(view, copy, claims[name], users[name])
             let operation = view.LocalVolumes.ActiveOperations.FirstOrDefault(o => o.Volumes.Contains(name) && o.NodeIds.Contains(nodeId))
             let fault = claims[name].Where(view.IsLive).Select(judge.FaultOf).FirstOrDefault(f => f is not null)
+                ?? (copy is null ? null : CopySources.FaultOf(view, copy))
             select new LocalVolume
             {
                 Name = name,

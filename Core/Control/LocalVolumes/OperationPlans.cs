@@ -15,7 +15,11 @@ internal static class OperationPlans
             return StopOfWriters(request, view);
         }
 
-        RequireName(request.Volume);
+        if (type != Type.Claim || !LocalMounts.IsBind(request.Volume) || !CopySources.AreEnabled(view))
+        {
+            RequireName(request.Volume);
+        }
+
         var (source, target) = NodesOf(type, request, RequireEnabled(view));
         var operation = new VolumeOperation
         {
@@ -97,7 +101,7 @@ internal static class OperationPlans
         if (!LocalMounts.IsVolumeName(volume))
         {
             throw UseCaseException.Invalid(LocalMounts.IsBind(volume)
-                ? $"{volume} is a bind mount, which can only be released"
+                ? $"{volume} is a bind mount, which can only be claimed or released"
                 : "volume: a name has 2 to 255 letters, digits and _.- and starts with a letter or digit");
         }
     }
@@ -178,6 +182,13 @@ internal static class OperationPlans
                 + $"to start empty, run \"swarmctl volume release {volume} --node {operation.TargetNodeName}\"");
         }
 
+        var chosen = view.LocalVolumes.Copy(operation.TargetNodeId, volume);
+        var takesOver = operation is { Type: Type.Claim, SourceNodeId.Length: > 0 };
+        if (takesOver && chosen is not null && CopySources.FaultOf(view, chosen) is { } unmounted)
+        {
+            throw UseCaseException.Precondition($"{unmounted.Problem}; mount it first");
+        }
+
         if (operation.Type != Type.Move)
         {
             return;
@@ -208,7 +219,15 @@ internal static class OperationPlans
         }
 
         var target = view.Find<Node>(request.NodeId) ?? throw UseCaseException.NotFound("node", request.NodeId);
-        if (type == Type.Claim && NodeCapabilities.LocalVolumes.IsSupportedBy(target))
+        var copy = view.LocalVolumes.Copy(target.Id, request.Volume);
+        var acceptsEmpty = copy is { Mark: not VolumeCopy.Types.Mark.Stale } && copy.IsUnmounted();
+        if (type == Type.Claim && acceptsEmpty && request.FromNodeId.Length == 0)
+        {
+            return ("", target.Id);
+        }
+
+        var hasBoundData = copy is { Mark: VolumeCopy.Types.Mark.Bound, Source.IsMissing: false };
+        if (type == Type.Claim && NodeCapabilities.LocalVolumes.IsSupportedBy(target) && !hasBoundData)
         {
             // Other nodes report no volumes, so the operator is trusted.
             Find(target.Id, "--node");

@@ -78,8 +78,11 @@ public static class OperationSteps
 
         // Another task may have taken the reservations or host ports that the operation freed.
         var wouldLeave = task.NodeId.Length == 0 && VolumeDemand.PolicyOf(task.Spec, view.Cluster) == VolumeAffinity.Prefer && view.Find<Node>(home) is { } open && TaskFacts.IsOpen(open);
+        var unmounted = LocalMounts.SourcesOf(task, null)
+            .FirstOrDefault(source => view.LocalVolumes.Copy(home, source).IsUnmounted());
         var cause = failed is not null ? $"it has ended: {failed.Status.Err}"
             : task.FailsRollout() ? $"it fails: {task.Lifecycle()?.LastExit?.Describe() ?? task.Status.Err}"
+            : unmounted is not null ? $"the disk of {VolumeLocation.TitleOf(unmounted)} is not mounted"
             : isSplit ? "it has data on another node"
             : operation.Type != Type.Move && TaskFacts.IsDown(view.Find<Node>(home)) ? $"node {view.NodeName(home)} is down"
             : waited > StartTimeout && !wouldLeave ? $"it is still {task.Observed().ToString().ToUpperInvariant()}"

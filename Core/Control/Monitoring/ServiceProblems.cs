@@ -57,6 +57,7 @@ public static class ServiceProblems
 
         AddNoEligibleNode(assessment, view, service, slots);
         RenamedNodeProblems.Add(assessment, view, service, slots);
+        NestedVolumeProblems.Add(assessment, service, slots);
         AddPausedUpdate(assessment, view, service);
         MinReadyProblems.Add(assessment, view, assessed, now);
         RouteProblems.AddClosedPorts(assessment, view, service);

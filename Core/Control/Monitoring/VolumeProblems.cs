@@ -37,7 +37,7 @@ public static class VolumeProblems
         };
         if (judge.FaultOf(claim) is { } fault)
         {
-            var repairs = new VolumeRemedies(view, [claim]).OfFault(fault);
+            var repairs = fault.OwnRemedies ?? new VolumeRemedies(view, [claim]).OfFault(fault);
             return new Symptom(ProblemKinds.VolumeFault, Severity.Critical, subject, fault.Problem, [.. repairs]);
         }
 

@@ -175,7 +175,9 @@ internal sealed class LostVolumes(RecoveryState state)
         // Replicas have copies of their own, under one name.
         var taken = group.Where(restore => restore.Bind is not { IsReadOnly: true }).FirstOrDefault(restore =>
             _restores.Exists(r => r.Volume == restore.Volume && r.TargetNodeId == node.Id && !group.Contains(r))
-            || (node.Id != restore.SourceNodeId && _view.LocalVolumes.Copy(node.Id, restore.Volume) is not null));
+            || (restore.Bind is null
+                && node.Id != restore.SourceNodeId
+                && _view.LocalVolumes.Copy(node.Id, restore.Volume) is not null));
         return taken is null ? null : $"it has another volume {taken.Volume}";
     }
 

@@ -16,12 +16,24 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     private const int MaxCandidates = 20;
 
     private readonly List<VolumeRestore> _rows = [];
+    private List<BackupUnit> _units = [];
+    private IReadOnlyList<VolumeRestore> _earlier = [];
 
     /// <summary>Has the pins and the warnings once the rows have been found.</summary>
     public RestorePlan Plan { get; } = new() { IsProject = true, DiscardsFormer = request.DiscardsFormer };
 
-    /// <summary>Prepared rows without snapshots.</summary>
-    public List<VolumeRestore> FindRows()
+    /// <summary>What it restores, for messages.</summary>
+    public string Title => _units.SelectMany(ProjectsOf).Distinct().ToList() is { Count: > 0 } projects
+        ? $"project {string.Join(", ", projects)}"
+        : _units[0].Title;
+
+    private IEnumerable<VolumeRestore> AllRows => _earlier.Concat(_rows);
+
+    /// <summary>
+    /// The parts that succeed or fail by themselves (BAK-34). Projects that share data are one part. This plan gets
+    /// the warnings of what is left out.
+    /// </summary>
+    public List<ProjectRestores> Split()
     {
         RequireValid();
         var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && IsWanted(unit));
@@ -31,25 +43,50 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             Plan.Warnings.Add($"{unit.Title} {result}: {unit.Exclusion}");
         }
 
-        foreach (var unit in units.Where(unit => !IsLost(unit) && unit.Exclusion.Length == 0))
+        units.RemoveAll(unit => !IsRestorable(unit));
+        if (!units.Exists(unit => unit.Gap == BackupGap.None))
         {
-            _rows.Add(RestoreRows.Of(view, unit, unit.NodeId, ids));
+            throw NothingToRestore();
         }
 
-        var lost = units.FindAll(u => IsLost(u) && u.Claims.Count > 0 && u.Gap is BackupGap.None or BackupGap.OptedOut);
-        if (request.NodeId.Length > 0 && lost.Count == 0 && _rows.Exists(row => row.TargetNodeId != request.NodeId))
+        if (request.NodeId.Length > 0 && !units.Exists(IsLost) && units.Exists(unit => unit.NodeId != request.NodeId))
         {
             throw UseCaseException.Precondition(
                 "--node: only the data of a node that is down changes its node; see \"swarmctl volume move\"");
         }
 
-        while (lost.Count > 0)
+        var parts = new List<ProjectRestores>();
+        var separates = request is { SeparatesProjects: true, Project.Length: 0 };
+        while (units.Count > 0)
         {
-            Place(TakeGroup(lost));
+            var part = separates ? TakeGroup(units, staysOnNode: false) : [.. units];
+            units.RemoveAll(part.Contains);
+            parts.Add(new ProjectRestores(view, request, ids) { _units = part });
         }
 
-        MoveOtherPins();
-        return _rows.Exists(row => row.Progress.Source == Source.Snapshot) ? _rows : throw NothingToRestore();
+        // The first takes along the services without data, and a dump is the likeliest to fail.
+        return [.. parts.OrderBy(part => part._units.Exists(unit => unit.Mode == BackupMode.Command))];
+    }
+
+    /// <summary>The prepared rows of a part, without snapshots.</summary>
+    /// <param name="earlier">The rows of the parts that have been accepted.</param>
+    /// <param name="parts">All parts.</param>
+    public List<VolumeRestore> FindRows(IReadOnlyList<VolumeRestore> earlier, IReadOnlyList<ProjectRestores> parts)
+    {
+        _earlier = earlier;
+        foreach (var unit in _units.Where(unit => !IsLost(unit)))
+        {
+            _rows.Add(RestoreRows.Of(view, unit, unit.NodeId, ids));
+        }
+
+        var lost = _units.FindAll(IsLost);
+        while (lost.Count > 0)
+        {
+            Place(TakeGroup(lost, staysOnNode: true));
+        }
+
+        MoveOtherPins([.. parts.SelectMany(part => part._units).SelectMany(ProjectsOf)]);
+        return _rows;
     }
 
     private static IEnumerable<string> ProjectsOf(BackupUnit unit) =>
@@ -59,14 +96,17 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         unit.Claims.Select(BackupUnits.OwnerOf).Concat(ProjectsOf(unit));
 
     // What a project or a task had on one node stays together.
-    private static List<BackupUnit> TakeGroup(List<BackupUnit> units)
+    private static List<BackupUnit> TakeGroup(List<BackupUnit> units, bool staysOnNode)
     {
         List<BackupUnit> group = [units[0]];
         units.RemoveAt(0);
         for (var i = 0; i < group.Count; i++)
         {
             var links = LinksOf(group[i]).ToHashSet();
-            group.AddRange(units.FindAll(unit => unit.NodeId == group[0].NodeId && LinksOf(unit).Any(links.Contains)));
+            var services = group[i].Services;
+            group.AddRange(units.FindAll(unit => staysOnNode
+                ? unit.NodeId == group[0].NodeId && LinksOf(unit).Any(links.Contains)
+                : LinksOf(unit).Any(links.Contains) || unit.Services.Any(services.Contains)));
             units.RemoveAll(group.Contains);
         }
 
@@ -107,6 +147,10 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     }
 
     private bool IsLost(BackupUnit unit) => unit.NodeId.Length > 0 && TaskFacts.IsDown(view.Find<Node>(unit.NodeId));
+
+    private bool IsRestorable(BackupUnit unit) => IsLost(unit)
+        ? unit is { Claims.Count: > 0, Gap: BackupGap.None or BackupGap.OptedOut }
+        : unit.Gap == BackupGap.None;
 
     private bool IsWanted(BackupUnit unit)
     {
@@ -161,11 +205,17 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     }
 
     // Services without data follow too, unless they bind a path that has stayed behind.
-    private void MoveOtherPins()
+    private void MoveOtherPins(HashSet<string> projectsWithData)
     {
         if (request.Project.Length == 0 && _rows.Count > 0)
         {
-            var services = view.All<Service>().Where(service => service.Spec.Task.Container?.Mounts.Count is null or 0);
+            var own = _units.SelectMany(ProjectsOf).ToHashSet();
+            var services =
+                from service in view.All<Service>()
+                let project = ProblemObjects.StackOf(service)
+                where service.Spec.Task.Container?.Mounts.Count is null or 0
+                where own.Contains(project) || (_earlier.Count == 0 && !projectsWithData.Contains(project))
+                select service;
             MovePins(services, request.LostNodeId, view.Find<Node>(_rows[^1].TargetNodeId)!);
         }
     }
@@ -231,7 +281,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             .OrderByDescending(
                 node => view.LocalVolumes.ClaimsOn(node.Id).Select(BackupUnits.OwnerOf).Any(slots.Contains))
             .ThenBy(node => group.Exists(unit => view.LocalVolumes.Copy(node.Id, unit.Volume) is not null))
-            .ThenBy(node => view.LocalVolumes.ClaimsOn(node.Id).Count + _rows.Count(row => row.TargetNodeId == node.Id))
+            .ThenBy(node => view.LocalVolumes.ClaimsOn(node.Id).Count + AllRows.Count(r => r.TargetNodeId == node.Id))
             .ThenBy(node => node.Id, StringComparer.Ordinal);
         var problems = new List<string>();
         foreach (var node in candidates)
@@ -259,7 +309,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         // Replicas have copies of their own, under one name.
         var taken = group.Find(unit => unit.Bind is not { IsReadOnly: true }
             && (view.LiveClaimsOn(node.Id).Any(claim => claim.Volume == unit.Volume)
-                || _rows.Exists(row => row.TargetNodeId == node.Id && row.Volume == unit.Volume)));
+                || AllRows.Any(row => row.TargetNodeId == node.Id && row.Volume == unit.Volume)));
         if (taken is not null)
         {
             return $"another task has its own {taken.Title} there";

@@ -55,6 +55,7 @@ public static class RestoreCommands
             LoadsDump = row.Progress.LoadsDump,
             Backup = verb == Verb.Load ? VolumeRestores.LoadOf(view, row) : null,
             KeepsOnly = KeptBy(view, row),
+            KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
         };
     }
 
@@ -91,6 +92,16 @@ public static class RestoreCommands
     private static bool IsNextDownload(StoreView view, VolumeRestore row) => RestoreFacts.GroupOf(view, row)
         .Where(other => other.TargetNodeId == row.TargetNodeId && other.Progress is { IsStepDone: false })
         .MinBy(other => other.Bind is not null)?.Id == row.Id;
+
+    // An undo is whole only if it also empties the volumes that were empty.
+    private static bool IsPartOfWayBack(StoreView view, VolumeRestore row)
+    {
+        var others = RestoreFacts.GroupOf(view, row).Where(other => other.Id != row.Id && !other.IsReadOnly());
+        return row.Swaps()
+            && !row.ChangesNode()
+            && (row.Progress.Source == Source.SetAside
+                || others.Any(other => other.ChangesNode() || other.Progress.AsidePath.Length > 0));
+    }
 
     private static RestoreContent KeptBy(StoreView view, VolumeRestore row)
     {

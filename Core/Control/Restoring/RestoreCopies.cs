@@ -49,6 +49,11 @@ internal static class RestoreCopies
             Write(draft, source.Clone());
         }
 
+        foreach (var path in OtherPathsOf(view, row).Where(_ => row.ChangesNode() && row.Progress.HasSwitched))
+        {
+            draft.Writes.SetMark(view, row.SourceNodeId, path, Mark.Found);
+        }
+
         var former = row.FormerCopyOn(row.TargetNodeId)?.Clone();
         if (row.Swaps() && row.Progress.Content != RestoreContent.Former)
         {
@@ -91,15 +96,34 @@ internal static class RestoreCopies
     {
         var hasRestored = row is { Stage: Stage.Done, Error.Length: 0 } and not { Snapshot: null, Progress: null };
         var claimed = view.LocalVolumes.ClaimsOf(row.Volume).Select(claim => claim.NodeId).ToHashSet();
+        if (row.Bind is not null)
+        {
+            // The claims may spell the path in another way.
+            claimed.UnionWith(VolumeRestores.ClaimsOf(view, row).Select(claim => claim.NodeId));
+        }
+
         if (!hasRestored || claimed.Count == 0)
         {
             return [];
+        }
+
+        if (LocalMounts.IsBind(row.Volume))
+        {
+            // A path that was not restored may be one directory that both nodes share.
+            var isOnlyClaimed = row.Progress is { Source: Source.None, UndoesId.Length: 0 };
+            var left = isOnlyClaimed ? null : view.LocalVolumes.Copy(row.SourceNodeId, row.Volume);
+            return left is not null && left.IsLeftBehind() && !claimed.Contains(left.NodeId) ? [left] : [];
         }
 
         return view.LocalVolumes.CopiesOf(row.Volume).Where(copy => !claimed.Contains(copy.NodeId)
             && copy.Identity is { } identity
             && (identity.Id == row.Lost?.Id || row.Progress?.NewerCopyIds.Contains(identity.Id) == true));
     }
+
+    // The bind paths that the restore has marked as stale without having a former row of theirs.
+    private static IEnumerable<string> OtherPathsOf(StoreView view, VolumeRestore row) =>
+        (view.Find<VolumeOperation>(row.OperationId)?.Volumes ?? [])
+            .Where(path => LocalMounts.IsBind(path) && path != row.FormerCopyOn(row.SourceNodeId)?.Volume);
 
     // A copy that was superseded after the backup has what the backup lacks.
     private static bool MayBeNewer(VolumeRestore row, VolumeCopy copy)

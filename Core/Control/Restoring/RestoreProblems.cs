@@ -76,17 +76,20 @@ public static class RestoreProblems
         var finding = hasReturned ? "has since returned with" : "has a copy with";
         var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
             .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress.Sequence);
+        var volume = CommandWords.Quote(row.Volume);
         var use = isLast && copy.NodeId == row.SourceNodeId
-            ? $"backup undo {row.Volume}"
-            : $"volume claim {row.Volume} --node {node}";
+            ? $"backup undo {volume}"
+            : $"volume claim {volume} --node {node}";
+        var drop = LocalMounts.IsBind(row.Volume)
+            ? Remedy.Run($"delete it on {node}, or only forget it", $"volume release {volume} --node {node}")
+            : Remedy.Run("delete it", $"volume rm {volume} --node {node}");
         var symptom = SymptomOf(
             row,
             ProblemKinds.Restore,
             hasReturned ? Severity.Warning : Severity.Advice,
             $"it was restored{origin}, and {node} {finding} what was written later",
             Remedy.Run("use that copy", use).Losing("what was written since the restore"),
-            Remedy.Run("delete it", $"volume rm {row.Volume} --node {node}")
-                .Losing($"what was written only on {node}"));
+            drop.Losing($"what was written only on {node}"));
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
     }
 

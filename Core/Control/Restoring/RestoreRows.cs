@@ -93,9 +93,9 @@ public static class RestoreRows
             throw UseCaseException.Invalid($"--backup-of: \"{name}\" must be a volume's name or a bind mount's path");
         }
 
-        if (row.Bind is not null)
+        if (row.Bind is not null && !LocalMounts.IsBind(name))
         {
-            throw UseCaseException.Invalid("--backup-of: only a named volume can take the backup of another");
+            throw UseCaseException.Invalid("--backup-of: a bind mount can take only the backup of another bind mount");
         }
 
         RequireReversible(view, row.TargetNodeId);
@@ -143,6 +143,8 @@ public static class RestoreRows
             AddLeftBehind(view, rows, plan);
             RequireStoppable(view, rows);
             AddUnused(view, rows[0], plan);
+            ManualSteps.Announce(view, rows, plan);
+            AddUnmounted(view, rows, plan);
             foreach (var row in rows.Where(row => row.Swaps() && HasProjectDirectory(view, row)))
             {
                 plan.Warnings.Add($"{row.Volume} includes the project's own files, which are replaced too");
@@ -206,6 +208,15 @@ public static class RestoreRows
                     $"node {row.TargetNodeName} takes no new tasks, so those of {row.Title()} could not start there; "
                     + "activate it first");
             }
+        }
+    }
+
+    private static void AddUnmounted(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    {
+        var copies = rows.Select(row => view.LocalVolumes.Copy(row.TargetNodeId, row.Volume)).OfType<VolumeCopy>();
+        foreach (var fault in copies.Select(copy => CopySources.FaultOf(view, copy)).OfType<CopyFault>())
+        {
+            plan.Warnings.Add($"{fault.Problem}; if you mount it after the restore, it hides the restored data");
         }
     }
 

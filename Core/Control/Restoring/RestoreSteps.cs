@@ -195,7 +195,7 @@ public static class RestoreSteps
         Start(draft);
     }
 
-    private static void Fail(RestoreDraft draft, Outcome outcome, string error)
+    internal static void Fail(RestoreDraft draft, Outcome outcome, string error)
     {
         Decide(draft, outcome, error);
         if (draft.Step < Step.Installing && !draft.Rows[0].Progress.HasSwitched)

@@ -18,7 +18,8 @@ internal static class RestoreUndos
             || (name.Length >= MinIdLength && progress.GroupId.StartsWith(name, StringComparison.Ordinal)));
 
     /// <summary>A restore that undoes the last one with that name: all of it by ID, else one project's part.</summary>
-    public static List<VolumeRestore> Of(StoreView view, string name, IIdSource ids, DateTimeOffset now)
+    public static List<VolumeRestore> Of(
+        StoreView view, string name, bool allowsPartial, IIdSource ids, DateTimeOffset now)
     {
         var named = view.All<VolumeRestore>().Where(row => IsNamed(row, name) && !row.IsRecovery).ToList();
         if (named.Find(RestoreFacts.IsInProgress) is { } active)
@@ -37,14 +38,20 @@ internal static class RestoreUndos
         var isPart = group.RemoveAll(row => !wanted.Contains(row) && !row.Progress.UserIds.Any(IsConcerned)) > 0;
         plan.Pins.AddRange(pins.Where(pin => !isPart || IsConcerned(pin.ServiceId)));
         var rows = new List<VolumeRestore>();
+        var gone = new List<string>();
         foreach (var row in group.Where(HasChanged))
         {
             if (row.ChangesNode() || RestoreFacts.HasSetAside(view, row))
             {
                 rows.Add(Reverse(view, row, ids));
             }
+            else if (IsUndone(view, row))
+            {
+                plan.Warnings.Add($"{row.Title()} stays as it is: it has been swapped back already");
+            }
             else
             {
+                gone.Add(row.Title());
                 plan.Warnings.Add($"{row.Title()} stays as it is: it was empty, or its former content is gone");
             }
         }
@@ -55,12 +62,25 @@ internal static class RestoreUndos
                 $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone: it has no former content set aside");
         }
 
+        if (gone.Count > 0 && !allowsPartial)
+        {
+            throw UseCaseException.Precondition(
+                $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone as a whole: nothing of "
+                + $"{string.Join(", ", gone)} is set aside any more; --partial swaps back the rest, "
+                + "which leaves data of two instants");
+        }
+
         RestoreRows.Group(view, rows, plan, now);
         return rows;
 
         bool IsConcerned(string serviceId) =>
             users.Contains(serviceId) || projects.Contains(ProblemObjects.StackOf(view.Find<Service>(serviceId)));
     }
+
+    private static bool IsUndone(StoreView view, VolumeRestore row) => view.All<VolumeRestore>()
+        .Where(other => other.Volume == row.Volume && other.TargetNodeId == row.TargetNodeId)
+        .Where(other => other.Progress is not null && HasChanged(other))
+        .MaxBy(other => other.Progress.Sequence)?.Progress.UndoesId == row.Id;
 
     private static bool HasChanged(VolumeRestore row) =>
         row.Progress.Content != RestoreContent.Former && !row.IsReadOnly();
@@ -107,6 +127,13 @@ internal static class RestoreUndos
                 + $"move it back to {row.TargetNodeName} first");
         }
 
+        var copy = view.LocalVolumes.Copy(home, row.Volume);
+        if (copy is not null && CopySources.FaultOf(view, copy) is { } fault)
+        {
+            throw UseCaseException.Precondition($"{fault.Problem}; mount it first");
+        }
+
+        var isGone = LocalMounts.IsBind(row.Volume) ? copy is { Source.IsMissing: true } : copy?.IsMissing != false;
         if (!row.ChangesNode())
         {
             RestoreRows.RequireReversible(view, home);
@@ -116,8 +143,7 @@ internal static class RestoreUndos
                     $"{name} is still finishing the restore of {row.Title()}; try again");
             }
         }
-        else if (!LocalMounts.IsBind(row.Volume)
-            && view.LocalVolumes.Copy(home, row.Volume) is not { IsMissing: false })
+        else if (isGone)
         {
             throw UseCaseException.Precondition($"{name} no longer has the former content of {row.Title()}");
         }

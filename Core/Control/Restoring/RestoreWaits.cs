@@ -100,6 +100,11 @@ internal static class RestoreWaits
             .Where(service => !service.PendingDelete && (!service.IsStopped() || service.PendingStart is not null))
             .OrderBy(service => service.PendingStart is not null)
             .ToList();
+        if (ManualSteps.AwaitedBy(draft) is { } manual && IsPlaced(draft.View, services))
+        {
+            return new RestoreWait($"service {manual.Spec.Annotations.Name} needs its manual step", HasFailed: true);
+        }
+
         var waits = services.Select(service => ForService(draft, service, waited)).OfType<RestoreWait>().ToList();
         var wait = waits.Find(wait => wait.HasFailed) ?? waits.FirstOrDefault();
         if (waited <= OperationSteps.StartTimeout)
@@ -109,6 +114,11 @@ internal static class RestoreWaits
 
         return wait is { HasFailed: false } ? new RestoreWait($"it is still {wait.Text}", HasFailed: true) : wait;
     }
+
+    // Until the restore ends, its locks keep the new tasks with their data.
+    private static bool IsPlaced(StoreView view, List<Service> services) => services
+        .SelectMany(service => view.Tasks.OfService(service.Id))
+        .All(task => !task.IsWanted() || task.NodeId.Length > 0);
 
     // The tasks of a dead node never report their end.
     private static RestoreWait? ForStop(StoreView view, IEnumerable<SwarmTask> tasks, TimeSpan waited)

@@ -71,11 +71,11 @@ public sealed class RestoreWrites(
     }
 
     /// <summary>Begins to swap back what the last restore with that name has replaced.</summary>
-    public async Task<List<VolumeRestore>> UndoAsync(string name, CancellationToken cancellationToken)
+    public async Task<List<VolumeRestore>> UndoAsync(NamedRestoreRequest request, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
         ManagerCapabilities.Require(view, NodeCapabilities.Restores);
-        var rows = RestoreUndos.Of(view, name, ids, time.GetUtcNow());
+        var rows = RestoreUndos.Of(view, request.Name, request.AllowsPartial, ids, time.GetUtcNow());
         await InspectAsync(rows, cancellationToken);
         return await BeginAsync(rows, cancellationToken);
     }

@@ -20,18 +20,22 @@ public static class RunChoice
     // Earlier releases do not name their runs.
     private const long MaxSecondsOfUnnamedRun = 15 * 60;
 
-    /// <summary>Gives each row a snapshot, unless it has no backup and can stay as it is.</summary>
-    /// <exception cref="UseCaseException">The user has to choose, or lost data has no backup.</exception>
-    public static void Apply(StoreView view, List<RestoreCandidates> all, StartRestoreRequest request, RestorePlan plan)
+    /// <exception cref="UseCaseException">The user has named a backup that none of the volumes has.</exception>
+    public static void RequireKnown(IEnumerable<string> ids, List<RestoreCandidates> all)
     {
-        var unknown = request.Snapshots.FirstOrDefault(id => !all.Exists(volume => Named(volume, id, all) is not null));
+        var unknown = ids.FirstOrDefault(id => !IsKnown(id, all));
         if (unknown is not null)
         {
             throw UseCaseException.Invalid(
                 $"--backup: \"{unknown}\" must be the ID of a backup of one of the volumes; "
                 + "see \"swarmctl backup ls NAME\"");
         }
+    }
 
+    /// <summary>Gives each row a snapshot, unless it has no backup and can stay as it is.</summary>
+    /// <exception cref="UseCaseException">The user has to choose, or lost data has no backup.</exception>
+    public static void Apply(StoreView view, List<RestoreCandidates> all, StartRestoreRequest request, RestorePlan plan)
+    {
         foreach (var project in all.GroupBy(volume => volume.Row.Progress.Projects.FirstOrDefault()))
         {
             var options = project
@@ -58,6 +62,9 @@ public static class RunChoice
             }
         }
     }
+
+    internal static bool IsKnown(string id, List<RestoreCandidates> all) =>
+        all.Exists(volume => Named(volume, id, all) is not null);
 
     private static List<BackupSnapshot> OptionsOf(
         RestoreCandidates volume, List<RestoreCandidates> all, StartRestoreRequest request, RestorePlan plan)

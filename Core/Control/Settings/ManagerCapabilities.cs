@@ -50,6 +50,7 @@ public static class ManagerCapabilities
         view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service ? $"service {service.Spec.Annotations.Name}"
         : capability == NodeCapabilities.LocalVolumes && (view.LocalVolumes.HasRows || view.Cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default }) ? "the swarm"
         : capability == NodeCapabilities.VolumeGuard && CopyIdentities.AreInUse(view) ? "the swarm"
+        : capability == NodeCapabilities.MountGuard && CopySources.AreInUse(view) ? "the swarm"
         : capability == NodeCapabilities.Migration && (view.Cluster?.Conversion is not null || view.All<Node>().Any(n => n.FormerManager is not null)) ? "the swarm"
         : capability == NodeCapabilities.Routes && view.IngressConfig is not null ? "the swarm"
         : capability == NodeCapabilities.AcmeOptions && AcmeSettings.NeedAcmeOptions(view, view.IngressConfig)

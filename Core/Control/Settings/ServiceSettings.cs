@@ -15,6 +15,7 @@ internal static class ServiceSettings
     [
         .. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key),
         DockerSocketMount.Label,
+        Restoring.ManualSteps.Label,
         .. BackupNames.Labels,
     ];
 
@@ -55,6 +56,7 @@ internal static class ServiceSettings
             spec.Replicated.Replicas = AutoscaleValidator.Replicas(spec, stored, keepCount: keepSettings);
         }
 
+        Restoring.ManualSteps.Validate(spec);
         RestartSettings.Validate(spec);
         BackupLabels.Validate(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);

@@ -47,7 +47,8 @@ internal static class AffinityRules
         // An operator who restores a task's volumes one by one must not have the first one abandoned.
         var isBeingGathered = common.Count == 0 && locations.TrueForAll(l => l.Source == LocationSource.OwnClaim)
             && locations.Exists(l => table.MarkOf(l.NodeIds[0], l.Volume) == VolumeCopy.Types.Mark.Chosen);
-        return demand.Policy == VolumeAffinity.Require || operations.Count > 0 || isBeingGathered
+        var isRequired = demand.Policy == VolumeAffinity.Require && required.Count > 0;
+        return isRequired || operations.Count > 0 || isBeingGathered
             ? Require(locations, common, nodes)
             : Prefer(demand, locations, table, nodes);
     }

@@ -26,7 +26,9 @@ public sealed record ClaimChange(VolumeClaim? Old, VolumeClaim New, IReadOnlyLis
 
             var claim = demand.ClaimOn(nodeId, volume, role);
             (claim.TaskId, claim.PreviousNodeId) = (demand.Task.Id, old?.NodeId ?? "");
-            claim.Warning = demand.Policy == VolumeAffinity.None ? "" : WarningOf(demand, decision.Locations.FirstOrDefault(l => l.Volume == volume), claim, table, nodes);
+            claim.Warning = role == VolumeClaim.Types.Role.Unpinned
+                ? ""
+                : WarningOf(demand, decision.Locations.FirstOrDefault(l => l.Volume == volume), claim, table, nodes);
             var remaining = table.ClaimsOn(claim.PreviousNodeId, volume).Where(c => c.Id != claim.Id && c.Role == VolumeClaim.Types.Role.Writer);
             changes.Add(new(old, claim, [.. remaining.Select(c => c.Service).Distinct()]));
         }

@@ -19,7 +19,7 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
     {
         var policy = PolicyOf(task.Spec, cluster, isJob: task.JobIteration is not null);
         var volumes = (task.Spec?.Container?.Mounts ?? []).Where(LocalMounts.IsLocal).GroupBy(mount => StableSource(mount, task)).Where(g => g.Key.Length > 0)
-            .Select(g => (g.Key, policy == VolumeAffinity.None ? Role.Unpinned : task.JobIteration is not null || g.All(m => m.Readonly) ? Role.Follower : Role.Writer));
+            .Select(g => (g.Key, RoleOf(task, policy, g)));
         return new VolumeDemand(task, policy, [.. volumes]);
     }
 
@@ -38,7 +38,18 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
 
     // A nightly dump must not wait for a dead node because its image declares a volume.
     private static bool PrefersAnonymousVolumes(TaskSpec? spec, bool isJob) =>
-        spec?.Project is { } project && (isJob || project.PrefersAnonymousVolumes);
+        spec?.Project is { } project && (isJob || project.IsMigration || project.PrefersAnonymousVolumes);
+
+    private static Role RoleOf(SwarmTask task, VolumeAffinity policy, IEnumerable<Mount> mounts)
+    {
+        var isScratch = task.Spec.Project is { IsMigration: true } && mounts.All(AnonymousVolumes.IsFromImage);
+        if (policy == VolumeAffinity.None || isScratch)
+        {
+            return Role.Unpinned;
+        }
+
+        return task.JobIteration is not null || mounts.All(mount => mount.Readonly) ? Role.Follower : Role.Writer;
+    }
 
     private static VolumeAffinity ConfiguredPolicyOf(TaskSpec? spec, Cluster? cluster) =>
         spec?.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own

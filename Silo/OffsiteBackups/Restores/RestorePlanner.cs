@@ -19,54 +19,74 @@ internal sealed class RestorePlanner(
 {
     private const int MaxReads = 4;
 
-    /// <summary>The restore of a project or a lost node.</summary>
-    public async Task<List<VolumeRestore>> StartAsync(StartRestoreRequest request, CancellationToken cancellationToken)
+    /// <summary>The restore of a project, or the restores of a lost node. It is refused only if all are.</summary>
+    public async Task<VolumeRestoreList> StartAsync(StartRestoreRequest request, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
         BackupWrites.TargetIn(view);
-        var project = new ProjectRestores(view, request, ids);
-        var rows = project.FindRows();
-        var candidates = new List<RestoreCandidates>();
-        foreach (var chunk in rows.Where(row => row.Progress.Source == Source.Snapshot).Chunk(MaxReads))
+        var whole = new ProjectRestores(view, request, ids);
+        var parts = whole.Split();
+        var result = new VolumeRestoreList();
+        var known = new List<RestoreCandidates>();
+        var accepted = new List<(ProjectRestores Part, List<VolumeRestore> Rows)>();
+        foreach (var part in parts)
         {
-            candidates.AddRange(
-                await Task.WhenAll(chunk.Select(row => ReadAsync(row, ChoiceOf(row), cancellationToken))));
+            await UnlessRefusedAsync(part, () => PlanAsync(part));
         }
 
-        RunChoice.Apply(view, candidates, request, project.Plan);
-        rows.RemoveAll(row => row is { Progress.Source: Source.Snapshot, Snapshot: null });
-        if (!rows.Exists(row => row.Snapshot is not null))
+        RunChoice.RequireKnown(accepted.Count > 0 ? request.Snapshots : [], known);
+        foreach (var (part, rows) in accepted)
         {
-            throw UseCaseException.Precondition(
-                $"there is nothing to restore: {string.Join("; ", project.Plan.Warnings)}");
+            await UnlessRefusedAsync(part, () => BeginAsync(rows));
         }
 
-        RestoreRows.Group(store.Current, rows, project.Plan, time.GetUtcNow());
-        await writes.InspectAsync(rows, cancellationToken);
-        if (request.DryRun)
+        if (result.Volumes.Count == 0)
         {
-            // It refuses what the restore would.
-            _ = VolumeRestores.Begin(store.Current, rows);
-            return rows;
+            throw UseCaseException.Precondition(string.Join("; ", result.Refusals));
         }
 
-        foreach (var row in rows)
+        return result;
+
+        async Task PlanAsync(ProjectRestores part)
         {
-            row.Force = request.Force;
-            if (row.Progress.ReplacesData && !request.Force)
+            var earlier = accepted.SelectMany(other => other.Rows).ToList();
+            part.Plan.Warnings.AddRange(earlier.Count == 0 ? whole.Plan.Warnings : []);
+            var rows = part.FindRows(earlier, parts);
+            var candidates = await ReadAllAsync(view, rows, request, part.Plan, cancellationToken);
+            known.AddRange(candidates);
+            RunChoice.RequireKnown(parts.Count == 1 ? request.Snapshots : [], known);
+            RunChoice.Apply(view, candidates, request, part.Plan);
+            rows.RemoveAll(row => row is { Progress.Source: Source.Snapshot, Snapshot: null });
+            if (candidates.Count > 0 && !rows.Exists(row => row.Snapshot is not null))
             {
                 throw UseCaseException.Precondition(
-                    $"{row.Volume} on {row.TargetNodeName} is not empty; use --force to replace its data");
+                    $"there is nothing to restore: {string.Join("; ", part.Plan.Warnings)}");
             }
+
+            RestoreRows.Group(store.Current, rows, part.Plan, time.GetUtcNow());
+
+            // The parts on one node need their room at the same time.
+            var neighbours = earlier.Where(other => rows.Exists(row => row.TargetNodeId == other.TargetNodeId));
+            await writes.InspectAsync([.. neighbours, .. rows], cancellationToken);
+            RequireStartable(rows, request);
+            accepted.Add((part, rows));
         }
 
-        return await writes.BeginAsync(rows, cancellationToken);
+        async Task BeginAsync(List<VolumeRestore> rows) =>
+            result.Volumes.AddRange(request.DryRun ? rows : await writes.BeginAsync(rows, cancellationToken));
 
-        SnapshotChoice ChoiceOf(VolumeRestore row) => VolumeRestores.ChoiceOf(view, row, request.LostNodeId) with
+        async Task UnlessRefusedAsync(ProjectRestores part, Func<Task> step)
         {
-            SkipsUnreadable = request.SkipsUnreadable,
-            Hint = "--before TIME or --backup ID",
-        };
+            try
+            {
+                await step();
+            }
+            catch (Exception e) when (parts.Count > 1 && BackupOutcome.IsExpected(e))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                result.Refusals.Add($"{part.Title} is not restored: {e.Message}");
+            }
+        }
     }
 
     /// <summary>The restore of one volume or bind mount.</summary>
@@ -87,9 +107,11 @@ internal sealed class RestorePlanner(
             SkipsUnreadable = request.SkipsUnreadable,
             Hint = "--from-backup ID",
         };
-        var (_, choice, snapshots) = await ReadAsync(row, wanted, cancellationToken);
-        var snapshot = choice.From(snapshots, request.Snapshot);
         var plan = new RestorePlan { DiscardsFormer = request.DiscardsFormer };
+        var own = await ReadAsync(row, wanted, cancellationToken);
+        var named = new StartRestoreRequest { Snapshots = { request.Snapshot } };
+        var (_, choice, snapshots) = await FollowMoveAsync(view, own, named, plan, cancellationToken);
+        var snapshot = choice.From(snapshots, request.Snapshot);
         if (SnapshotChoice.Latest.Equals(request.Snapshot, StringComparison.OrdinalIgnoreCase))
         {
             plan.Warnings.AddRange(choice.DoubtsAbout(snapshots, snapshot));
@@ -130,6 +152,20 @@ internal sealed class RestorePlanner(
             : transaction.Update(new Recovery(recovery) { Notes = { notes } });
     }
 
+    private void RequireStartable(List<VolumeRestore> rows, StartRestoreRequest request)
+    {
+        _ = VolumeRestores.Begin(store.Current, rows);
+        foreach (var row in rows.Where(_ => !request.DryRun))
+        {
+            row.Force = request.Force;
+            if (row.Progress.ReplacesData && !request.Force)
+            {
+                throw UseCaseException.Precondition(
+                    $"{row.Volume} on {row.TargetNodeName} is not empty; use --force to replace its data");
+            }
+        }
+    }
+
     private void Complete(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
     {
         if (row.Progress is null)
@@ -158,6 +194,54 @@ internal sealed class RestorePlanner(
         return RestoreFacts.IsReversibleOn(view, row.TargetNodeId)
             ? RestoreRows.Prepare(view, row, ids.NewId(), operation.ServiceIds)
             : row;
+    }
+
+    private async Task<List<RestoreCandidates>> ReadAllAsync(
+        StoreView view,
+        List<VolumeRestore> rows,
+        StartRestoreRequest request,
+        RestorePlan plan,
+        CancellationToken cancellationToken)
+    {
+        var candidates = new List<RestoreCandidates>();
+        foreach (var chunk in rows.Where(row => row.Progress.Source == Source.Snapshot).Chunk(MaxReads))
+        {
+            foreach (var own in await Task.WhenAll(chunk.Select(r => ReadAsync(r, ChoiceOf(r), cancellationToken))))
+            {
+                candidates.Add(await FollowMoveAsync(view, own, request, plan, cancellationToken));
+            }
+        }
+
+        return candidates;
+
+        SnapshotChoice ChoiceOf(VolumeRestore row) => VolumeRestores.ChoiceOf(view, row, request.LostNodeId) with
+        {
+            SkipsUnreadable = request.SkipsUnreadable,
+            Hint = "--before TIME or --backup ID",
+        };
+    }
+
+    private async Task<RestoreCandidates> FollowMoveAsync(
+        StoreView view,
+        RestoreCandidates own,
+        StartRestoreRequest wanted,
+        RestorePlan plan,
+        CancellationToken cancellationToken)
+    {
+        var former = new List<RestoreCandidates>();
+        foreach (var path in MovedDirectories.FormerPathsOf(view, own.Row))
+        {
+            try
+            {
+                former.Add(await ReadAsync(own.Row, own.Choice with { Volume = path }, cancellationToken));
+            }
+            catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
+            {
+                plan.Warnings.Add($"the backups of the earlier path {path} cannot be read: {e.Message}");
+            }
+        }
+
+        return MovedDirectories.Choose(view, own, former, wanted, plan);
     }
 
     private async Task<RestoreCandidates> ReadAsync(

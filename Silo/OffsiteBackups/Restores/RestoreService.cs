@@ -11,10 +11,10 @@ internal sealed class RestoreService(ISwarmStore store, RestorePlanner planner, 
     : RestoreControl.RestoreControlBase
 {
     public override Task<VolumeRestoreList> StartRestore(StartRestoreRequest request, ServerCallContext context) =>
-        AnswerAsync(() => planner.StartAsync(request, context.CancellationToken));
+        BackupControlService.AnswerAsync(() => planner.StartAsync(request, context.CancellationToken));
 
     public override Task<VolumeRestoreList> UndoRestore(NamedRestoreRequest request, ServerCallContext context) =>
-        AnswerAsync(() => writes.UndoAsync(request.Name, context.CancellationToken));
+        AnswerAsync(() => writes.UndoAsync(request, context.CancellationToken));
 
     public override Task<VolumeRestoreList> DiscardSetAside(NamedRestoreRequest request, ServerCallContext context) =>
         AnswerAsync(() => writes.DiscardAsync(request.Name, context.CancellationToken));

@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Lifecycle;
 using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Checkers;
 using SwarmOrleans.Tests.Simulation.Kernel;
@@ -297,6 +298,81 @@ public sealed class RestoreTests
         await RefusedAsync("activate it first", () => shop.BeginAsync());
 
         Assert.Empty(shop.View.All<VolumeRestore>());
+    });
+
+    [Fact]
+    public void Undo_WithoutOneFormerContent_IsRefused_UnlessItMayBePartial() => Run(async shop =>
+    {
+        var database = (await shop.RestoreAsync()).Single(row => row.Volume == "db");
+        shop.World.LocalVolumes.Content.Remove(("w01", database.Progress.AsideName));
+        await shop.UntilAsync("it is missed", () => RestoreFacts.SetAsideIn(shop.View).Count() == 2);
+
+        await RefusedAsync("as a whole: nothing of volume db", () => shop.UndoAsync());
+        Assert.Equal([1, 1, 1], shop.Contents);
+        await shop.UndoAsync(allowsPartial: true);
+        Assert.Equal([1, 2, 2], shop.Contents);
+    });
+
+    [Fact]
+    public void Undo_AlsoEmptiesWhatWasEmpty() => Run(async shop =>
+    {
+        shop.World.LocalVolumes.Content[("w02", "index")] = 0;
+        await shop.RestoreAsync();
+
+        await shop.UndoAsync();
+        Assert.Equal([2, 2, 0], shop.Contents);
+        await shop.UndoAsync();
+        Assert.Equal([1, 1, 1], shop.Contents);
+    });
+
+    [Fact]
+    public void LostNode_RestoresAProject_BesideOneThatFails_AndOneThatIsRefused() => Run(async shop =>
+    {
+        await shop.AddProjectAsync("blog");
+        var before = shop.World.Time.GetUtcNow().ToTimestamp();
+        await shop.World.PauseAsync(2);
+        await shop.AddProjectAsync("archive");
+        await shop.LoseAsync("w01");
+        shop.World.Backups.FailsLoads = true;
+
+        var request = new StartRestoreRequest { LostNodeId = "w01", Before = before, SeparatesProjects = true };
+        var list = await shop.Get<RestorePlanner>().StartAsync(request, CancellationToken.None);
+
+        Assert.StartsWith("project archive is not restored: volume archive has no", Assert.Single(list.Refusals));
+        Assert.Contains("status 3", (await shop.EndOfAsync(list.Volumes.Single(r => r.Volume == "db")))[0].Error);
+        Assert.Empty((await shop.EndOfAsync(list.Volumes.Single(r => r.Volume == "blog")))[0].Error);
+        Assert.Equal((true, 1), (shop.Runs("blog"), shop.World.LocalVolumes.Content[(shop.NodeOf("blog"), "blog")]));
+
+        shop.World.Backups.FailsLoads = false;
+        Assert.Equal("db", Assert.Single(await shop.RestoreAsync(request)).Volume);
+    });
+
+    [Fact]
+    public void OneOffTask_OfTheProject_WaitsUntilTheDumpIsLoaded() => Run(async shop =>
+    {
+        await shop.BeginAsync();
+        while (shop.Contents[0] != SimBackupAgents.HalfLoaded)
+        {
+            await shop.World.PauseAsync(0.01);
+        }
+
+        Assert.Null(RunHolds.ReasonFor(shop.View, new Annotations { Name = "other" }));
+        var tool = new Annotations { Name = "tool", Labels = { ["com.docker.stack.namespace"] = Shop.Name } };
+        await RunHolds.WaitAsync(
+            shop.Get<ISwarmStore>(), tool, _ => Task.CompletedTask, shop.World.Time, CancellationToken.None);
+        Assert.Equal(1, shop.Contents[0]);
+    });
+
+    [Fact]
+    public void ManualStep_IsNamedBeforehand_AndTheRestoreIsNoSuccessWithoutIt() => Run(async shop =>
+    {
+        await RefusedAsync("restore-step: must be a text", () => shop.AddProjectAsync("pg", "\e[2J"));
+        await shop.AddProjectAsync("pg", "choose a primary");
+
+        var planned = await shop.BeginAsync(new() { Project = "pg", DryRun = true });
+        Assert.EndsWith("choose a primary", Assert.Single(planned[0].Plan.Warnings));
+        var rows = await shop.EndOfAsync((await shop.BeginAsync(new() { Project = "pg", Force = true }))[0]);
+        Assert.Equal("service pg needs its manual step", rows[0].Plan.StartError);
     });
 
     private static RestoreFromBackupRequest Latest(string volume) =>

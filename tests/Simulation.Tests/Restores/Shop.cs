@@ -83,6 +83,23 @@ internal sealed class Shop(SimWorld world)
         await UntilReleasedAsync();
     }
 
+    /// <summary>Deploys another project on the database's node. Its service and its volume have its name.</summary>
+    public async Task AddProjectAsync(string name, string? manualStep = null)
+    {
+        var spec = SpecOf(name, $"{Behaviour.Good}:1", "w01", name);
+        spec.Annotations.Labels["com.docker.stack.namespace"] = name;
+        if (manualStep is not null)
+        {
+            spec.Annotations.Labels["swarmorleans.restore-step"] = manualStep;
+        }
+
+        var request = new DeployStackRequest { Name = name, Services = { spec } };
+        await new StackDeployments(Manager.Store, world.Ids, Manager.Clock).DeployAsync(request, default);
+        await UntilAsync("it runs", () => View.ReleasesOf(name) is [{ Outcome: Release.Types.Outcome.Succeeded }]);
+        world.LocalVolumes.Content[("w01", name)] = 1;
+        await BackUpAsync(name);
+    }
+
     public async Task RollBackAsync(ulong number)
     {
         var releases = new StackReleases(Manager.Store, world.Ids, Manager.Clock);
@@ -102,8 +119,11 @@ internal sealed class Shop(SimWorld world)
         () => View.LocalVolumes.ActiveOperations.Count == 0
             && View.All<BackupRecord>().All(r => r is { IsRequested: false, IsRunning: false, Error.Length: 0 }));
 
-    public Task<List<VolumeRestore>> BeginAsync(StartRestoreRequest? request = null) =>
-        Get<RestorePlanner>().StartAsync(request ?? new StartRestoreRequest { Project = Name, Force = true }, default);
+    public async Task<List<VolumeRestore>> BeginAsync(StartRestoreRequest? request = null)
+    {
+        request ??= new StartRestoreRequest { Project = Name, Force = true };
+        return [.. (await Get<RestorePlanner>().StartAsync(request, default)).Volumes];
+    }
 
     public async Task<List<VolumeRestore>> RestoreAsync(StartRestoreRequest? request = null) =>
         await SucceedAsync((await BeginAsync(request))[0]);
@@ -111,8 +131,11 @@ internal sealed class Shop(SimWorld world)
     public async Task<List<VolumeRestore>> RestoreAsync(RestoreFromBackupRequest request) =>
         await SucceedAsync(await Get<RestorePlanner>().StartAsync(request, default));
 
-    public async Task<List<VolumeRestore>> UndoAsync(string name = Name) =>
-        await SucceedAsync((await Get<RestoreWrites>().UndoAsync(name, default))[0]);
+    public async Task<List<VolumeRestore>> UndoAsync(string name = Name, bool allowsPartial = false)
+    {
+        var request = new NamedRestoreRequest { Name = name, AllowsPartial = allowsPartial };
+        return await SucceedAsync((await Get<RestoreWrites>().UndoAsync(request, default))[0]);
+    }
 
     public async Task<List<VolumeRestore>> EndOfAsync(VolumeRestore row)
     {

@@ -47,11 +47,27 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         Assert.Equal(node, WithVolumes!.NodesOf("db"));
     }
 
-    private async Task StartAsync(RestoreProgress progress)
+    [Theory]
+    [InlineData(0, "use that copy", "b")]
+    [InlineData(1, "delete it on b", "a")]
+    public async Task Restore_WhoseLostNodeReturnsWithABindMount_ListsIt(int choice, string text, string node)
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true }, "/files");
+        Change<VolumeRestore>("restore", row => row.SourceNodeId = "b");
+        Create(new VolumeCopy { Id = "b//files", NodeId = "b", Volume = "/files", Mark = Mark.Stale });
+        Assert.Equal("a=Claimed b=Stale", WithVolumes!.Copies("/files"));
+
+        // After an undo, the restored directory is the one that is left behind, as advice.
+        Probed = () => RestoreProblems.Of(View, Now).Where(symptom => symptom.Severity == Severity.Warning);
+        await RemedyAsync(text, choice: choice);
+        Assert.Equal(node, WithVolumes.NodesOf("db"));
+    }
+
+    private async Task StartAsync(RestoreProgress progress, string volume = "data")
     {
         WithVolumes = new ClaimWorld();
         await WithVolumes.ReportAsync("a", "data");
-        await WithVolumes.DeployAsync(ClaimWorld.Spec("db", "data"));
+        await WithVolumes.DeployAsync(ClaimWorld.Spec("db", volume));
         progress.GroupId = "restore";
         progress.Step = Step.Ended;
         progress.Content = RestoreContent.Restored;
@@ -59,7 +75,7 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         Create(new VolumeRestore
         {
             Id = progress.GroupId,
-            Volume = "data",
+            Volume = volume,
             TargetNodeId = "a",
             Stage = Stage.Done,
             Progress = progress,

@@ -111,6 +111,36 @@ public sealed class VolumeRemedyTests : RemedyTest
         Assert.Equal("a", swarm.NodesOf("db"));
     }
 
+    [Theory]
+    [InlineData(DiskWorld.Bind, 0, "mount /mnt on a")]
+    [InlineData(DiskWorld.Bind, 1, "start empty")]
+    [InlineData(DiskWorld.Device, 1, "start empty")]
+    public async Task VolumeFault_OfAnUnmountedDisk_EndsWithTheDiskOrWithout(string volume, int choice, string text)
+    {
+        var world = new DiskWorld(volume);
+        WithVolumes = world.Swarm;
+        EachSecond = CompleteOperationsAsync;
+        await world.DeployAsync();
+        await world.AdmitAsync();
+        world.Source = DiskWorld.Unmounted;
+        await world.ReportAsync();
+
+        world.Source = choice == 0 ? DiskWorld.Mounted : DiskWorld.Unmounted;
+        await RemedyAsync(text, world.ReportAsync, choice);
+    }
+
+    [Fact]
+    public async Task NestedVolume_EndsWithAMountAtItsPath()
+    {
+        var swarm = (await StartAsync(VolumeAffinity.Require)).Swarm;
+        Change<SwarmTask>(swarm.Tasks("db")[0].Id, task => task.Status.NestedVolumes.Add("/m0/data"));
+
+        var problem = await RemedyAsync(
+            "copy the data", () => swarm.UpdateAsync("db", spec => spec.Task.Container.Mounts[0].Target = "/m0/data"));
+
+        Assert.Contains("declares /m0/data as a volume, so that data is not in volume data", problem.Cause);
+    }
+
     private async Task<ClaimWorld> LeaveDataBehindAsync(params string[] volumes)
     {
         var swarm = new ClaimWorld();

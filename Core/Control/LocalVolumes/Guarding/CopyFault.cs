@@ -10,4 +10,7 @@ public sealed record CopyFault(string Problem, string Remedy)
 
     /// <summary>The node whose copy descends from this one and from all other candidates; null if none does.</summary>
     public string? WinnerNodeId { get; init; }
+
+    /// <summary>Null if the remedies depend on the volume's other copies and backups.</summary>
+    public IReadOnlyList<Monitoring.Remedy>? OwnRemedies { get; init; }
 }

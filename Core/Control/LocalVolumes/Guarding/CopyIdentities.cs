@@ -126,6 +126,12 @@ public static class CopyIdentities
             return copy;
         }
 
+        if (copy.IsMissing)
+        {
+            // The next volume of that name may have other options.
+            copy.Source = null;
+        }
+
         copy.Identity = observed.Identity;
         if (!isClaimed || Continues(copy.Expected, copy.Identity))
         {

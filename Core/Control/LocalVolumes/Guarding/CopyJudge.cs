@@ -18,7 +18,8 @@ public sealed class CopyJudge(StoreView view)
         return view.LocalVolumes.Copy(claim.NodeId, claim.Volume) is { } copy ? FaultOf(claim, copy) : null;
     }
 
-    internal CopyFault? FaultOf(VolumeClaim claim, VolumeCopy copy) => DisputeOf(claim, copy) ?? MismatchOf(copy);
+    internal CopyFault? FaultOf(VolumeClaim claim, VolumeCopy copy) =>
+        DisputeOf(claim, copy) ?? CopySources.FaultOf(view, copy) ?? MismatchOf(copy);
 
     /// <summary>The copies that were the current one after the last version that the store has of this claim.</summary>
     internal List<VolumeCopy> RivalsOf(VolumeClaim claim, VolumeCopy copy)

@@ -35,13 +35,25 @@ internal static class InventoryWrites
                 Presence = hasIdentities && !remote.Contains(name) ? Presence.Present : Presence.Inaccessible,
                 Identity = inventory.Identities.GetValueOrDefault(name),
             };
-            WritePresent(transaction, view, nodeId, observed, remote.Contains(name), claimed.Contains(name));
+            var stored = view.LocalVolumes.Copy(nodeId, name);
+            var copy = Present(stored, nodeId, observed, remote.Contains(name), claimed.Contains(name));
+            AddSource(view, copy, inventory);
+            if (stored is null)
+            {
+                transaction.Create(copy);
+            }
+            else if (!copy.Equals(stored))
+            {
+                transaction.Update(copy);
+            }
         }
+
+        BoundCopies.Write(transaction, view, nodeId, inventory);
 
         // An operation marks a copy before the agent creates it.
         present.UnionWith(
             view.LocalVolumes.ActiveOperations.Where(o => o.TargetNodeId == nodeId).SelectMany(o => o.Volumes));
-        foreach (var copy in view.LocalVolumes.CopiesOn(nodeId).Where(c => !present.Contains(c.Volume)))
+        foreach (var copy in NamedOn(view, nodeId).Where(c => !present.Contains(c.Volume)))
         {
             if (copy.Expected is null || !claimed.Contains(copy.Volume))
             {
@@ -49,7 +61,7 @@ internal static class InventoryWrites
             }
             else if (!copy.IsMissing)
             {
-                transaction.Update(new VolumeCopy(copy) { IsMissing = true, Identity = null });
+                transaction.Update(new VolumeCopy(copy) { IsMissing = true, Identity = null, Source = null });
             }
         }
 
@@ -81,7 +93,7 @@ internal static class InventoryWrites
             .Where(claim => claim.Role != VolumeClaim.Types.Role.Unpinned)
             .ToLookup(claim => claim.Volume);
         var busy = view.LocalVolumes.ActiveOperations.SelectMany(operation => operation.Volumes).ToHashSet();
-        foreach (var copy in view.LocalVolumes.CopiesOn(nodeId))
+        foreach (var copy in NamedOn(view, nodeId))
         {
             if (copy.Mark == Mark.Remote || copy.IsMissing || busy.Contains(copy.Volume))
             {
@@ -109,15 +121,28 @@ internal static class InventoryWrites
             && identity.CurrentAt() <= copy.SettledVersion;
     }
 
-    private static void WritePresent(
-        StoreTransaction transaction,
-        StoreView view,
-        string nodeId,
-        ObservedCopy observed,
-        bool isRemote,
-        bool isClaimed)
+    private static IEnumerable<VolumeCopy> NamedOn(StoreView view, string nodeId) =>
+        view.LocalVolumes.CopiesOn(nodeId).Where(copy => !LocalMounts.IsBind(copy.Volume));
+
+    private static void AddSource(StoreView view, VolumeCopy copy, VolumeInventory inventory)
     {
-        var stored = view.LocalVolumes.Copy(nodeId, observed.Volume);
+        if (inventory.HasOptions)
+        {
+            var options = OptionWarnings.Shorten(inventory.Options.GetValueOrDefault(copy.Volume, ""));
+            if (copy.HasOptions && copy.Options != options)
+            {
+                copy.Source = null;
+            }
+
+            copy.Options = options;
+        }
+
+        CopySources.Observe(view, copy, inventory.Sources.GetValueOrDefault(copy.Volume));
+    }
+
+    private static VolumeCopy Present(
+        VolumeCopy? stored, string nodeId, ObservedCopy observed, bool isRemote, bool isClaimed)
+    {
         var isNew = stored is null || (stored.Mark == Mark.Remote) != isRemote;
         var blank = new VolumeCopy
         {
@@ -127,14 +152,6 @@ internal static class InventoryWrites
             Volume = observed.Volume,
             Mark = isRemote ? Mark.Remote : Mark.Found,
         };
-        var copy = CopyIdentities.After(isNew ? blank : stored!, observed, isClaimed);
-        if (stored is null)
-        {
-            transaction.Create(copy);
-        }
-        else if (!copy.Equals(stored))
-        {
-            transaction.Update(copy);
-        }
+        return CopyIdentities.After(isNew ? blank : stored!, observed, isClaimed);
     }
 }

@@ -62,9 +62,18 @@ internal sealed class TaskAdmission
         foreach (var observed in request.Copies.DistinctBy(copy => copy.Volume))
         {
             var stored = _view.LocalVolumes.Copy(_task.NodeId, observed.Volume);
-            if (mounted.Contains(observed.Volume) && stored?.Mark != Mark.Remote)
+            var isNamedVolume = mounted.Contains(observed.Volume) && !LocalMounts.IsBind(observed.Volume);
+            if (isNamedVolume && stored?.Mark != Mark.Remote)
             {
-                Check(observed, stored, [.. claims[observed.Volume]], request.WantsUpdates);
+                Check(observed, stored, [.. claims[observed.Volume]], request);
+            }
+        }
+
+        foreach (var path in _demand.Volumes.Select(volume => volume.Name).Where(LocalMounts.IsBind))
+        {
+            if (request.Sources.TryGetValue(path, out var source) && CopySources.AreEnabled(_view))
+            {
+                CheckBind(path, source);
             }
         }
 
@@ -74,7 +83,31 @@ internal sealed class TaskAdmission
         }
     }
 
-    private void Check(ObservedCopy observed, VolumeCopy? stored, List<VolumeClaim> claims, bool wantsUpdate)
+    private void CheckBind(string path, ObservedSource source)
+    {
+        var stored = _view.LocalVolumes.Copy(_task.NodeId, path);
+        var copy = stored?.Clone() ?? CopySources.Blank(_task.NodeId, path);
+        CheckSource(copy, source);
+        Store(stored, copy);
+        var isReleased = source.IsEmpty && _view.Find<VolumeClaim>(_demand.ClaimId(path)) is null;
+        if (isReleased && ClaimedRole(path) is { } role)
+        {
+            // Without a claim, what the task writes from now on would not be backed up.
+            _writes.Create(_demand.ClaimOn(_task.NodeId, path, role));
+        }
+    }
+
+    // No policy lets a task write below a mount point: the disk would hide that data when it returns.
+    private void CheckSource(VolumeCopy copy, ObservedSource? source)
+    {
+        CopySources.Observe(_view, copy, source);
+        if (CopySources.FaultOf(_view, copy) is { } fault)
+        {
+            Wait($"{fault.Problem}; {fault.Remedy}");
+        }
+    }
+
+    private void Check(ObservedCopy observed, VolumeCopy? stored, List<VolumeClaim> claims, AdmitTaskRequest request)
     {
         var volume = observed.Volume;
         var role = ClaimedRole(volume);
@@ -85,12 +118,7 @@ internal sealed class TaskAdmission
             return;
         }
 
-        var blank = new VolumeCopy
-        {
-            Id = VolumeCopy.IdOf(_task.NodeId, volume),
-            NodeId = _task.NodeId,
-            Volume = volume,
-        };
+        var blank = CopySources.Blank(_task.NodeId, volume);
         var copy = CopyIdentities.After(stored ?? blank, observed, isClaimed: claims.Count > 0);
         if (role is not null && own is null && observed.Presence != Presence.Inaccessible)
         {
@@ -100,14 +128,20 @@ internal sealed class TaskAdmission
             copy.Reason = "";
         }
 
-        Judge(copy, own, claims);
+        CheckSource(copy, request.Sources.GetValueOrDefault(volume));
+        if (!copy.IsUnmounted())
+        {
+            Judge(copy, own, claims);
+        }
+
         Store(stored, copy);
         if (copy.Warning.Length > 0)
         {
             _response.Warnings.Add(copy.Warning);
         }
 
-        if (wantsUpdate && observed.Presence == Presence.Present && NextIdentity(observed, own, claims) is { } next)
+        var wantsUpdate = request.WantsUpdates && observed.Presence == Presence.Present;
+        if (wantsUpdate && NextIdentity(observed, own, claims) is { } next)
         {
             _response.Updates.Add(new IdentityUpdate { Volume = volume, Previous = observed.Identity, Next = next });
         }
@@ -201,7 +235,7 @@ internal sealed class TaskAdmission
     {
         if (stored is null)
         {
-            if (copy.Identity is not null)
+            if (copy.Identity is not null || copy.Source is not null)
             {
                 _writes.Create(copy);
             }

@@ -18,6 +18,8 @@ public sealed class VolumeAdmissions(ISwarmStore store)
     {
         ArgumentNullException.ThrowIfNull(request);
         RequireCount("copies", request.Copies.Count);
+        RequireCount("sources", request.Sources.Count);
+        CopySources.RequireValid(request.Sources.Values);
         foreach (var copy in request.Copies)
         {
             InventoryWrites.RequireValid(copy.Identity);

@@ -114,7 +114,8 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
         var volumes = new VolumeRemedies(view, data.Claims);
         if (data.Fault is not null)
         {
-            return new([ProblemIds.OfVolume(claim.Volume, claim.NodeId)], [.. volumes.OfFault(data.Fault)]);
+            var repairs = data.Fault.OwnRemedies ?? volumes.OfFault(data.Fault);
+            return new([ProblemIds.OfVolume(claim.Volume, claim.NodeId)], [.. repairs]);
         }
 
         var node = view.Find<Node>(claim.NodeId);

@@ -74,7 +74,12 @@ public static class BindUnits
                 $"node {view.NodeName(nodeId)} does not support backups of bind mounts; upgrade its swarmd");
         }
 
-        return new BindSource(unit.Bind) { IsBoundHere = nodeId == unit.NodeId };
+        var spelling = unit.Claims.FirstOrDefault(claim => LocalMounts.Normalize(claim.Volume) == unit.Volume)?.Volume;
+        return new BindSource(unit.Bind)
+        {
+            IsBoundHere = nodeId == unit.NodeId,
+            MountPoint = view.LocalVolumes.Copy(nodeId, spelling ?? unit.Volume)?.ExpectedMountPoint ?? "",
+        };
     }
 
     /// <summary>The slots that a restore is for, as hosts of snapshots. Their claims need not be stored.</summary>

@@ -71,6 +71,7 @@ public sealed class StackDeployments(
     public IEnumerable<string> WarningsOf(IEnumerable<StackChange> changes) => HostAccessWarnings.Of(store.Current, changes)
         .Concat(ProjectWarnings.Of(store.Current, changes))
         .Concat(LabelWarnings.Of(store.Current, changes))
+        .Concat(OptionWarnings.Of(store.Current, changes))
         .Concat(MovedRoutes.WarningsOf(changes))
         .Concat(changes.SelectMany(c => RouteQueries.WarningsOf(store.Current, store.Current.Find<Service>(c.Id) is { PendingDelete: false } service ? service.Spec : null)));
 

@@ -155,6 +155,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         {
             StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
             ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false);
+            MigrationMarks.Apply(view, spec, stored: null, request);
             var firstOrder = SafeDefaults.Apply(spec, stored: null, UnsetSettingsOf(view, name));
             var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
             RecordChange(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
@@ -182,6 +183,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             // For a scheduled job, that would be a manual run.
             spec.Task.ForceUpdate += _recreated.Contains(name) && spec.Schedule is null ? 1u : 0;
             ProjectSpecs.Complete(view, spec, stored, renewsVolumes: request.RenewedServices.Contains(name));
+            MigrationMarks.Apply(view, spec, stored, request);
             ServiceChange.Check(stored.Spec, spec);
             FixedSettings.RequireSameVolumes(stored.Spec, spec);
         });

@@ -1,0 +1,42 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
+
+namespace SwarmOrleans.Tests.Unit.Silo.OffsiteBackups;
+
+/// <summary>A service binds /shop/a/data now. It was backed up at second 20, and its earlier path at 10.</summary>
+public sealed class MovedDirectoryTests
+{
+    private const string Present = "/shop/a/data";
+
+    [Theory]
+    [InlineData("/old/a/data", "copy", 15, "", true)]
+    [InlineData("/old/a/data", "copy", 30, "id10", true)]
+    [InlineData("/old/renamed", "same", 15, "", true)]
+    [InlineData("/old/a/data", "same", 30, "", false)]
+    [InlineData("/old/b/data", "other", 15, "", false)]
+    [InlineData("/old/renamed", "other", 15, "", false)]
+    public async Task EarlierPath_GivesItsBackup_OnlyToTheSameDirectory(
+        string earlier, string lineage, int before, string id, bool isTaken)
+    {
+        var world = new ClaimWorld();
+        BoundProject.Record(world);
+        await world.DeployAsync(BoundProject.Spec("app", $"{earlier} /shop/b/data"));
+        await world.UpdateAsync("app", spec => spec.Task.Container.Mounts[0].Source = Present);
+        var row = RestoreRows.OfBind(world.View, new() { Volume = Present }, new RandomIdSource(new Random(2)));
+        var wanted = new StartRestoreRequest { Before = new() { Seconds = before }, Snapshots = { id } };
+        var plan = new RestorePlan();
+
+        var former = MovedDirectories.FormerPathsOf(world.View, row).ConvertAll(path => BackupOf(path, lineage, 10));
+        MovedDirectories.Choose(world.View, BackupOf(Present, "same", 20), former, wanted, plan);
+
+        Assert.Equal(isTaken ? earlier : Present, row.Progress.BackupOf);
+        Assert.Equal(isTaken || before < 20, plan.Warnings.Any(warning => warning.Contains(earlier)));
+
+        RestoreCandidates BackupOf(string path, string of, int time) => new(
+            row,
+            new SnapshotChoice(path, ["app.1"], ""),
+            [new BackupSnapshot { Id = $"id{time}", Owner = "app.1", Lineage = of, Time = new() { Seconds = time } }]);
+    }
+}
