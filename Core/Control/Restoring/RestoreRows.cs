@@ -145,6 +145,7 @@ public static class RestoreRows
             AddUnused(view, rows[0], plan);
             ManualSteps.Announce(view, rows, plan);
             AddUnmounted(view, rows, plan);
+            plan.Warnings.AddRange(rows.SelectMany(row => NestedVolumes.WarningsOf(view, row)).Distinct());
             foreach (var row in rows.Where(row => row.Swaps() && HasProjectDirectory(view, row)))
             {
                 plan.Warnings.Add($"{row.Volume} includes the project's own files, which are replaced too");

@@ -26,6 +26,35 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
         await RecoverWithoutDisksAsync();
     }
 
+    [Fact]
+    public async Task Restore_NamesItsStepsBeforehand_WhichEndWithAPrimary()
+    {
+        await StartLabAsync();
+        await PreloadImageAsync();
+        await DeployExampleAsync();
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        var backedUp = Writers.Now;
+        await EnableAsync();
+
+        var plan = (await CtlAsync("backup restore patroni --dry-run")).Lines().Select(line => line.Trim());
+        var result = await FailsAsync(Swarm.Contact, "swarmctl backup restore patroni --force");
+        Assert.Contains("is complete, but service patroni_postgres needs its manual step", result);
+        foreach (var step in plan.Where(line => line.StartsWith("swarmctl compose", StringComparison.Ordinal)))
+        {
+            if (step.Contains("# Repeat", StringComparison.Ordinal))
+            {
+                await Client.UntilPrintsAsync($"cd patroni; {step}", @"(?s)(\| running .*){3}", seconds: 300);
+            }
+            else
+            {
+                await RunAsync(Client, $"cd patroni; {step}");
+            }
+        }
+
+        await UntilWholeAsync();
+        await AssertNothingIsLostAsync("restore", before: backedUp);
+    }
+
     private static int SlotOf(string member) => member[^1] - '0';
 
     /// <summary>Boots a host that is off as a new machine, with only its engine and the image.</summary>

@@ -51,6 +51,7 @@ public sealed class PostgresRestoreTests : BackupLabTest
         await AssertRowsAsync("Ada\n");
         Assert.Contains("volume shop_db-aside-", await CtlAsync("backup ls"));
 
+        await RunAsync(host, "docker system prune --all --volumes --force; docker volume prune --all --force");
         await CtlAsync("backup undo shop");
         await AssertRowsAsync("Ada\nGrace\n");
 

@@ -7,11 +7,20 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 public static class NestedVolumes
 {
     /// <summary>The paths in the containers. A dump has its server's data, wherever that is.</summary>
-    public static List<string> MissingFrom(StoreView view, BackupUnit unit)
+    public static List<string> MissingFrom(StoreView view, BackupUnit unit) =>
+        unit.Mode == BackupMode.Command ? [] : Below(view, unit.NodeId, unit.Claims);
+
+    /// <summary>What a restore neither replaces nor sets aside.</summary>
+    internal static IEnumerable<string> WarningsOf(StoreView view, VolumeRestore row) =>
+        from path in Below(view, row.TargetNodeId, VolumeRestores.ClaimsOf(view, row))
+        select $"{path} is a volume of the image, so it is not set aside with {row.Volume}; "
+            + "outside a Compose project, its data is lost when the restore replaces the task";
+
+    private static List<string> Below(StoreView view, string nodeId, IReadOnlyList<VolumeClaim> claims)
     {
-        var serviceIds = unit.Services.Select(service => service.Id).ToHashSet();
-        var sources = unit.Claims.Select(claim => claim.Volume).ToHashSet();
-        var latest = view.Tasks.OfNode(unit.NodeId)
+        var serviceIds = claims.Select(claim => view.FindByName<Service>(claim.Service)?.Id).ToHashSet();
+        var sources = claims.Select(claim => claim.Volume).ToHashSet();
+        var latest = view.Tasks.OfNode(nodeId)
             .Where(task => serviceIds.Contains(task.ServiceId) && task.Status?.Container?.ContainerId.Length > 0)
             .OrderByDescending(task => task.Meta.CreatedAt)
             .DistinctBy(task => (task.ServiceId, task.Slot));
@@ -21,6 +30,6 @@ public static class NestedVolumes
             let mount = AnonymousVolumes.MountAbove(task.Spec.Container, path)
             where mount is not null && sources.Contains(LocalMounts.SourceOf(mount, task, null))
             select path;
-        return unit.Mode == BackupMode.Command ? [] : [.. paths.Distinct().Order(StringComparer.Ordinal)];
+        return [.. paths.Distinct().Order(StringComparer.Ordinal)];
     }
 }

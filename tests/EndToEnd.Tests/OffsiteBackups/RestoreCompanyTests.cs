@@ -1,0 +1,124 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
+namespace SwarmOrleans.Tests.EndToEnd;
+
+/// <summary>Restores beside one-off tasks, other projects, moved directories and the volumes of images.</summary>
+[Trait(Tier.Trait, Tier.Extended)]
+public sealed class RestoreCompanyTests : BackupLabTest
+{
+    private const string Up = "swarmctl compose up --no-push-local --pull never";
+
+    // The restore command waits while the file "hold" exists, and fails while "fail" does.
+    private const string Shop = """
+        services:
+          db:
+            image: tiny
+            restart: always
+            volumes: ["db:/data", "/run/flags:/flags:ro"]
+            healthcheck: {test: "true", interval: 500ms}
+            deploy:
+              labels:
+                swarmorleans.backup: command
+                swarmorleans.backup-command: cat /data/rows
+                swarmorleans.backup-restore-command: >-
+                  while [ -e /flags/hold ]; do sleep 1; done; cat > /data/rows; test ! -e /flags/fail
+        volumes:
+          db:
+        """;
+
+    private const string Blog = """
+        name: blog
+        services:
+          app: {image: tiny, restart: always, volumes: ["./uploads:/data"]}
+        """;
+
+    [Fact]
+    public async Task Restores_GetAlongWithTheirCompany()
+    {
+        await StartAsync(new LabOptions { Hosts = 2 }, "restic");
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await Task.WhenAll(Hosts.Select(host => host.ShellAsync("mkdir /run/flags")));
+        await CtlAsync("node pause h0");
+        await DeployAsync(Shop);
+        await CtlAsync(
+            "service create --name wiki --image tiny --volume-affinity require --detach=false "
+            + $"--mount type=bind,src={await Hosts[1].ShellAsync("mkdir wiki; printf $PWD/wiki")},dst=/data "
+            + "--label swarmorleans.backup=/data=pause");
+        await CtlAsync("node activate h0");
+        await Hosts[0].WriteAsync("blog/compose.yaml", Blog);
+        await RunAsync(Hosts[0], $"cd blog; {Up}; echo 1 > uploads/rows");
+        await Hosts[1].ShellAsync($"echo 1 | tee wiki/rows {DataOf("shop_db")}/rows");
+        await EnableAsync();
+
+        await StepAsync("run waits while a dump loads", RunDuringALoadAsync);
+        await StepAsync("a moved directory gets its earlier backup", MoveDirectoryAsync);
+        await StepAsync("one project of a lost node fails alone", LoseNodeAsync);
+        await StepAsync("an image's volume is reported, and outlives a cluster restore", RestoreClusterAsync);
+        AssertStepsPassed();
+    }
+
+    private async Task RunDuringALoadAsync()
+    {
+        await Hosts[1].ShellAsync("touch /run/flags/hold");
+        var restore = CtlAsync("backup restore shop --force");
+        await Wait.UntilAsync("it loads", async () => (await ListAsync()).Restores.Any(row => row.IsLoadStarted));
+        var run = RunAsync(
+            Hosts[0], "cd shop; swarmctl compose run --no-push-local --pull never db cat /data/rows 2> ../run.log");
+        await Hosts[0].UntilPrintsAsync("cat run.log", "a restore is loading the dump");
+        await Hosts[1].ShellAsync("rm /run/flags/hold");
+        await restore;
+        Assert.Equal("1\n", await run);
+    }
+
+    private async Task MoveDirectoryAsync()
+    {
+        var earlier = BackupNames.ShortId((await LastGoodAsync("/var/lib/home/blog/uploads")).Snapshot);
+        await RunAsync(Hosts[0], $"mv blog moved; cd moved; echo 2 > uploads/rows; {Up} --relocate-mounts");
+        await CtlAsync("backup run $PWD/moved/uploads");
+
+        await CtlAsync($"backup restore blog --force --backup {earlier}");
+        Assert.Equal("1\n", await Hosts[0].InsideAsync("blog_app", "cat /data/rows; echo 3 > /data/rows"));
+        await CtlAsync("volume restore $PWD/moved/uploads --backup-of $PWD/blog/uploads --from-backup latest --force");
+        Assert.Equal("1\n", await Hosts[0].InsideAsync("blog_app", "cat /data/rows"));
+    }
+
+    private async Task LoseNodeAsync()
+    {
+        await Hosts[1].ShellAsync("echo 2 > wiki/rows");
+        await Hosts[1].PowerOffAsync();
+        await Swarm.UntilNodeAsync(Hosts[1], NodeStatus.Types.State.Down);
+        var output = await FailsAsync(Hosts[0], "touch /run/flags/fail; swarmctl backup restore --lost-node h1");
+        Assert.Contains("project shop: the restore of volume shop_db failed", output);
+        Assert.Equal("1\n", await Hosts[0].InsideAsync("wiki", "cat /data/rows"));
+        await RunAsync(Hosts[0], "rm /run/flags/fail; swarmctl backup restore --lost-node h1");
+
+        await Hosts[1].PowerOnAsync();
+        await Hosts[0].UntilPrintsAsync("swarmctl status || true", "/wiki.*h1 has since returned");
+        Assert.Matches("/wiki +h1 .*STALE", await CtlAsync("volume ls --local"));
+        await CtlAsync("backup undo $PWD/wiki");
+        Assert.Equal("2\n", await Hosts[1].InsideAsync("wiki", "cat /data/rows"));
+    }
+
+    private async Task RestoreClusterAsync()
+    {
+        await CtlAsync($"cluster backup state.backup --passphrase-file {PasswordFile}");
+        await RunAsync(Hosts[1], "docker commit --change 'VOLUME /db/data' $(docker create tiny) nested");
+        await CtlAsync(
+            "service create --name late --image nested --constraint node.hostname==h1 --detach=false "
+            + "--mount type=volume,src=late,dst=/db");
+        await Hosts[0].UntilPrintsAsync("swarmctl status || true", "declares /db/data as a volume");
+        await CtlAsync("backup run late");
+        Assert.Matches("(?s)incomplete.*late on h1: lacks /db/data", await CtlAsync("backup ls"));
+        Assert.Contains("/db/data is a volume", await CtlAsync("volume restore late --from-backup latest --force"));
+        await Hosts[1].InsideAsync("late", "echo kept > /db/data/late");
+
+        await Hosts[0].Swarmd.Process.StopAsync();
+        await Hosts[0].Swarmd.DeleteStateAsync();
+        await Hosts[0].Swarmd.StartAsync();
+        await Swarm.UntilReadyAsync(Hosts[0]);
+        await CtlAsync($"cluster restore state.backup --passphrase-file {PasswordFile}");
+        await Hosts[1].UntilPrintsAsync("docker ps -aq -f name=late | wc -l", "^0");
+        Assert.Equal("kept\n", await Hosts[1].ShellAsync($"cat {DataOf("*")}/late"));
+    }
+}
