@@ -13,7 +13,9 @@ internal sealed record Listeners(IReadOnlyList<string> Names, string Inodes)
     private const string Script =
         "grep -hsE ' 0A | 00010000 ' /proc/net/tcp /proc/net/tcp6 /proc/net/unix || [ $? -le 2 ]";
 
+    // The resolvers at 127.0.0.11 and 127.0.0.12 are not the task's, and a scratch task lacks them.
     private const string EngineDns = "0B00007F";
+    private const string SwarmDns = "0C00007F";
     private const string Loopback6 = "00000000000000000000000001000000";
     private const int FirstEphemeralPort = 32768;
     private const int MaxNames = 8;
@@ -58,7 +60,7 @@ internal sealed record Listeners(IReadOnlyList<string> Names, string Inodes)
 
     private static string? NameOf(string endpoint)
     {
-        if (endpoint.Split(':') is not [var address and not EngineDns, var digits]
+        if (endpoint.Split(':') is not [var address and not (EngineDns or SwarmDns), var digits]
             || !ushort.TryParse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var port))
         {
             return null;

@@ -86,7 +86,7 @@ public sealed class DumpCommandTests : BackupLabTest
         await Swarm.UntilReadyAsync(Node);
         await BackUpAsync(Piped);
         var piped = (await LastGoodAsync("shop_db")).Snapshot.Id;
-        await CtlAsync("service update shop_db --label 'swarmorleans.backup-command=pg_dumpall --clean --if-exists'");
+        await DeployAsync(Project(Piped.Replace("pg_dump | gzip", "pg_dumpall --clean --if-exists")));
         await CtlAsync("backup run shop_db");
         await UntilIdleAsync();
 

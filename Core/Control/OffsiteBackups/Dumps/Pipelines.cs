@@ -30,7 +30,7 @@ internal static partial class Pipelines
             if (hasPipefail != true && HasPipe(command))
             {
                 var cause = hasPipefail is null ? "unless the image has a shell" : "because no shell was found";
-                return $"{risk}, {cause} with pipefail, such as bash; backups are compressed without gzip too";
+                return $"{risk}, {cause} with pipefail, such as bash";
             }
         }
 

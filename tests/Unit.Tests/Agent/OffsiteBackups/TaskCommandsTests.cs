@@ -11,7 +11,9 @@ namespace SwarmOrleans.Tests.Unit.Agent.OffsiteBackups;
 public sealed class TaskCommandsTests
 {
     private const string Dump = "copy\n-- complete\nrow\n--\n-- complete\n--\n\n";
-    private const string Dns = " 0: 0B00007F:9C41 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 11 1\n";
+    private const string Dns = " 0: 0B00007F:9C41 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 11 1\n"
+        + " 3: 0C00007F:EE7D 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 10 1\n";
+
     private const string Tcp = " 1: 00000000:1538 00000000:0000 0A 00000000:00000000 00:00000000 00000000 9 0 12 1\n";
     private const string Local = " 2: 0100007F:1538 00000000:0000 0A 00000000:00000000 00:00000000 00000000 9 0 13 1\n";
     private const string Unix = "0000000000000000: 00000002 00000000 00010000 0001 01 14 /tmp/.s.PGSQL.5432\n";

@@ -126,7 +126,8 @@ public sealed class BackupTrialTests : BackupWorldTest
         await RunAsync("db");
 
         Assert.DoesNotContain("pipeline", await CtlAsync("backup ls"));
-        Assert.DoesNotContain("pipeline", await CtlAsync("service update db --label a=b"));
+        Assert.DoesNotContain("pipeline", await CtlAsync("service update db --env a=b"));
+        Assert.Contains("pipeline", await CtlAsync("service update db --image good2 --detach"));
     }
 
     private async Task StartEndlessTrialAsync()
