@@ -93,7 +93,9 @@ public sealed class DumpCommandTests : BackupLabTest
         await Node.Swarmd.Process.StopAsync();
         Node.Swarmd.Program = present;
         await Node.Swarmd.StartAsync();
-        await Node.UntilPrintsAsync("swarmctl node inspect h0 --format json", "backup-presets");
+        await Wait.UntilAsync(
+            "the new agent has registered",
+            async () => (await Swarm.NodesAsync()).Single().Description.Capabilities.Contains("backup-presets"));
 
         await AssertRestoresAsync(piped);
         await DeployAsync(Project("swarmorleans.backup: postgres"));
