@@ -9,20 +9,20 @@ public sealed class RestoreCompanyTests : BackupLabTest
 {
     private const string Up = "swarmctl compose up --no-push-local --pull never";
 
-    // The restore command waits while the file "hold" exists, and fails while "fail" does.
+    // The restore command waits for the file /result, and fails unless that says "ok".
     private const string Shop = """
         services:
           db:
             image: tiny
             restart: always
-            volumes: ["db:/data", "/run/flags:/flags:ro"]
+            volumes: ["db:/data"]
             healthcheck: {test: "true", interval: 500ms}
             deploy:
               labels:
                 swarmorleans.backup: command
                 swarmorleans.backup-command: cat /data/rows
                 swarmorleans.backup-restore-command: >-
-                  while [ -e /flags/hold ]; do sleep 1; done; cat > /data/rows; test ! -e /flags/fail
+                  until [ -s /result ]; do sleep 1; done; cat > /data/rows; grep ok /result
         volumes:
           db:
         """;
@@ -38,7 +38,6 @@ public sealed class RestoreCompanyTests : BackupLabTest
     {
         await StartAsync(new LabOptions { Hosts = 2 }, "restic");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
-        await Task.WhenAll(Hosts.Select(host => host.ShellAsync("mkdir /run/flags")));
         await CtlAsync("node pause h0");
         await DeployAsync(Shop);
         await CtlAsync(
@@ -58,15 +57,17 @@ public sealed class RestoreCompanyTests : BackupLabTest
         AssertStepsPassed();
     }
 
+    private Task UntilLoadingAsync() =>
+        Wait.UntilAsync("a dump loads", async () => (await ListAsync()).Restores.Any(row => row.IsLoadStarted));
+
     private async Task RunDuringALoadAsync()
     {
-        await Hosts[1].ShellAsync("touch /run/flags/hold");
         var restore = CtlAsync("backup restore shop --force");
-        await Wait.UntilAsync("it loads", async () => (await ListAsync()).Restores.Any(row => row.IsLoadStarted));
+        await UntilLoadingAsync();
         var run = RunAsync(
             Hosts[0], "cd shop; swarmctl compose run --no-push-local --pull never db cat /data/rows 2> ../run.log");
         await Hosts[0].UntilPrintsAsync("cat run.log", "a restore is loading the dump");
-        await Hosts[1].ShellAsync("rm /run/flags/hold");
+        await Hosts[1].InsideAsync("shop_db", "echo ok > /result");
         await restore;
         Assert.Equal("1\n", await run);
     }
@@ -88,10 +89,15 @@ public sealed class RestoreCompanyTests : BackupLabTest
         await Hosts[1].ShellAsync("echo 2 > wiki/rows");
         await Hosts[1].PowerOffAsync();
         await Swarm.UntilNodeAsync(Hosts[1], NodeStatus.Types.State.Down);
-        var output = await FailsAsync(Hosts[0], "touch /run/flags/fail; swarmctl backup restore --lost-node h1");
-        Assert.Contains("project shop: the restore of volume shop_db failed", output);
+        var restore = FailsAsync(Hosts[0], "swarmctl backup restore --lost-node h1");
+        await UntilLoadingAsync();
+        await Hosts[0].InsideAsync("shop_db", "echo bad > /result");
+        Assert.Contains("project shop: the restore of volume shop_db failed", await restore);
         Assert.Equal("1\n", await Hosts[0].InsideAsync("wiki", "cat /data/rows"));
-        await RunAsync(Hosts[0], "rm /run/flags/fail; swarmctl backup restore --lost-node h1");
+        restore = CtlAsync("backup restore --lost-node h1");
+        await UntilLoadingAsync();
+        await Hosts[0].InsideAsync("shop_db", "echo ok > /result");
+        await restore;
 
         await Hosts[1].PowerOnAsync();
         await Hosts[0].UntilPrintsAsync("swarmctl status || true", "/wiki.*h1 has since returned");
