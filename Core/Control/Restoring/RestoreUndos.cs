@@ -62,12 +62,11 @@ internal static class RestoreUndos
                 $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone: it has no former content set aside");
         }
 
-        if (gone.Count > 0 && !allowsPartial)
+        if (!allowsPartial && GapOf(view, rows, gone) is { } gap)
         {
             throw UseCaseException.Precondition(
-                $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone as a whole: nothing of "
-                + $"{string.Join(", ", gone)} is set aside any more; --partial swaps back the rest, "
-                + "which leaves data of two instants");
+                $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone as a whole: {gap}; "
+                + "--partial swaps back the rest, which leaves data of two instants");
         }
 
         RestoreRows.Group(view, rows, plan, now);
@@ -75,6 +74,35 @@ internal static class RestoreUndos
 
         bool IsConcerned(string serviceId) =>
             users.Contains(serviceId) || projects.Contains(ProblemObjects.StackOf(view.Find<Service>(serviceId)));
+    }
+
+    // Why the services would not get all their former data; null if they would.
+    private static string? GapOf(StoreView view, List<VolumeRestore> rows, List<string> gone)
+    {
+        if (gone.Count > 0)
+        {
+            return $"nothing of {string.Join(", ", gone)} is set aside any more";
+        }
+
+        var moved = rows.FindAll(row => HasSuccessor(view, row));
+        return moved.Count > 0 && moved.Count < rows.Count
+            ? $"its services now bind another path than {string.Join(", ", moved.Select(row => row.Volume))}"
+            : null;
+    }
+
+    // As after a copy of the project's directory.
+    private static bool HasSuccessor(StoreView view, VolumeRestore row)
+    {
+        var claims = VolumeRestores.ClaimsOf(view, row);
+        var later =
+            from own in claims
+            from other in view.LocalVolumes.ClaimsBy(own.Service)
+            where LocalMounts.IsBind(other.Volume) && other.Meta.CreatedAt > own.Meta.CreatedAt
+            where !LocalMounts.Overlap(LocalMounts.Normalize(other.Volume), row.Volume)
+            select other;
+        return row.Bind is not null
+            && !claims.Exists(claim => OperationPlans.IsMounted(view, claim))
+            && later.Any(claim => OperationPlans.IsMounted(view, claim));
     }
 
     private static bool IsUndone(StoreView view, VolumeRestore row) => view.All<VolumeRestore>()

@@ -1,6 +1,8 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 
 namespace SwarmOrleans.Tests.Unit.Silo.OffsiteBackups;
@@ -9,6 +11,31 @@ namespace SwarmOrleans.Tests.Unit.Silo.OffsiteBackups;
 public sealed class MovedDirectoryTests
 {
     private const string Present = "/shop/a/data";
+
+    [Fact]
+    public async Task Undo_IsRefused_OnceOneOfItsDirectoriesIsBoundFromACopy()
+    {
+        var world = new ClaimWorld();
+        var ids = new RandomIdSource(new Random(2));
+        BoundProject.Record(world);
+        await world.DeployAsync(BoundProject.Spec("app", "/shop/old /shop/b/data"));
+        var rows = BindUnits.Of(world.View).ConvertAll(unit => RestoreRows.Of(world.View, unit, "a", ids));
+        RestoreRows.Group(world.View, rows, new RestorePlan(), world.Now);
+        foreach (var row in rows)
+        {
+            var ended = RestoreCommands.Answered(row, new() { Content = RestoreContent.Restored, AsidePath = "/a" });
+            ended.Stage = VolumeRestore.Types.Stage.Done;
+            ended.Progress.Step = RestoreProgress.Types.Step.Ended;
+            world.Commit(new StoreTransaction().Create(ended));
+        }
+
+        await world.UpdateAsync("app", spec => spec.Task.Container.Mounts[0].Source = Present);
+
+        var writes = new RestoreWrites(world.Store, world, null!, ids, TimeProvider.System);
+        var refusal = await Assert.ThrowsAsync<UseCaseException>(
+            () => writes.UndoAsync(new() { Name = "shop" }, CancellationToken.None));
+        Assert.Contains("now bind another path than /shop/old", refusal.Message);
+    }
 
     [Theory]
     [InlineData("/old/a/data", "copy", 15, "", true)]
