@@ -55,5 +55,19 @@ internal static class StatusNotes
         }
     }
 
+    /// <summary>The message changes only for a task that an earlier release has started without that report.</summary>
+    public static void SetNestedVolumes(SwarmTaskStatus previous, SwarmTaskStatus next, IReadOnlyList<string>? paths)
+    {
+        if (next.NestedVolumes.Count == 0)
+        {
+            next.NestedVolumes.AddRange(paths ?? previous.NestedVolumes);
+        }
+
+        if (next.State == previous.State && next.NestedVolumes.Count > previous.NestedVolumes.Count)
+        {
+            next.Message += "; its image has a volume below a mount";
+        }
+    }
+
     private static Phase? PhaseOf(SwarmTaskStatus status) => status.Container?.Lifecycle?.Phase;
 }

@@ -163,10 +163,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
     {
         StatusNotes.SetClosedPorts(_status, status, _ports?.Closed);
         StatusNotes.SetHealthOutput(_status, status, _controller?.HealthOutput ?? "");
-        if (status.NestedVolumes.Count == 0)
-        {
-            status.NestedVolumes.AddRange(_controller?.NestedVolumes ?? _status.NestedVolumes);
-        }
+        StatusNotes.SetNestedVolumes(_status, status, _controller?.NestedVolumes);
     }
 
     private void PublishNews(SwarmTaskStatus status)

@@ -41,6 +41,8 @@ internal sealed class FakeExecutor : IExecutor
 
     public IPortScanner? PortScanner { get; set; }
 
+    public IReadOnlyList<string>? NestedVolumes { get; set; }
+
     /// <summary>The tasks whose anonymous volumes outlive them.</summary>
     public HashSet<string> KeptVolumes { get; } = [];
 
@@ -145,6 +147,8 @@ internal sealed class FakeExecutor : IExecutor
         public Task WaitAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "wait", cancellationToken);
 
         public Task ShutdownAsync(CancellationToken cancellationToken) => executor.DoAsync(taskId, "shutdown", cancellationToken);
+
+        public IReadOnlyList<string>? NestedVolumes => executor.NestedVolumes;
 
         public void KeepVolumes() => executor.KeptVolumes.Add(taskId);
 

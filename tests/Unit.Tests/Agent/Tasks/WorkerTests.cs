@@ -67,6 +67,18 @@ public sealed class WorkerTests : IDisposable
     }
 
     [Fact]
+    public void AdoptedTask_ReportsItsNestedVolumes_WithANewMessage_SoThatManagersStoreThem()
+    {
+        _executor.NestedVolumes = ["/db/data"];
+
+        Apply(Assignments.Complete(Assignments.Task("a", state: TaskState.Running)));
+
+        var status = Assert.Single(Saved()).Status;
+        Assert.Equal(["/db/data"], status.NestedVolumes);
+        Assert.EndsWith("a volume below a mount", status.Message);
+    }
+
+    [Fact]
     public void KnownTask_KeepsItsOwnState_AnUnknownOneBeginsWithTheManagers()
     {
         Apply(Assignments.Complete(Assignments.Task("a"), Assignments.Task("b", state: TaskState.Running)));
