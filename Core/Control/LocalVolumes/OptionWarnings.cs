@@ -19,6 +19,9 @@ internal static class OptionWarnings
         .SelectMany(change => Of(view, new Service { Id = change.Id, Spec = change.NewSpec }))
         .Distinct();
 
+    /// <summary>The options of a mount's volume, for messages.</summary>
+    public static string Describe(Mount mount) => Describe(OptionsOf(mount));
+
     /// <summary>Options as a row stores them.</summary>
     public static string Shorten(string options) => Truncation.To(MaxLength, options);
 
@@ -27,8 +30,7 @@ internal static class OptionWarnings
         var slots = (int)Math.Clamp(service.Spec.Replicated?.Replicas ?? 1, 1, MaxSlots);
         foreach (var mount in (service.Spec.Task?.Container?.Mounts ?? []).Where(IsDefinedByFile))
         {
-            var driver = mount.VolumeOptions.DriverConfig;
-            var wanted = Shorten(VolumeSources.DescribeOptions(driver?.Name, driver?.Options));
+            var wanted = OptionsOf(mount);
             var others = Enumerable.Range(1, slots)
                 .Select(slot => LocalMounts.SourceOf(mount, MountUser.SampleOf(service, (ulong)slot), null))
                 .Distinct()
@@ -44,6 +46,12 @@ internal static class OptionWarnings
                     + "is. To apply the file's, give the volume another name";
             }
         }
+    }
+
+    private static string OptionsOf(Mount mount)
+    {
+        var driver = mount.VolumeOptions?.DriverConfig;
+        return Shorten(VolumeSources.DescribeOptions(driver?.Name, driver?.Options));
     }
 
     // An external volume has neither a driver nor the stack's label.

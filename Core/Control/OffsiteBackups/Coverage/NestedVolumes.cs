@@ -11,10 +11,22 @@ public static class NestedVolumes
         unit.Mode == BackupMode.Command ? [] : Below(view, unit.NodeId, unit.Claims);
 
     /// <summary>What a restore neither replaces nor sets aside.</summary>
-    internal static IEnumerable<string> WarningsOf(StoreView view, VolumeRestore row) =>
-        from path in Below(view, row.TargetNodeId, VolumeRestores.ClaimsOf(view, row))
-        select $"{path} is a volume of the image, so it is not set aside with {row.Volume}; "
-            + "outside a Compose project, its data is lost when the restore replaces the task";
+    internal static IEnumerable<string> WarningsOf(StoreView view, VolumeRestore row)
+    {
+        var backup = view.All<BackupRecord>()
+            .Select(record => record.LastGood)
+            .FirstOrDefault(result => row.Snapshot is not null && result?.Snapshot?.Id == row.Snapshot.Id);
+        foreach (var path in backup?.NestedVolumes ?? [])
+        {
+            yield return $"the backup of {row.Volume} is incomplete: it lacks {path}";
+        }
+
+        foreach (var path in Below(view, row.TargetNodeId, VolumeRestores.ClaimsOf(view, row)))
+        {
+            yield return $"{path} is a volume of the image, so it is not set aside with {row.Volume}; "
+                + "outside a Compose project, its data is lost when the restore replaces the task";
+        }
+    }
 
     private static List<string> Below(StoreView view, string nodeId, IReadOnlyList<VolumeClaim> claims)
     {

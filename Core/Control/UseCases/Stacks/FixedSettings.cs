@@ -26,7 +26,9 @@ internal static class FixedSettings
         from old in stored.Task.Container?.Mounts ?? []
         join next in wanted.Task.Container?.Mounts ?? [] on old.Source equals next.Source
         where next is { Type: Mount.Types.Type.Volume, Source.Length: > 0, VolumeOptions: not null } && DriverOf(old) != DriverOf(next)
-        select $"cannot change driver or driver_opts of volume {next.Source} on nodes that have it; give the volume another name").Distinct());
+        select $"cannot change driver or driver_opts of volume {next.Source} on nodes that have it, "
+            + $"from {OptionWarnings.Describe(old)} to {OptionWarnings.Describe(next)}; "
+            + "give the volume another name").Distinct());
 
     /// <exception cref="UseCaseException">The files isolate a network that would stay open.</exception>
     public static void RequireIsolation(NetworkSpec stored, NetworkSpec wanted)

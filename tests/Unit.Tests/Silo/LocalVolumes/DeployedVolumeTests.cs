@@ -35,6 +35,18 @@ public sealed class DeployedVolumeTests
     }
 
     [Fact]
+    public async Task ChangedOptions_OfADeployedService_AreRefusedWithBoth()
+    {
+        var spec = SpecOf("db", "data");
+        await DeployAsync(spec);
+        spec.Task.Container.Mounts[0].VolumeOptions = new() { DriverConfig = new() { Options = { ["size"] = "1g" } } };
+
+        var refusal = await Assert.ThrowsAsync<UseCaseException>(() => DeployAsync(spec));
+
+        Assert.Contains("from no driver options to the options \"size=1g\"", refusal.Message);
+    }
+
+    [Fact]
     public void Options_HaveNoCredentials()
     {
         var options = new Dictionary<string, string> { ["o"] = "user=me%hush,password=a,,hush,addr=nas,ro" };
