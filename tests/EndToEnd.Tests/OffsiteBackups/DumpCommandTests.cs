@@ -62,7 +62,7 @@ public sealed class DumpCommandTests : BackupLabTest
     }
 
     [Fact]
-    public async Task Preset_OnAnotherMountThanTheServers_Fails()
+    public async Task Preset_Fails_OnAnotherMount_AndWithADatabaseThatItCannotRead()
     {
         await StartAsync(new LabOptions { Hosts = 1, Images = [Image] }, "restic");
         await DeployAsync(Project("swarmorleans.backup: 'off,files=postgres'"));
@@ -72,6 +72,11 @@ public sealed class DumpCommandTests : BackupLabTest
 
         Assert.False(result.IsSuccess);
         Assert.Contains("has its data in the mount at /var/lib/postgresql/data", result.StandardOutput);
+
+        await DeployAsync(Project("swarmorleans.backup: postgres"));
+        await CtlAsync("backup run shop_db");
+        await InsideAsync("psql -c 'create database archive allow_connections false'");
+        Assert.Contains("would leave out archive;", await FailsAsync(Node, "swarmctl backup run shop_db"));
     }
 
     [Fact]

@@ -55,6 +55,9 @@ directory=$(query 'show data_directory')
 require_dumped_mount "$directory" "$@"
 case $action in
   dump)
+    closed=$(query "select string_agg(datname, ', ') from pg_database where not datallowconn
+      and datname <> 'template0'")
+    [ -z "$closed" ] || fail "pg_dumpall would leave out $closed; set ALLOW_CONNECTIONS true, with CONNECTION LIMIT 0"
     exec pg_dumpall --no-password --clean --if-exists
     ;;
   load)
