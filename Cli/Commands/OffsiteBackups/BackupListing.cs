@@ -52,7 +52,8 @@ internal static class BackupListing
     public static void WriteTable(TextWriter output, IEnumerable<BackupInfo> backups)
     {
         var table = new TextTable(
-            "Name", "Node", "Mode", "Last good backup", "Size", "Added", "Duration", "Pause", "Last restored", "Status");
+            "Name", "Node", "Mode", "Last good backup", "Size", "Added", "Duration", "Pause",
+            "Last restored", "Status");
         foreach (var backup in backups)
         {
             var good = backup.Status.LastGood;
