@@ -19,7 +19,8 @@ public static class DataSize
         ArgumentNullException.ThrowIfNull(view);
 
         // The history of releases is bounded, and must not keep a fix from being deployed.
-        var own = transaction.Writes.Where(w => w.Kind is not (ObjectKind.Release or ObjectKind.ReleaseSpecs));
+        var own = transaction.Writes.Where(
+            w => w.Kind is not (ObjectKind.Release or ObjectKind.ReleaseSpecs or ObjectKind.StackOrder));
         return own.Sum(w => AddedBy(w.Item, w.Item is null ? null : view.Find(w.Kind, w.Id)));
     }
 

@@ -114,6 +114,9 @@ public static class NodeCapabilities
     /// <summary>Managers suspend the schedule of a stopped job, and do not run it at its start.</summary>
     public static NodeCapability StoppedSchedules { get; } = new("stopped-schedules", "stopping scheduled jobs");
 
+    /// <summary>Managers know the intent of a change, and store the order in which deployments began.</summary>
+    public static NodeCapability Admission { get; } = new("admission", "ordered deployments");
+
     /// <summary>Managers store notification channels, and send to them.</summary>
     public static NodeCapability Notifications { get; } = new("notifications", "notifications");
 
@@ -200,6 +203,7 @@ public static class NodeCapabilities
         Lifecycle,
         Releases,
         SafeRollbacks,
+        Admission,
         OrderedStarts,
         StoppedSchedules,
         Notifications,

@@ -44,4 +44,10 @@ public enum ErrorReason
 
     /// <summary>An update changes more than the labels of a secret or config.</summary>
     PayloadChanged,
+
+    /// <summary>The deployment would undo a change that began later.</summary>
+    Superseded,
+
+    /// <summary>The deployment would interrupt a migration, whose name is the argument.</summary>
+    MigrationRunning,
 }

@@ -92,4 +92,7 @@ public enum ObjectKind
 
     /// <summary>A recovery from the backup target.</summary>
     Recovery = 49,
+
+    /// <summary>The order in which the changes of a stack began.</summary>
+    StackOrder = 50,
 }

@@ -1,0 +1,6 @@
+namespace SwarmOrleans.Contracts;
+
+public sealed partial class StackOrder : IStoreObject
+{
+    ObjectKind IStoreObject.Kind => ObjectKind.StackOrder;
+}
