@@ -66,6 +66,9 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         AllNodes = view.All<Node>,
         TasksOnNode = view.Tasks.OfNode,
         FindNetwork = view.Find<Network>,
+        FindService = view.Find<Service>,
+        VolumeRows = volume => [.. view.LocalVolumes.ClaimsOf(volume), .. view.LocalVolumes.CopiesOf(volume)],
+        AllVolumes = view.All<Volume>,
         FindPortHolder = PublishedPorts.HolderIn(view, serviceId),
         FindRouteConflict = spec => RouteOwnership.ConflictOf(view, serviceId, spec),
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
@@ -117,7 +120,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
             transaction.RequireAbsent<Service>(serviceId);
         }
 
-        foreach (var node in decision.LostNodes)
+        foreach (var node in decision.LostNodes.Concat(decision.TargetNodes))
         {
             transaction.RequireUnchanged(node);
         }

@@ -49,6 +49,7 @@ public sealed partial class Waker(
             switch (change.Kind)
             {
                 case ObjectKind.Service:
+                case ObjectKind.ServiceProgress when change.New is ServiceProgress { DatabaseWaits.Count: > 0 }:
                     keys.Add(ReconcileKey.Service(change.Id));
                     break;
                 case ObjectKind.Task when IsForService((SwarmTask?)change.Old, (SwarmTask?)change.New):

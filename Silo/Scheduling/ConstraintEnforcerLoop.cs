@@ -14,7 +14,7 @@ public sealed class ConstraintEnforcerLoop(ISwarmStore store, TimeProvider time)
         {
             foreach (var node in view.All<Node>())
             {
-                await EnforceAsync(view, node, term, cancellationToken);
+                await EnforceAsync(view, node, before: null, term, cancellationToken);
             }
         },
         async batch =>
@@ -23,7 +23,7 @@ public sealed class ConstraintEnforcerLoop(ISwarmStore store, TimeProvider time)
             {
                 if (change is { Kind: ObjectKind.Node, New: Node node } && Matters((Node?)change.Old, node))
                 {
-                    await EnforceAsync(batch.View, node, term, cancellationToken);
+                    await EnforceAsync(batch.View, node, (Node?)change.Old, term, cancellationToken);
                 }
             }
         },
@@ -32,9 +32,10 @@ public sealed class ConstraintEnforcerLoop(ISwarmStore store, TimeProvider time)
     private static bool Matters(Node? old, Node node) =>
         old is null || !Equals(old.Spec, node.Spec) || old.Role != node.Role || !Equals(old.Description, node.Description) || old.Status?.Addr != node.Status?.Addr;
 
-    private async Task EnforceAsync(StoreView view, Node node, long term, CancellationToken cancellationToken)
+    private async Task EnforceAsync(
+        StoreView view, Node node, Node? before, long term, CancellationToken cancellationToken)
     {
-        var violations = ConstraintEnforcer.FindViolations(node, view.Tasks.OfNode(node.Id), view.Find<Service>);
+        var violations = ConstraintEnforcer.FindViolations(node, view.Tasks.OfNode(node.Id), view.Find<Service>, before);
         if (violations.Count == 0)
         {
             return;

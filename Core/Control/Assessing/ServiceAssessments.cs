@@ -27,6 +27,10 @@ public static class ServiceAssessments
         FindNode = view.Find<Node>,
         AllNodes = view.All<Node>,
         FindNetwork = view.Find<Network>,
+        TasksOnNode = view.Tasks.OfNode,
+        FindService = view.Find<Service>,
+        VolumeRows = volume => [.. view.LocalVolumes.ClaimsOf(volume), .. view.LocalVolumes.CopiesOf(volume)],
+        AllVolumes = view.All<Volume>,
         UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         Now = now,
         Ids = RandomIdSource.Secure,
@@ -35,5 +39,11 @@ public static class ServiceAssessments
     // The progress is cloned, and its revisions would cost more than all the rest.
     private static ServiceProgress? WithoutHistory(ServiceProgress? stored) => stored is null
         ? null
-        : new ServiceProgress { Meta = stored.Meta, Restarts = { stored.Restarts }, Rebalance = stored.Rebalance };
+        : new ServiceProgress
+        {
+            Meta = stored.Meta,
+            Restarts = { stored.Restarts },
+            Rebalance = stored.Rebalance,
+            DatabaseWaits = { stored.DatabaseWaits },
+        };
 }

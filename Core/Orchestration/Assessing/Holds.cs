@@ -99,6 +99,11 @@ public static class Holds
             yield return new Hold(OnUpdates(Kind.Canary, text)) { Count = service.CanaryReplicas() };
         }
 
+        if (service.PlacementWait is { } placement)
+        {
+            yield return new Hold { Kind = Kind.NoReplacement, Text = PlacementWaits.Describe(placement) };
+        }
+
         if (service.UpdateStatus is { State: State.Paused or State.RollbackPaused } paused)
         {
             yield return OnUpdates(Kind.UpdatePaused, $"{paused.Message}; run \"service resume\" to continue");

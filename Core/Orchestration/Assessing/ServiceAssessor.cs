@@ -44,6 +44,11 @@ public static class ServiceAssessor
             assessment.Holds.Add(waiting);
         }
 
+        if (DatabaseWaits.HoldOf(work.Progress, work.Find) is { } twin)
+        {
+            assessment.Holds.Add(twin);
+        }
+
         CountLeavingTasks(work, assessment);
         return assessment;
     }

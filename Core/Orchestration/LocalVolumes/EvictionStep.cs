@@ -33,7 +33,7 @@ internal static class EvictionStep
 
             if (hold is null && !Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
             {
-                StartStep.Create(work, work.KeyOf(task));
+                PlacementWaits.Inherit(work, StartStep.Create(work, work.KeyOf(task)), task);
             }
         }
     }

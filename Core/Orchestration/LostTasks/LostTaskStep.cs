@@ -90,7 +90,7 @@ internal static class LostTaskStep
 
         // A paused update replaces nothing, and its spec may be the broken one.
         var isPaused = work.Service.UpdateStatus?.State is UpdateState.Paused or UpdateState.RollbackPaused;
-        if (work.IsDirty(task) && !isPaused)
+        if (work.IsDirty(task) && !isPaused && work.Service.PlacementWait is null)
         {
             return false;
         }

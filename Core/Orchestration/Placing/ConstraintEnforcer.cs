@@ -10,7 +10,9 @@ public static class ConstraintEnforcer
     /// <param name="node">The node as it is now.</param>
     /// <param name="tasks">Its tasks.</param>
     /// <param name="findService">The service with that id, or null: its constraints count, not those the task was made with.</param>
-    public static IReadOnlyList<SwarmTask> FindViolations(Node node, IEnumerable<SwarmTask> tasks, Func<string, Service?> findService)
+    /// <param name="before">The node before its change; null if that is not known.</param>
+    public static IReadOnlyList<SwarmTask> FindViolations(
+        Node node, IEnumerable<SwarmTask> tasks, Func<string, Service?> findService, Node? before = null)
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(findService);
@@ -32,7 +34,8 @@ public static class ConstraintEnforcer
 
             var reserved = task.Spec?.Resources?.Reservations;
             var spec = task.IsCanary() ? task.Spec : findService(task.ServiceId)?.ActiveSpec()?.Task ?? task.Spec;
-            if (!MayStay(task, spec, node) || (reserved?.NanoCpus ?? 0) > cpu || (reserved?.MemoryBytes ?? 0) > memory
+            var mayStay = MayStay(task, spec, node) || IsLeftToRollout(task, findService(task.ServiceId), node, before);
+            if (!mayStay || (reserved?.NanoCpus ?? 0) > cpu || (reserved?.MemoryBytes ?? 0) > memory
                 || HostAccessRules.MissingFlags(task.Spec?.Container?.HostAccess, node.Description?.HostAccess) is not null
                 || !task.AssignedGenericResources.All(r => GenericResources.Offers(generic, r)))
             {
@@ -65,6 +68,26 @@ public static class ConstraintEnforcer
 
         static bool NamesHost(PlacementConstraint constraint) =>
             constraint.IsEqual && constraint.Key.Equals("node.hostname", StringComparison.OrdinalIgnoreCase);
+    }
+
+    // The service has changed, not the node. Its rollout stops the task once the replacement has a node (ENF-5).
+    private static bool IsLeftToRollout(SwarmTask task, Service? service, Node node, Node? before)
+    {
+        if (service is not { Spec.Replicated: not null } || !ReplacementCheck.Applies(service))
+        {
+            return false;
+        }
+
+        var wanted = service.ActiveSpec().Task;
+        var fitsOwnSpec = MayStay(task, task.Spec, node);
+        var isAwaited = service.PlacementWait is not null;
+        if (before is null)
+        {
+            return fitsOwnSpec || isAwaited;
+        }
+
+        var hasFittedBefore = MayStay(task, task.Spec, before);
+        return !ConstraintSet.Of(wanted).Matches(before) && (fitsOwnSpec || (isAwaited && !hasFittedBefore));
     }
 
     private static bool MayStay(SwarmTask task, TaskSpec? spec, Node node)

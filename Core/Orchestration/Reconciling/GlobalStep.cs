@@ -14,12 +14,18 @@ internal static class GlobalStep
         var fit = new NodeFit(work);
         var prefetch = new PrefetchStep(work, UpdateStep.ConfigOf(work.Service));
         var kept = new HashSet<string>(StringComparer.Ordinal);
+        var replacements = new ReplacementCheck(work);
+        var fitsNowhere = !work.Nodes.Any(n => !TaskFacts.IsInvalid(n) && fit.MatchesPlacement(n) && fit.IsEquipped(n));
         foreach (var task in work.Tasks)
         {
             var node = work.NodeOf(task);
-            if (!TaskFacts.IsInvalid(node) && prefetch.IsIrreplaceable(task))
+            var isProtected = fitsNowhere
+                && !TaskFacts.IsInvalid(node)
+                && replacements.Protects(task)
+                && fit.MatchesConstraints(node!);
+            if (isProtected || (!TaskFacts.IsInvalid(node) && prefetch.IsIrreplaceable(task)))
             {
-                // The update fails at this slot, instead of leaving the service without a task (UPD-20).
+                // The update stops at this slot, instead of leaving the service without a task (UPD-20, UPD-21).
                 kept.Add(task.NodeId);
             }
             else if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.MatchesPlacement(node!) || IsOver(work, task, node!, fit)))

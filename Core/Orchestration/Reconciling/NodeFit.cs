@@ -30,6 +30,8 @@ internal sealed class NodeFit
     /// <summary>The node is one of those that the service is for.</summary>
     public bool MatchesPlacement(Node node) => _constraints.Matches(node) && _platforms.Matches(node);
 
+    public bool MatchesConstraints(Node node) => _constraints.Matches(node);
+
     /// <summary>The node has the engine, plugins, capabilities and host access that a task needs to begin there.</summary>
     public bool IsEquipped(Node node) => CanRunImage(node) && _plugins?.Passes(node) != false && Refusal(node) is null;
 

@@ -94,7 +94,7 @@ internal static class RestartStep
             return;
         }
 
-        var replacement = work.Create(work.KeyOf(task), TaskState.Ready);
+        var replacement = PlacementWaits.Inherit(work, work.Create(work.KeyOf(task), TaskState.Ready), task);
         work.Replaced++;
         var isMoved = (task.NodeId.Length > 0 && TaskFacts.IsInvalid(node)) || LostTaskStep.EndedWhileLost(task);
         StartStep.Delay(work, replacement, isMoved ? TimeSpan.Zero : task.Spec?.Restart?.Delay.Or(DefaultDelay) ?? DefaultDelay);

@@ -37,4 +37,7 @@ public sealed class ServiceDecision
 
     /// <summary>True when nothing is to be committed.</summary>
     public required bool IsEmpty { get; init; }
+
+    /// <summary>The nodes that have room for the replacements of the tasks that it stops.</summary>
+    public IReadOnlyCollection<Node> TargetNodes { get; init; } = [];
 }

@@ -44,6 +44,15 @@ public sealed class ServiceInput
     /// <summary>The running release that it is a part of, or null. Called only for a failed task.</summary>
     public Func<Release?> FindRelease { get; init; } = () => null;
 
+    /// <summary>The service with that id, or null. Called only for an update that needs other room.</summary>
+    public Func<string, Service?> FindService { get; init; } = _ => null;
+
+    /// <summary>The claims and copies of a local volume. Called only for such an update.</summary>
+    public Func<string, IEnumerable<IStoreObject>> VolumeRows { get; init; } = _ => [];
+
+    /// <summary>All cluster volumes. Read only for such an update.</summary>
+    public Func<IEnumerable<Volume>> AllVolumes { get; init; } = () => [];
+
     /// <summary>Whether an operation has locked one of a task's local volumes; null while nothing is locked.</summary>
     public Func<SwarmTask, bool>? UsesLockedVolume { get; init; }
 

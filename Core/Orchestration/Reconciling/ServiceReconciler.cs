@@ -38,12 +38,14 @@ public static class ServiceReconciler
         if (Holds.Of(work.Service).Find(hold => hold.ForbidsCreate || hold.ForbidsStart) is { } held)
         {
             EvictionStep.Run(work, input.UsesLockedVolume, held);
+            PlacementWaits.Record(work, wait: null);
             UpdateWatch.SuspendDeadlines(work);
             HistoryStep.RemoveRetired(work);
             return work.Finish();
         }
 
         ExcusedExits.Record(work);
+        DatabaseWaits.Run(work);
         CommandStep.Start(work);
         ImageVolumeStep.Replace(work);
         switch (input.Service.Spec.ModeCase)

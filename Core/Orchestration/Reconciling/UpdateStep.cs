@@ -14,6 +14,8 @@ internal sealed class UpdateStep
     private readonly UpdateRun _run;
     private readonly UpdateConfig _config;
     private readonly ProgressIndex<SlotKey, Slot> _slots;
+    private readonly ReplacementCheck _replacements;
+    private PlacementWait? _wait;
 
     private UpdateStep(Workspace work, UpdateRun run)
     {
@@ -21,9 +23,12 @@ internal sealed class UpdateStep
         _run = run;
         _config = ConfigOf(work.Service);
         _slots = new ProgressIndex<SlotKey, Slot>(run.Slots, KeyOf);
+        _replacements = new ReplacementCheck(work);
     }
 
-    public static void Run(Workspace work, List<SlotView> slots)
+    public static void Run(Workspace work, List<SlotView> slots) => PlacementWaits.Record(work, Roll(work, slots));
+
+    private static PlacementWait? Roll(Workspace work, List<SlotView> slots)
     {
         PrefetchStep.DropStale(work);
         var hold = Holds.Of(work.Service).Find(hold => hold.ForbidsUpdate);
@@ -33,7 +38,7 @@ internal sealed class UpdateStep
         if (hold is not null && !isPaused)
         {
             work.Progress.Update = null;
-            return;
+            return null;
         }
 
         Predicate<SwarmTask> isDirty = work.IsDirty;
@@ -45,7 +50,7 @@ internal sealed class UpdateStep
             if (dirty.Count == 0 || isPaused)
             {
                 UpdateStates.Complete(work);
-                return;
+                return null;
             }
 
             var underWay = run?.Slots.Where(s => Follow(work, s)).ToList() ?? [];
@@ -70,6 +75,8 @@ internal sealed class UpdateStep
         {
             work.Progress.Update = null;
         }
+
+        return step._wait;
     }
 
     private void Proceed(List<SlotView> slots, List<SlotView> dirty)
@@ -90,6 +97,7 @@ internal sealed class UpdateStep
         {
             if ((pull.IsFinal ? pull.Slot : UpdateWatch.FailureToActOn(_run, _slots, _config)) is { } unpulled)
             {
+                _wait = null;
                 UpdateFailure.Act(_work, _slots, _config, unpulled);
                 return;
             }
@@ -144,6 +152,11 @@ internal sealed class UpdateStep
                 break;
             }
 
+            if (_replacements.ObstacleOf(slot.Key) is { } wait)
+            {
+                return failure ?? Await(slot, wait);
+            }
+
             busy++;
             var pull = prefetch.Advance(slot);
             if (pull.State == PrefetchState.Done)
@@ -160,6 +173,29 @@ internal sealed class UpdateStep
         return failure;
     }
 
+    private (Slot Slot, bool IsFinal)? Await(SlotView slot, PlacementWait wait)
+    {
+        _wait = wait;
+
+        // A slot that is under way may still free room.
+        wait.IsTemporary |= _slots.All.Any(other => other.SettledAt is null);
+        if (!PlacementWaits.IsOverdue(_work, _config))
+        {
+            return null;
+        }
+
+        var failed = new Slot
+        {
+            Slot_ = slot.Key.Slot,
+            NodeId = slot.Key.NodeId,
+            TaskId = slot.Updatable[0].Id,
+            SettledAt = _work.Timestamp,
+            Failed = true,
+            PullError = wait.Cause,
+        };
+        return (_slots.Put(failed), true);
+    }
+
     // The order changed to stop-first while new tasks lacked capacity: stop the old ones, up to the update's parallelism.
     private void FreeCapacity()
     {
@@ -174,6 +210,12 @@ internal sealed class UpdateStep
         crowded.RemoveAll(slot => isFallback && !StopFirstFallback.Applies(_work, slot, KeyOf(slot)));
         foreach (var slot in crowded.TakeWhile(_ => _config.Parallelism == 0 || (ulong)down++ < _config.Parallelism))
         {
+            _wait = _replacements.ObstacleOf(KeyOf(slot));
+            if (_wait is not null)
+            {
+                return;
+            }
+
             if (isFallback)
             {
                 (_work.EditService().Rollout ??= new RolloutStatus()).Warning = StopFirstFallback.Warning;

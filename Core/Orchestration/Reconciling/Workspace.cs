@@ -15,6 +15,7 @@ internal sealed class Workspace
     private readonly HashSet<string> _kept = [];
     private readonly HashSet<string> _awaitedStops = [];
     private readonly Dictionary<string, Node> _lostNodes = [];
+    private readonly Dictionary<string, Node> _targetNodes = [];
     private readonly Dictionary<SlotKey, SwarmTask[]> _slots;
     private readonly Dictionary<string, Node?> _nodes = [];
     private SlotKey[]? _sortedSlots;
@@ -95,6 +96,12 @@ internal sealed class Workspace
     public IEnumerable<Node> Nodes => _input.AllNodes();
 
     public Func<string, IEnumerable<SwarmTask>> TasksOnNode => _input.TasksOnNode;
+
+    public Func<string, Service?> FindService => _input.FindService;
+
+    public Func<string, IEnumerable<IStoreObject>> VolumeRows => _input.VolumeRows;
+
+    public IEnumerable<Volume> ClusterVolumes => _input.AllVolumes();
 
     public bool ManagersPrefetch => _managersPrefetch ??= _input.ManagersPrefetch();
 
@@ -226,6 +233,9 @@ internal sealed class Workspace
         return TaskFacts.HasLostItsTasks(node);
     }
 
+    /// <summary>The decision is valid only while the node can take a replacement.</summary>
+    public void RelyOn(Node node) => _targetNodes[node.Id] = node;
+
     public Service EditService()
     {
         if (!_serviceChanged)
@@ -276,6 +286,7 @@ internal sealed class Workspace
             Progress = isGone ? null : Progress,
             AwaitedStops = _awaitedStops,
             LostNodes = _lostNodes.Values,
+            TargetNodes = _targetNodes.Values,
             Restarts = Replaced,
             WakeAt = WakeAt,
             IsEmpty = !isChanged,

@@ -63,6 +63,14 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return isCancelled ? ServiceVerdict.Pending : ServiceVerdict.Pending with { Wait = wait };
         }
 
+        var releasedAt = release.StartedAt.ToDateTimeOffset();
+        var obstacle = PlacementWaits.FailureOf(service, releasedAt, input.Now)
+            ?? DatabaseWaits.FailureOf(input, releasedAt);
+        if (obstacle is not null)
+        {
+            return ServiceVerdict.Failed(obstacle);
+        }
+
         var state = service.UpdateStatus?.State;
         var isRolling = state is State.Updating or State.RollbackStarted && !isHeld;
         if (isRolling && service.Canary is null)
@@ -105,7 +113,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         var verdict = new ServiceVerdict(Outcome.Running, rollout.Failure, rollout.FailedTaskId);
         return service.UpdateStatus?.State switch
         {
-            State.RollbackStarted when !isHeld => verdict,
+            State.RollbackStarted when !isHeld && service.PlacementWait is not { IsTemporary: false } => verdict,
             State.RollbackCompleted => verdict with { Outcome = Outcome.RolledBack },
             _ => verdict with { Outcome = Outcome.Failed, Reason = $"{rollout.Failure}; its rollback has not ended" },
         };

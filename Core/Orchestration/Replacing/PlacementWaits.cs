@@ -1,0 +1,95 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>The wait of a rollout for a node that can run a replacement (UPD-21). Pure.</summary>
+public static class PlacementWaits
+{
+    /// <summary>How long a release or a waiting command bears it. Another update may be about to free room.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    // The nodes, claims and tasks that could end it wake no service that has nothing on them.
+    private static readonly TimeSpan Recheck = TimeSpan.FromSeconds(2);
+
+    /// <summary>For users.</summary>
+    public static string Describe(PlacementWait wait) =>
+        $"the update waits, and the old task keeps running: {wait.Cause}";
+
+    /// <summary>What the rollout of the input's service is going to wait for; null for nothing.</summary>
+    internal static PlacementWait? Predict(ServiceInput input, int maxSlots)
+    {
+        var work = new Workspace(input);
+        var check = new ReplacementCheck(work);
+        var open = work.Service.IsPerNode() ? NodeTasks.OpenNodes(work) : null;
+        var count = (int)Math.Min(work.Service.Spec.Replicated?.Replicas ?? ulong.MaxValue, (ulong)maxSlots);
+        var slots = work.Slots.Where(key => open?.Contains(key) != false).Take(count);
+        return slots.Select(check.ObstacleOf).FirstOrDefault(wait => wait is not null);
+    }
+
+    /// <summary>Stores the wait, or its end.</summary>
+    internal static void Record(Workspace work, PlacementWait? wait)
+    {
+        var stored = work.Service.PlacementWait;
+        if (wait is not null)
+        {
+            wait.Since = stored?.IsTemporary == wait.IsTemporary ? stored.Since : work.Timestamp;
+            work.Wake(work.Now + Recheck);
+        }
+
+        if (!Equals(stored, wait))
+        {
+            work.EditService().PlacementWait = wait;
+        }
+    }
+
+    /// <summary>While the new spec can run nowhere, a task that has crashed or was evicted keeps its own.</summary>
+    internal static SwarmTask Inherit(Workspace work, SwarmTask created, SwarmTask former)
+    {
+        if (work.Service.PlacementWait is not null && work.IsDirty(former))
+        {
+            created.Spec = former.Spec;
+            created.SpecVersion = former.SpecVersion;
+            created.Endpoint = former.Endpoint;
+            created.LogDriver = former.LogDriver;
+            created.RoutedPorts.Clear();
+            created.RoutedPorts.AddRange(former.RoutedPorts);
+        }
+
+        return created;
+    }
+
+    /// <summary>The failure action is due. The default deadline pauses nothing, since the wait does no harm.</summary>
+    internal static bool IsOverdue(Workspace work, UpdateConfig config)
+    {
+        var deadline = config.ProgressDeadline.Or(TimeSpan.Zero);
+        var hasAction = config.FailureAction switch
+        {
+            UpdateConfig.Types.FailureAction.Rollback => true,
+            UpdateConfig.Types.FailureAction.Pause => work.Service.Spec.Update?.ProgressDeadline is not null,
+            _ => false,
+        };
+        return hasAction
+            && deadline > TimeSpan.Zero
+            && work.Service.PlacementWait?.Since.ToDateTimeOffset() + deadline <= work.Now;
+    }
+
+    /// <summary>Why a release that began then has failed; null if it has not.</summary>
+    internal static string? FailureOf(Service service, DateTimeOffset releasedAt, DateTimeOffset now)
+    {
+        if (service.PlacementWait is not { } wait)
+        {
+            return null;
+        }
+
+        // Its outcome is the rollback at the deadline.
+        var config = RolloutRules.ConfigOf(service);
+        if (config.FailureAction == UpdateConfig.Types.FailureAction.Rollback
+            && config.ProgressDeadline.Or(TimeSpan.Zero) > TimeSpan.Zero)
+        {
+            return null;
+        }
+
+        var latest = now - (wait.IsTemporary ? RolloutRules.DefaultDeadline : Patience);
+        return releasedAt <= latest && wait.Since.ToDateTimeOffset() <= latest ? Describe(wait) : null;
+    }
+}
