@@ -8,6 +8,9 @@ public interface IGuardedEngine
     /// <summary>Held, by a volume's name, from reading its identity until the managers' answer is stored.</summary>
     KeyedGate IdentityGate { get; }
 
+    /// <summary>Null if the engine cannot tell what its containers run.</summary>
+    IContainerPrograms? Programs => null;
+
     /// <summary>All containers that run, or are created and have not run yet.</summary>
     Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken);
 

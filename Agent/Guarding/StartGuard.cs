@@ -18,6 +18,9 @@ internal sealed class StartGuard(
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private readonly long _startedTimestamp = time.GetTimestamp();
 
+    private readonly DatabaseGuard? _databases =
+        engine.Programs is { } programs ? new DatabaseGuard(engine, programs, session, localState) : null;
+
     /// <summary>Whether the task has a mount that is checked before its first start.</summary>
     public static bool Guards(SwarmTask task) => task.Spec?.Container?.Mounts.Any(IsGuarded) == true;
 
@@ -39,6 +42,7 @@ internal sealed class StartGuard(
         SwarmTask task, string containerId, bool isUnchanged, CancellationToken cancellationToken)
     {
         List<OtherWriter> others = [];
+        EngineContainer? container = null;
         if (containerId.Length == 0)
         {
             var containers = await engine.ListContainersAsync(cancellationToken);
@@ -49,17 +53,32 @@ internal sealed class StartGuard(
                 return GuardDecision.Admitted;
             }
 
+            container = created;
             others = WriterRules.OthersOf(created, containers, localState);
         }
         else if (Guards(task) && await engine.FindContainerAsync(containerId, cancellationToken) is { } own)
         {
+            container = own;
             others = WriterRules.OthersOf(own, await engine.ListContainersAsync(cancellationToken), localState);
         }
 
         var hasStranger = others.Exists(other => other is { Container.Task: not null, Local: LocalTaskState.Unknown });
-        return isUnchanged && !hasStranger
-            ? WriterRules.Decide(task, others)
-            : await AskManagerAsync(task, others, cancellationToken);
+        var isRestart = isUnchanged && !hasStranger;
+        var writers = isRestart ? WriterRules.Decide(task, others) : await JudgeAsync(task, others, cancellationToken);
+        if (!writers.Waits && _databases is not null && container is not null)
+        {
+            var database = await _databases.CheckAsync(task, container, others, isRestart, cancellationToken);
+            writers = database.Waits ? database : writers;
+        }
+
+        if (writers.Waits || isRestart)
+        {
+            return writers;
+        }
+
+        // A one-off task makes no claim, so it leaves the identities alone.
+        var copies = await AdmitAsync(task, starts: task.Spec?.OneOff is null, cancellationToken);
+        return copies.WaitReason.Length > 0 ? copies : new GuardDecision("", [.. writers.Warnings, .. copies.Warnings]);
     }
 
     private static bool IsGuarded(Mount mount)
@@ -77,7 +96,7 @@ internal sealed class StartGuard(
         return [.. names.Distinct().Order(StringComparer.Ordinal)];
     }
 
-    private async Task<GuardDecision> AskManagerAsync(
+    private async Task<GuardDecision> JudgeAsync(
         SwarmTask task, List<OtherWriter> others, CancellationToken cancellationToken)
     {
         var verdicts = await session.IdentifyAsync(others.Select(other => other.Container), cancellationToken);
@@ -92,15 +111,7 @@ internal sealed class StartGuard(
             sweep();
         }
 
-        var writers = WriterRules.Decide(task, judged);
-        if (writers.WaitReason.Length > 0)
-        {
-            return writers;
-        }
-
-        // A one-off task makes no claim, so it leaves the identities alone.
-        var copies = await AdmitAsync(task, starts: task.Spec?.OneOff is null, cancellationToken);
-        return copies.WaitReason.Length > 0 ? copies : new GuardDecision("", [.. writers.Warnings, .. copies.Warnings]);
+        return WriterRules.Decide(task, judged);
     }
 
     private static bool IsLeftover(OtherWriter other) =>

@@ -24,6 +24,8 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
 
     public KeyedGate IdentityGate { get; } = new();
 
+    public IContainerPrograms Programs { get; } = new DockerContainerPrograms(engine.Client, isLocal);
+
     public async Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken)
     {
         var filter = EngineNetworkCalls.Filter("status", "created", "running", "paused", "restarting");
@@ -197,7 +199,7 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
         }
     }
 
-    private static string DeviceOf(VolumeResponse volume)
+    internal static string DeviceOf(VolumeResponse volume)
     {
         var driver = new Contracts.Driver { Options = { volume.Options ?? new Dictionary<string, string>() } };
         var mount = new Contracts.Mount { Type = Contracts.Mount.Types.Type.Volume, Source = volume.Name };

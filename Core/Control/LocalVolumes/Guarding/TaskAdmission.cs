@@ -40,7 +40,11 @@ internal sealed class TaskAdmission
         }
 
         var admission = new TaskAdmission(view, task);
-        if (CopyIdentities.AreEnabled(view))
+        if (new DatabaseOwners(view, task).Decide(request, admission._writes) is { } twin)
+        {
+            admission.Wait(twin);
+        }
+        else if (request.Database is null && CopyIdentities.AreEnabled(view))
         {
             admission.Check(request);
         }

@@ -1,0 +1,83 @@
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.LocalVolumes;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.Docker;
+
+/// <summary>What the containers of a Docker engine run.</summary>
+/// <param name="client">The engine.</param>
+/// <param name="isLocal">Its paths are this machine's.</param>
+internal sealed class DockerContainerPrograms(DockerClient client, bool isLocal) : IContainerPrograms
+{
+    public async Task<ContainerProgram?> DescribeAsync(string id, CancellationToken cancellationToken)
+    {
+        var container = await Errors.TranslateAsync(
+            () => client.Containers.InspectContainerAsync(id, cancellationToken).OrNullAsync());
+        if (container?.Config is not { } config)
+        {
+            return null;
+        }
+
+        var variables = new Dictionary<string, string>();
+        foreach (var parts in (config.Env ?? []).Select(variable => variable.Split('=', 2)))
+        {
+            variables[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
+        }
+
+        var mounts = new Dictionary<string, DatabaseFiles?>();
+        foreach (var mount in container.Mounts ?? [])
+        {
+            var target = LocalMounts.Normalize(mount.Destination);
+            var asked = container.HostConfig?.Mounts?.FirstOrDefault(
+                m => LocalMounts.Normalize(m.Target ?? "") == target);
+            mounts[target] = await LocateAsync(mount, asked?.VolumeOptions?.Subpath, cancellationToken);
+        }
+
+        string[] command = [.. config.Entrypoint ?? [], .. config.Cmd ?? []];
+        return new ContainerProgram(command, variables, Path.Combine("/", config.WorkingDir ?? ""), mounts);
+    }
+
+    public Task<IReadOnlyList<string>> ListProcessesAsync(string id, CancellationToken cancellationToken)
+    {
+        return Errors.TranslateAsync(ListAsync);
+
+        async Task<IReadOnlyList<string>> ListAsync()
+        {
+            try
+            {
+                var listed = await client.Containers.ListProcessesAsync(id, new(), cancellationToken);
+                return [.. (listed.Processes ?? []).Select(columns => columns[^1])];
+            }
+            catch (DockerApiException)
+            {
+                // It has exited meanwhile, or the engine's machine has no ps.
+                return [];
+            }
+        }
+    }
+
+    private async Task<DatabaseFiles?> LocateAsync(
+        MountPoint mount, string? subpath, CancellationToken cancellationToken)
+    {
+        if (mount is { RW: true, Type: "bind", Source: { } source })
+        {
+            return new DatabaseFiles { Volume = LocalMounts.Normalize(source), Path = RealPathOf(source) };
+        }
+
+        if (mount is not { RW: true, Type: "volume", Name: { } name })
+        {
+            return null;
+        }
+
+        var volume = await Errors.TranslateAsync(
+            () => client.Volumes.InspectAsync(name, cancellationToken).OrNullAsync());
+        var device = volume is null ? "" : DockerGuardedEngine.DeviceOf(volume);
+        var root = device.Length > 0 ? RealPathOf(device) : name;
+        return new DatabaseFiles { Volume = name, Path = root + LocalMounts.Normalize($"/{subpath}").TrimEnd('/') };
+    }
+
+    private string RealPathOf(string path) =>
+        (isLocal ? VolumeFiles.RealPath(path) : null) ?? LocalMounts.Normalize(path);
+}
