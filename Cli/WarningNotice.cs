@@ -22,6 +22,8 @@ internal sealed class WarningNotice(TextWriter error) : Interceptor
             CreateServiceResponse created => created.Warnings,
             UpdateServiceResponse updated => updated.Warnings,
             UpdateNodeResponse node => node.Warnings,
+            RemoveNodeResponse removed => removed.Warnings,
+            RemoveStackResponse stack => stack.Warnings,
             ListLocalVolumesResponse volumes => volumes.Warnings,
             ListAuditRecordsResponse audit => audit.Warnings,
             _ => [],

@@ -27,6 +27,14 @@ internal static class CapabilityCheck
         }
     }
 
+    /// <summary>False if a manager is older, so that the client has to apply the rules of admission.</summary>
+    public static async Task<bool> ManagersAdmitAsync(ControlClient client, CancellationToken cancellationToken)
+    {
+        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
+        var managers = await client.ListNodesAsync(request, cancellationToken: cancellationToken);
+        return NodeCapabilities.Admission.UnsupportedError(managers.Nodes) is null;
+    }
+
     private static HashSet<(string Key, string Value)> SettingLabels(ServiceSpec? spec) =>
         [.. (spec?.Annotations.Labels ?? []).Where(l => l.Key.StartsWith(NodeCapabilities.SettingLabelPrefix, StringComparison.Ordinal)).Select(l => (l.Key, l.Value))];
 }

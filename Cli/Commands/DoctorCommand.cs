@@ -81,7 +81,7 @@ internal static class DoctorCommand
 
         if (diagnosis.Findings.Count == 0)
         {
-            output.WriteLine("No problems found.");
+            output.WriteLine(StatusCommand.VerdictOn(diagnosis.Pending));
         }
     }
 

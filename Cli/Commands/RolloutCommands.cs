@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands;
@@ -35,6 +36,7 @@ internal static class RolloutCommands
             var service = await Lookup.ServiceAsync(client, result.GetValue(name)!, cancellationToken);
             var request = RequestFor(service);
             request.MonitorsWholeRollout = true;
+            request.Intent = ChangeIntent.Rollback;
             if (result.GetValue(to) is { } text)
             {
                 request.RollbackTo = Quantities.Whole("--to", text);
@@ -42,6 +44,10 @@ internal static class RolloutCommands
                 {
                     throw new CommandException("--to: revisions are numbered from 1");
                 }
+            }
+            else if (await CapabilityCheck.ManagersAdmitAsync(client, cancellationToken))
+            {
+                request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
             }
             else
             {
@@ -107,7 +113,7 @@ internal static class RolloutCommands
         return command;
     }
 
-    // REL-6
+    // For older managers (REL-6).
     private static async Task ChooseTargetAsync(
         GlobalOptions globals,
         ControlRpc.ControlClient client,
@@ -116,21 +122,14 @@ internal static class RolloutCommands
     {
         var lookup = new GetServiceRequest { ServiceId = request.ServiceId };
         var found = await client.GetServiceAsync(lookup, cancellationToken: cancellationToken);
-        if (!RevisionChoice.IsPreviousUnfinished(found.Service, found.Revisions))
+        if (FailedRollouts.DetourOf(found.Service, found.Revisions) is not { } detour)
         {
             request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
             return;
         }
 
-        const string Cause = "rollout of the previous spec has failed or was overtaken";
-        if (RevisionChoice.LastFinished(found.Service, found.Revisions) is not { } revision)
-        {
-            throw new CommandException(
-                $"the {Cause}, and no other has finished; choose one of \"service revisions\" with --to");
-        }
-
-        await globals.Error.WriteLineAsync($"The {Cause}; rolling back to revision {revision.Number}.");
-        request.RollbackTo = revision.Number;
+        request.RollbackTo = detour.Revision ?? throw new CommandException(detour.Message);
+        await globals.Error.WriteLineAsync($"Warning: {detour.Message}");
     }
 
     private static UpdateServiceRequest RequestFor(Service service) =>

@@ -31,6 +31,7 @@ internal static class ScaleCommand
                         ServiceVersion = service.Meta.Version,
                         Spec = spec,
                         MonitorsWholeRollout = true,
+                        Intent = ChangeIntent.Scale,
                     };
                     var updated = (await client.UpdateAsync(service, request, cancellationToken)).Service;
                     globals.WriteResult(result, updated, updated.Id);

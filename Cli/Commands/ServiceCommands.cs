@@ -1,9 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
 using Google.Protobuf.Collections;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
+using Status = SwarmOrleans.Contracts.ListServiceStatusesResponse.Types.ServiceStatus;
 
 namespace SwarmOrleans.Cli.Commands;
 
@@ -45,14 +48,15 @@ internal static class ServiceCommands
                 return;
             }
 
-            var (running, completed) = await CountAsync(client, services, cancellationToken);
+            var counts = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
+                .CountAsync(services, cancellationToken);
             // SwarmKit's columns, unless there is something to show beside them.
             string[] more = services.Any(s => Ports.Of(s).Count > 0) ? ["Ports"] : [];
             var table = new TextTable(["ID", "Name", "Image", "Replicas", .. more]);
             foreach (var service in services)
             {
                 var image = globals.ImageOf(result, service.Spec.Task.Container);
-                table.Add([service.Id, service.Spec.Annotations.Name, image, Replicas(service, running, completed), .. more.Select(_ => Ports.Format(Ports.Of(service)))]);
+                table.Add([service.Id, service.Spec.Annotations.Name, image, Replicas(service, counts[service.Id]), .. more.Select(_ => Ports.Format(Ports.Of(service)))]);
             }
 
             table.WriteTo(globals.Output);
@@ -60,39 +64,17 @@ internal static class ServiceCommands
         return command;
     }
 
-    // Per service: running tasks on nodes that are not down, and completed tasks of a job's current run.
-    private static async Task<(Dictionary<string, int> Running, Dictionary<string, int> Completed)> CountAsync(
-        ControlRpc.ControlClient client, List<Service> services, CancellationToken cancellationToken)
-    {
-        if (services.Count == 0)
-        {
-            return ([], []);
-        }
+    private static string Replicas(Service service, Status counts) =>
+        Number(service, counts) + (service.PendingDelete ? " (being removed)" : "");
 
-        var nodes = (await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes;
-        var down = nodes.Where(n => n.Status?.State == NodeStatus.Types.State.Down).Select(n => n.Id).ToHashSet();
-        var request = new ListTasksRequest { Filters = new ListTasksRequest.Types.Filters { ServiceIds = { services.Select(s => s.Id) } } };
-        var tasks = (await client.ListTasksAsync(request, cancellationToken: cancellationToken)).Tasks;
-        var iterations = services.Where(s => s.JobStatus is not null).ToDictionary(s => s.Id, s => s.JobStatus.JobIteration?.Index ?? 0);
-        return (
-            Count(tasks.Where(t => t.IsServing() && !down.Contains(t.NodeId))),
-            Count(tasks.Where(t => t.Status.State == TaskState.Complete
-                && iterations.TryGetValue(t.ServiceId, out var iteration) && (t.JobIteration?.Index ?? 0) == iteration)));
-    }
-
-    private static Dictionary<string, int> Count(IEnumerable<SwarmTask> tasks) => tasks.GroupBy(t => t.ServiceId).ToDictionary(g => g.Key, g => g.Count());
-
-    private static string Replicas(Service service, Dictionary<string, int> running, Dictionary<string, int> completed) =>
-        Number(service, running, completed) + (service.PendingDelete ? " (being removed)" : "");
-
-    private static string Number(Service service, Dictionary<string, int> running, Dictionary<string, int> completed) => service.Spec.ModeCase switch
+    private static string Number(Service service, Status counts) => service.Spec.ModeCase switch
     {
         ServiceSpec.ModeOneofCase.Replicated => string.Create(
-            CultureInfo.InvariantCulture, $"{running.GetValueOrDefault(service.Id)}/{service.Spec.Replicated.Replicas + service.CanaryReplicas()}"),
+            CultureInfo.InvariantCulture, $"{counts.RunningTasks}/{service.Spec.Replicated.Replicas + service.CanaryReplicas()}"),
         ServiceSpec.ModeOneofCase.ReplicatedJob => string.Create(
             CultureInfo.InvariantCulture,
-            $"{running.GetValueOrDefault(service.Id)}/{service.Spec.ReplicatedJob.MaxConcurrent} ({completed.GetValueOrDefault(service.Id)}/{service.Spec.ReplicatedJob.TotalCompletions} completed)"),
-        ServiceSpec.ModeOneofCase.GlobalJob => string.Create(CultureInfo.InvariantCulture, $"global job ({completed.GetValueOrDefault(service.Id)} completed)"),
+            $"{counts.RunningTasks}/{service.Spec.ReplicatedJob.MaxConcurrent} ({counts.CompletedTasks}/{service.Spec.ReplicatedJob.TotalCompletions} completed)"),
+        ServiceSpec.ModeOneofCase.GlobalJob => string.Create(CultureInfo.InvariantCulture, $"global job ({counts.CompletedTasks} completed)"),
         _ => "global",
     };
 
@@ -109,8 +91,9 @@ internal static class ServiceCommands
                 return;
             }
 
-            var (running, completed) = await CountAsync(client, [service], cancellationToken);
-            ServiceSummary.Write(globals.Output, service, Replicas(service, running, completed));
+            var counts = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
+                .CountAsync([service], cancellationToken);
+            ServiceSummary.Write(globals.Output, service, Replicas(service, counts[service.Id]));
             globals.Output.WriteLine();
             await WriteTasksAsync(globals, client, [service.Id], result.GetValue(all), result, cancellationToken);
         });
@@ -162,7 +145,9 @@ internal static class ServiceCommands
                 return;
             }
 
-            await client.RemoveServiceAsync(new RemoveServiceRequest { ServiceId = service.Id }, cancellationToken: cancellationToken);
+            var request = new RemoveServiceRequest { ServiceId = service.Id };
+            var removed = await client.RemoveServiceAsync(request, cancellationToken: cancellationToken);
+            StackReport.Warn(globals, removed.Warnings);
             globals.Output.WriteLine(name);
         });
         command.Add(dryRun);

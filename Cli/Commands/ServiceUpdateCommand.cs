@@ -54,10 +54,12 @@ internal static class ServiceUpdateCommand
                 Spec = spec,
                 Rollback = result.GetValue(rollback) ? Rollback.Previous : Rollback.None,
                 MonitorsWholeRollout = true,
+                Intent = ChangeIntent.Update,
             };
             if (result.GetValue(dryRun))
             {
                 var plan = new PlanServiceRequest { ServiceId = request.ServiceId, ServiceVersion = request.ServiceVersion, Spec = spec, Rollback = request.Rollback };
+                plan.Intent = request.Intent;
                 var style = new DifferenceStyle(result.GetValue(showValues), globals.ShowsDigests(result));
                 await PlanOutput.PlanUpdateAsync(globals, result, plan, service.Spec, style, cancellationToken);
                 return;

@@ -45,6 +45,7 @@ internal sealed class TaskErrorRedactor : Interceptor
         }
         else if (response is Diagnosis diagnosis)
         {
+            Redact(diagnosis.Pending);
             Redact(diagnosis.Problems);
             foreach (var finding in diagnosis.Findings)
             {

@@ -29,6 +29,19 @@ internal sealed class AssessmentReader(CallInvoker invoker, TimeProvider time)
         }
     }
 
+    /// <summary>The replica counts by service id; zeros for a service that is gone.</summary>
+    public async Task<Dictionary<string, ListServiceStatusesResponse.Types.ServiceStatus>> CountAsync(
+        IEnumerable<Service> services, CancellationToken cancellationToken)
+    {
+        var counts = services.ToDictionary(s => s.Id, _ => new ListServiceStatusesResponse.Types.ServiceStatus());
+        foreach (var assessment in await ReadAsync([.. counts.Keys], cancellationToken))
+        {
+            counts[assessment.Service.Id] = ReplicaCounts.Of(assessment);
+        }
+
+        return counts;
+    }
+
     private async Task<List<ServiceAssessment>> AssessListedAsync(
         IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
     {

@@ -23,6 +23,11 @@ internal sealed class GoalCheck(TimeProvider time, WaitGoal goal, bool isUnchang
     public ConvergenceStatus Observe(RolloutProgress progress)
     {
         var (outcome, note) = goal == WaitGoal.Started ? OfStart(progress) : OfConvergence(progress);
+        if (outcome == Outcome.None && progress.Service.PlacementWait is { } wait)
+        {
+            note = PlacementWaits.Describe(wait);
+        }
+
         return new ConvergenceStatus(progress, note, outcome);
     }
 

@@ -19,6 +19,8 @@ internal sealed class ObstacleCheck(TimeProvider time)
     // Managers need a moment to fall back to stop-first where there is no room for a second task.
     private readonly GracePeriod _fallback = new(time, TimeSpan.FromSeconds(10));
 
+    private readonly GracePeriod _blocked = new(time, PlacementWaits.Patience);
+
     // Managers trim the history of tasks, so a wait keeps its own count.
     private readonly Dictionary<(ulong Slot, string Node), SlotHistory> _slots = [];
     private ulong? _version;
@@ -56,6 +58,14 @@ internal sealed class ObstacleCheck(TimeProvider time)
     /// <returns>Null while there is something to wait for.</returns>
     public ConvergenceStatus? FindFailure(RolloutProgress progress)
     {
+        var block = progress.Assessment.FindHold(progress.Service.PlacementWait is { IsTemporary: false }
+            ? Hold.Types.Kind.NoReplacement
+            : Hold.Types.Kind.DatabaseInUse);
+        if (_blocked.IsOver(block is not null))
+        {
+            return new ConvergenceStatus(progress, block!.Text, Outcome.Failed);
+        }
+
         var down = progress.Current.FirstOrDefault(slot => slot.IsStopped() || slot.Obstacle == SlotObstacle.Unhealthy);
         var ended = progress.Slots.FirstOrDefault(slot => IsGivenUp(progress.Service, slot));
         if (_down.IsOver(down is not null))

@@ -36,6 +36,7 @@ internal sealed class OwnChange(Service changed)
         var cause = service.Rollout?.Failure is { Length: > 0 } failure ? failure : service.UpdateStatus?.Message;
         return service.UpdateStatus?.State switch
         {
+            State.RollbackStarted when service.PlacementWait is not null && seen.Outcome == Outcome.Failed => seen,
             State.RollbackStarted => seen with { Note = $"rolling back: {cause}", Outcome = Outcome.None },
             State.RollbackCompleted => Failure(seen, $"the service was rolled back: {cause}"),
             State.RollbackPaused => Failure(seen, $"the rollback is paused: {service.UpdateStatus.Message}"),

@@ -31,7 +31,7 @@ public sealed partial class ControlService
     /// <inheritdoc />
     public override Task<RemoveNodeResponse> RemoveNode(RemoveNodeRequest request, ServerCallContext context) => AnswerAsync(async () =>
     {
-        await nodes.RemoveAsync(request.NodeId, request.Force, context.CancellationToken);
-        return new RemoveNodeResponse();
+        var warnings = await nodes.RemoveAsync(request.NodeId, request.Force, context.CancellationToken);
+        return new RemoveNodeResponse { Warnings = { warnings } };
     });
 }

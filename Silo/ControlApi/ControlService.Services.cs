@@ -13,12 +13,13 @@ public sealed partial class ControlService
         AnswerAsync(async () =>
         {
             var before = services.Current;
-            var service = await services.CreateAsync(request.Spec, context.CancellationToken);
+            var (service, warnings) = await services.AdmitAsync(request, context.CancellationToken);
             return new CreateServiceResponse
             {
                 Service = service,
                 Warnings =
                 {
+                    warnings,
                     SpecWarnings.Of(service.Spec),
                     LabelWarnings.Of(services.Current, service.Spec),
                     RouteQueries.WarningsOf(before, service.Spec),
@@ -58,9 +59,10 @@ public sealed partial class ControlService
             return new UpdateServiceResponse { Service = changed, Warnings = { VolumeWarnings.OfService(before, changed) } };
         }
 
-        var service = await services.UpdateAsync(request, context.CancellationToken);
+        var (service, warnings) = await services.AdmitAsync(request, context.CancellationToken);
         string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
-        string[] scale = request is { KeepSettings: true, Rollback: UpdateServiceRequest.Types.Rollback.None } && !Equals(request.Spec.Replicated, service.Spec.Replicated)
+        string[] scale = request is { KeepSettings: true, RollbackTo: 0, Rollback: 0 }
+            && !Equals(request.Spec.Replicated, service.Spec.Replicated)
             ? [$"replicas: ignored, because the service is autoscaled; it has {service.Spec.Replicated.Replicas}"]
             : [];
         return new UpdateServiceResponse
@@ -68,6 +70,7 @@ public sealed partial class ControlService
             Service = service,
             Warnings =
             {
+                warnings,
                 SpecWarnings.Of(service.Spec),
                 LabelWarnings.Of(before, service.Spec),
                 RouteQueries.WarningsOf(before, service.Spec),
@@ -81,8 +84,8 @@ public sealed partial class ControlService
     /// <inheritdoc />
     public override Task<RemoveServiceResponse> RemoveService(RemoveServiceRequest request, ServerCallContext context) => AnswerAsync(async () =>
     {
-        await services.RemoveAsync(request.ServiceId, context.CancellationToken);
-        return new RemoveServiceResponse();
+        var warnings = await services.RemoveAsync(request.ServiceId, context.CancellationToken);
+        return new RemoveServiceResponse { Warnings = { warnings } };
     });
 
     /// <inheritdoc />

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
-using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 
@@ -11,16 +10,31 @@ namespace SwarmOrleans.Silo.Deploying;
 public sealed class StackService(StackDeployments stacks, StackRemovals removals, ServicePlanner planner) : Stacks.StacksBase
 {
     /// <inheritdoc />
+    public override Task<BeginDeploymentResponse> BeginDeployment(
+        BeginDeploymentRequest request, ServerCallContext context)
+    {
+        return UseCaseErrors.AnswerAsync(async () => new BeginDeploymentResponse
+        {
+            Beginning = await stacks.BeginAsync(request.Name, context.CancellationToken),
+        });
+    }
+
+    /// <inheritdoc />
     public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(async () =>
     {
         ArgumentNullException.ThrowIfNull(request);
+        if (request is { Beginning: 0, DryRun: false })
+        {
+            request.Beginning = await stacks.BeginAsync(request.Name, context.CancellationToken);
+        }
+
         var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
         var before = stacks.Current;
         var deployed = request.DryRun
-            ? new DeployedStack(await planner.PlanAsync(stacks, request, context.CancellationToken), Release: null)
+            ? await planner.PlanAsync(stacks, request, context.CancellationToken)
             : await stacks.ReleaseAsync(request, context.CancellationToken);
         var changes = deployed.Changes;
-        var dangers = DataWarnings.Of(before, request.Name, changes, rollbackTo: null);
+        var dangers = deployed.Warnings;
         return new DeployStackResponse
         {
             Changes = { changes },
@@ -33,5 +47,5 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
 
     /// <inheritdoc />
     public override Task<RemoveStackResponse> RemoveStack(RemoveStackRequest request, ServerCallContext context) =>
-        UseCaseErrors.AnswerAsync(async () => new RemoveStackResponse { Changes = { await removals.RemoveAsync(request.Name, context.CancellationToken) } });
+        UseCaseErrors.AnswerAsync(() => removals.RemoveAsync(request.Name, context.CancellationToken));
 }

@@ -40,6 +40,7 @@ internal sealed class DoctorService(
         await refreshing;
         await monitor.ProbeAsync(checks, _ => checks.AcceptAsync(diagnosis), context.CancellationToken);
         Findings.AddTo(diagnosis, problems.Observe(), ProblemService.MaxProblems);
+        diagnosis.Pending.AddRange(problems.Pending().Take(ProblemService.MaxProblems));
         return diagnosis;
     }
 

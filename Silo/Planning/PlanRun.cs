@@ -92,8 +92,9 @@ internal sealed class PlanRun : IAsyncDisposable
         await _store.CommitAllAsync([.. _store.Current.Tasks.OfService(_serviceId).Select(Act).OfType<StoreTransaction>()], cancellationToken);
         await FollowAsync();
 
-        // A schedule never runs out of timers.
-        return _store.Current.Find<Service>(_serviceId)?.Spec.Schedule is null ? result.WakeAt : null;
+        // A schedule never runs out of timers, and nor does a wait for a node.
+        var service = _store.Current.Find<Service>(_serviceId);
+        return service is { Spec.Schedule: not null } or { PlacementWait.IsTemporary: false } ? null : result.WakeAt;
     }
 
     // The plan shows the task that gets no node, not the failure that follows minutes later.

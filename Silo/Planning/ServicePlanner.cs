@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Trying;
@@ -23,10 +24,19 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
             async (view, trial, clock) =>
             {
                 var services = new Services(new DeployerStore(trial), ids, clock, requireSupported);
-                var service = request.ServiceId.Length == 0
-                    ? await services.CreateAsync(request.Spec, cancellationToken)
-                    : await services.UpdateAsync(request.ServiceId, request.ServiceVersion, request.Spec, request.Rollback, cancellationToken);
+                var update = new UpdateServiceRequest
+                {
+                    ServiceId = request.ServiceId,
+                    ServiceVersion = request.ServiceVersion,
+                    Spec = request.Spec,
+                    Rollback = request.Rollback,
+                    Intent = request.Intent,
+                };
+                var (service, warnings) = request.ServiceId.Length == 0
+                    ? await services.AdmitAsync(new CreateServiceRequest { Spec = request.Spec }, cancellationToken)
+                    : await services.AdmitAsync(update, cancellationToken);
                 var plan = await RunAsync(trial, clock, service, Bounds(), cancellationToken);
+                plan.Warnings.AddRange(warnings);
                 var response = new PlanServiceResponse
                 {
                     Plan = plan,
@@ -43,8 +53,10 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
     public Task<PlanRemovalResponse> PlanRemovalAsync(string serviceId, CancellationToken cancellationToken) => TryAsync(
         async (view, trial, clock) =>
         {
-            await new Services(trial, ids, clock).RemoveAsync(serviceId, cancellationToken);
-            return new PlanRemovalResponse { Plan = await RunAsync(trial, clock, view.Find<Service>(serviceId)!, Bounds(), cancellationToken) };
+            var warnings = await new Services(trial, ids, clock).RemoveAsync(serviceId, cancellationToken);
+            var plan = await RunAsync(trial, clock, view.Find<Service>(serviceId)!, Bounds(), cancellationToken);
+            plan.Warnings.AddRange(warnings);
+            return new PlanRemovalResponse { Plan = plan };
         },
         cancellationToken);
 
@@ -83,7 +95,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
 
     /// <summary>What a deployment of a stack would lead to, one service after the other. Nothing is written.</summary>
     /// <exception cref="UseCaseException">It would be refused, for that reason.</exception>
-    public async Task<IReadOnlyList<StackChange>> PlanAsync(StackDeployments stacks, DeployStackRequest request, CancellationToken cancellationToken)
+    public async Task<DeployedStack> PlanAsync(StackDeployments stacks, DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(stacks);
         var view = await stacks.ReadyAsync(request, cancellationToken);
@@ -92,9 +104,9 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
 
     /// <summary>What the changes that <paramref name="tryAsync"/> makes on a trial would lead to.</summary>
     /// <exception cref="UseCaseException">They would be refused, for that reason.</exception>
-    public async Task<IReadOnlyList<StackChange>> PlanAsync(
+    public async Task<DeployedStack> PlanAsync(
         StoreView view,
-        Func<TrialStore, Task<IReadOnlyList<StackChange>>> tryAsync,
+        Func<TrialStore, Task<DeployedStack>> tryAsync,
         CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -102,7 +114,8 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
         {
             var clock = new PlanClock(time.GetUtcNow());
             var trial = new TrialStore(view, clock);
-            var changes = await tryAsync(trial);
+            var tried = await tryAsync(trial);
+            var changes = tried.Changes;
             var bounds = Bounds();
             foreach (var change in changes.Where(c => c is { Kind: "service", Action: not StackChange.Types.Action.Keep }))
             {
@@ -114,7 +127,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
 
             // What is only planned has no id that would mean anything.
             changes.Where(c => c.Action == StackChange.Types.Action.Create).ToList().ForEach(c => c.Id = "");
-            return changes;
+            return tried;
         }
         finally
         {

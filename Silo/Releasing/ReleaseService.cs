@@ -38,7 +38,7 @@ public sealed class ReleaseService(StackReleases releases, StackDeployments stac
     {
         var rollback = await releases.PrepareAsync(request, cancellationToken);
         var result = request.DryRun
-            ? new DeployedStack(await PlanAsync(rollback, cancellationToken), Release: null)
+            ? await PlanAsync(rollback, cancellationToken)
             : await releases.RollBackAsync(rollback, cancellationToken);
         var response = new DeployStackResponse
         {
@@ -47,7 +47,7 @@ public sealed class ReleaseService(StackReleases releases, StackDeployments stac
             RollbackTo = rollback.Target.Number,
             Warnings = { VolumeWarnings.OfStack(rollback.View, result.Changes), stacks.WarningsOf(result.Changes) },
         };
-        response.Warnings.AddRange(DataWarnings.Of(rollback.View, request.Name, result.Changes, rollback.Target));
+        response.Warnings.AddRange(result.Warnings);
         if (rollback.Target.Outcome != Release.Types.Outcome.Succeeded)
         {
             response.Warnings.Add($"release {rollback.Target.Number} has not succeeded");
@@ -56,6 +56,6 @@ public sealed class ReleaseService(StackReleases releases, StackDeployments stac
         return response;
     }
 
-    private Task<IReadOnlyList<StackChange>> PlanAsync(StackRollback rollback, CancellationToken cancellationToken) =>
+    private Task<DeployedStack> PlanAsync(StackRollback rollback, CancellationToken cancellationToken) =>
         planner.PlanAsync(rollback.View, t => releases.TryAsync(t, rollback, cancellationToken), cancellationToken);
 }

@@ -94,12 +94,18 @@ internal static class StatusCommand
             return "Health is unknown without a leader.";
         }
 
-        if (response.Pending is not [var first, ..])
+        return VerdictOn(response.Pending);
+    }
+
+    /// <summary>The last line of a report without problems.</summary>
+    public static string VerdictOn(IReadOnlyList<Problem> pending)
+    {
+        if (pending is not [var first, ..])
         {
             return "No problems found.";
         }
 
-        var more = response.Pending.Count > 1 ? $" (and {response.Pending.Count - 1} more)" : "";
+        var more = pending.Count > 1 ? $" (and {pending.Count - 1} more)" : "";
         return ControlCharacters.EscapeCell($"A problem if it lasts: {first.Object.Title()}: {first.Cause}{more}");
     }
 

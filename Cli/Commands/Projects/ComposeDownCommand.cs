@@ -59,7 +59,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
             await actions.StopAsync(stoppable, project.Services, cancellationToken);
         }
 
-        var removal = new OrderedRemoval(globals, result, project);
+        var removal = new OrderedRemoval(globals, result, project) { DeletesVolumes = volumes is not null };
         var changes = await removal.RemoveServicesAsync(selected, cancellationToken);
         if (selected.Count == project.Services.Count)
         {

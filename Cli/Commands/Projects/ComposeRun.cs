@@ -1,5 +1,4 @@
 using System.CommandLine;
-using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
@@ -85,24 +84,22 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input)
                 Requested = _reseed.Read(result, project.Directory),
             },
         };
-        var (stack, _) = await mounts.PlanAsync(cancellationToken);
-        var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
-        var name = ProjectNames.Service(project.Name, key);
-        request.OneOffService = request.Services.Single(spec => spec.Annotations.Name == name);
-        request.Services.Remove(request.OneOffService);
-        request.UpdateDefaults.Remove(name);
-        UpAdjustments.KeepReplicas(request.Services, deployed);
-        await new RunMounts(globals, result, project, mounts.Ships).AddAsync(request, volumes, cancellationToken);
-
         var revivals = new Revivals(steps.Migrations, startsEndedTasks: true);
-        request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(s => s.Name).Except([name]));
-        await steps.AddStartsAsync(request, revivals, cancellationToken);
-        await images.PinAsync(project.Builds, request, deployed, cancellationToken);
-        await new MigrationWait(globals, result, steps.Migrations).RunAsync(
-            project.Name, () => _deployment.PlanAsync(result, request, stack, cancellationToken), cancellationToken);
-        await mounts.Seeds.ReseedAsync(request, cancellationToken);
-        var scope = new StackScope(project.Name, IsProject: true);
-        var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
+        var options = new DeploymentOptions(ChangeIntent.Run, keys, mounts, images)
+        {
+            Revivals = revivals,
+            AdjustAsync = draft =>
+            {
+                var name = ProjectNames.Service(project.Name, key);
+                draft.OneOffService = draft.Services.Single(spec => spec.Annotations.Name == name);
+                draft.Services.Remove(draft.OneOffService);
+                draft.UpdateDefaults.Remove(name);
+                UpAdjustments.KeepReplicas(draft.Services, deployed);
+                var runMounts = new RunMounts(globals, result, project, mounts.Ships);
+                return runMounts.AddAsync(draft, volumes, cancellationToken);
+            },
+        };
+        var (request, response) = await steps.DeployAsync(_deployment, options, cancellationToken);
         if (response.Changes.Any(change => change.Action != StackChange.Types.Action.Keep || change.Reason != ""))
         {
             var style = new DifferenceStyle(ShowsDigests: globals.ShowsDigests(result));

@@ -84,37 +84,21 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         var steps = new ProjectDeployment(globals, result, project, deployed);
         var selected = steps.NamesOf(keys);
         var mounts = MountsOf(result, project, deployed, selected);
-        var (stack, notes) = await mounts.PlanAsync(cancellationToken);
-        var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
-        UpAdjustments.DropUnmetDependencies(request.Services, deployed);
-        ApplyFlags(result, request, steps.NamesOf(named.Length > 0 ? named : keys), lifecycleError);
-
         var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null && lifecycleError is null)
         {
             KeepsExited = result.GetValue(_keepExited),
         };
-        request.RecreatedServices.AddRange(deployed.Where(revivals.MustRecreate).Select(state => state.Name));
-        request.RecreatedServices.AddRange(abort?.Repeated(steps.Migrations) ?? []);
-        await steps.AddStartsAsync(request, revivals, cancellationToken);
-        request.Note.Message = _note.Read(result).Message;
-        await images.PinAsync(project.Builds, request, deployed, cancellationToken);
-        StackReport.Warn(globals, WarningsOf(request, deployed));
-        if (!request.DryRun && !result.GetValue(_recreate))
+        AttachedUp? attached = null;
+        var options = new DeploymentOptions(ChangeIntent.Deploy, keys, mounts, images)
         {
-            var limit = _wait.Limit(result)?.ToTimeSpan();
-            await new MigrationWait(globals, result, steps.Migrations) { Limit = limit }.RunAsync(
-                project.Name,
-                () => _deployment.PlanAsync(result, request, stack, cancellationToken),
-                cancellationToken);
-        }
-
-        await mounts.Seeds.ReseedAsync(request, cancellationToken);
-        var attached = abort is null
-            ? null
-            : await AttachedUp.PrepareAsync(globals, result, project.Name, abort, cancellationToken);
+            AdjustAsync = AdjustAsync,
+            BeforeSendAsync = AttachAsync,
+            Revivals = revivals,
+            InterruptsMigrations = result.GetValue(_recreate),
+            MigrationTimeout = _wait.Limit(result)?.ToTimeSpan(),
+        };
+        var (request, response) = await steps.DeployAsync(_deployment, options, cancellationToken);
         var scope = new StackScope(project.Name, IsProject: true);
-        var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
-        response.Placement.AddRange(notes.Where(note => selected.Contains(note.Service)));
         var wait = new DeploymentWait(globals, result, scope, response);
         if (request.DryRun)
         {
@@ -133,6 +117,26 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
 
         return status;
 
+        Task AdjustAsync(DeployStackRequest draft)
+        {
+            var asked = steps.NamesOf(named.Length > 0 ? named : keys);
+            UpAdjustments.DropUnmetDependencies(draft.Services, deployed);
+            ApplyFlags(result, draft, asked, lifecycleError);
+            draft.ImpliedServices.AddRange(selected.Except(asked));
+            draft.RecreatedServices.AddRange(abort?.Repeated(steps.Migrations) ?? []);
+            draft.Note.Message = _note.Read(result).Message;
+            StackReport.Warn(globals, WarningsOf(draft, deployed));
+            return Task.CompletedTask;
+        }
+
+        async Task AttachAsync()
+        {
+            if (abort is not null)
+            {
+                attached = await AttachedUp.PrepareAsync(globals, result, project.Name, abort, cancellationToken);
+            }
+        }
+
         async Task<UpCompletion> ReportAsync()
         {
             var (toStart, services) = await steps.FindStoppedAsync(request, response, revivals, cancellationToken);
@@ -142,7 +146,6 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
 
         async Task CompleteAsync()
         {
-            await mounts.ReleaseRemovedNodeAsync(cancellationToken);
             var completion = await ReportAsync();
             wait.Announce();
             await _note.WarnIfLostAsync(globals, result, response, cancellationToken);

@@ -9,7 +9,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
-/// <summary>The steps that <c>compose up</c> and <c>compose run</c> share.</summary>
+/// <summary>The one sequence by which <c>compose up</c>, <c>run</c> and <c>scale</c> deploy.</summary>
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
 /// <param name="project">The files.</param>
@@ -62,8 +62,54 @@ internal sealed class ProjectDeployment(
     public List<string> NamesOf(IEnumerable<string> keys) =>
         [.. keys.Select(key => ProjectNames.Service(project.Name, key))];
 
+    /// <summary>Begins the deployment, plans its mounts, builds its images, and has the managers store it.</summary>
+    public async Task<(DeployStackRequest Request, DeployStackResponse Response)> DeployAsync(
+        StackDeployment deployment, DeploymentOptions options, CancellationToken cancellationToken)
+    {
+        var managersAdmit = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken);
+        var beginning = managersAdmit ? await deployment.BeginAsync(result, project.Name, cancellationToken) : 0;
+        var (stack, notes) = await options.Mounts.PlanAsync(cancellationToken);
+        var request = await RequestAsync(deployment, stack, options.Keys, cancellationToken);
+        request.Intent = options.Intent;
+        request.Beginning = beginning;
+        request.PinnedNode = options.Mounts.PinnedNode;
+        await options.AdjustAsync(request);
+        if (options.Revivals is { } revivals)
+        {
+            await AddStartsAsync(request, revivals, cancellationToken);
+        }
+
+        await options.Images.PinAsync(project.Builds, request, deployed, cancellationToken);
+        var wait = new MigrationWait(globals, result, project.Name) { Limit = options.MigrationTimeout };
+        var waits = !request.DryRun && !options.InterruptsMigrations;
+        request.WaitsForMigrations = waits && managersAdmit;
+        if (waits && !managersAdmit)
+        {
+            await wait.PredictAsync(
+                Migrations, () => deployment.PlanAsync(result, request, stack, cancellationToken), cancellationToken);
+        }
+
+        var response = await wait.RetryAsync(SendAsync, cancellationToken);
+        if (!managersAdmit && !request.DryRun)
+        {
+            await options.Mounts.ReleaseRemovedNodeAsync(cancellationToken);
+        }
+
+        var shown = options.Intent == ChangeIntent.Deploy ? NamesOf(options.Keys) : [];
+        response.Placement.AddRange(notes.Where(note => shown.Contains(note.Service)));
+        return (request, response);
+
+        async Task<DeployStackResponse> SendAsync()
+        {
+            await options.Mounts.Seeds.ReseedAsync(request, cancellationToken);
+            await options.BeforeSendAsync();
+            var scope = new StackScope(project.Name, IsProject: true);
+            return await deployment.SendAsync(result, scope, request, stack, cancellationToken);
+        }
+    }
+
     /// <summary>A request for the selected services of a stack whose mounts are planned.</summary>
-    public async Task<DeployStackRequest> RequestAsync(
+    private async Task<DeployStackRequest> RequestAsync(
         StackDeployment deployment, Stack stack, IEnumerable<string> keys, CancellationToken cancellationToken)
     {
         var selected = stack with { Services = [.. stack.Services.IntersectBy(NamesOf(keys), NameOf)] };
@@ -83,8 +129,11 @@ internal sealed class ProjectDeployment(
     }
 
     /// <summary>Names the services that need a start unless their tasks are replaced, and who starts them.</summary>
-    public async Task AddStartsAsync(DeployStackRequest request, Revivals revivals, CancellationToken cancellationToken)
+    private async Task AddStartsAsync(
+        DeployStackRequest request, Revivals revivals, CancellationToken cancellationToken)
     {
+        var recreated = deployed.Where(revivals.MustRecreate).Select(state => state.Name);
+        request.RecreatedServices.AddRange(recreated.Where(name => name != request.OneOffService?.Annotations.Name));
         var down = deployed.Where(state => revivals.MustStart(state, state)).Select(state => state.Name);
         request.StartingServices.AddRange(down.Intersect(request.Services.Select(NameOf)));
         request.StartsServices = !request.DryRun

@@ -23,6 +23,9 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
     public required ProjectSeeds Seeds { get; init; }
 
+    /// <summary>After the plan, the node of the pinned services; null if it was not asked.</summary>
+    public PinnedNode? PinnedNode { get; private set; }
+
     public static async Task<Config?> FindRecordAsync(ControlRpc.ControlClient client, string project, CancellationToken cancellationToken) =>
         (await client.ListConfigsAsync(new ListConfigsRequest { Filters = new() { Labels = { { StackNames.RetainedLabel, project } } } }, cancellationToken: cancellationToken))
         .Configs.FirstOrDefault(c => c.Spec.Annotations.Name == MountRecord.NameOf(project));
@@ -58,6 +61,13 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
             StackReport.Warn(globals, [isPlaced ? $"{problem}; --relocate-mounts chooses another" : throw new CommandException($"{problem}; activate it, or pass --ship")]);
         }
 
+        if (reports.FirstOrDefault(report => report.NodeId == record.NodeId) is { Error: "" } own)
+        {
+            var empty = RemovedNodeSuccessor.EmptySources(record, mounts, own);
+            var bound = mounts.Where(mount => record[mount.Name] == MountKind.Bound).Select(mount => mount.Source);
+            PinnedNode = new PinnedNode { NodeId = own.NodeId, Sources = { bound.Except(empty) } };
+        }
+
         return (stack with
         {
             Secrets = [.. stack.Secrets, .. secrets.Select(s => new StackObject<SecretSpec>(s.Annotations.Name, s))],
@@ -67,6 +77,7 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 
     /// <summary>
     /// Once the plan is deployed, ends the services' wait for a removed node's directories that their new node has too.
+    /// Only for older managers, which do not move the claims themselves.
     /// </summary>
     public async Task ReleaseRemovedNodeAsync(CancellationToken cancellationToken)
     {

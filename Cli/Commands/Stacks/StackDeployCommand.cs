@@ -29,8 +29,12 @@ internal static class StackDeployCommand
             var stack = reader.Read(source.Contents);
             source.Report(globals.Error, reader.UsedVariables);
             StackReport.Warn(globals, [.. IgnoredKeyEffects.Describe(stack.IgnoredKeys), .. Warnings.Unset([.. reader.MissingVariables.Union(source.Missing)]), .. stack.Notes]);
+            var beginning = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken)
+                ? await deployment.BeginAsync(result, result.GetValue(name)!, cancellationToken)
+                : 0;
             StackReport.Warn(globals, await ExternalVolumes.FindMissingAsync(globals.Connect(result), stack, cancellationToken));
             var request = await deployment.RequestAsync(result, result.GetValue(name)!, stack, cancellationToken);
+            request.Beginning = beginning;
             request.Prune = result.GetValue(prune);
             note.GitCommit = await NoteFlag.CommitOfAsync(source.Contents[0].File, cancellationToken);
             request.Note = note;

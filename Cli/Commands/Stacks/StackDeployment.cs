@@ -41,6 +41,19 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         Array.ForEach<Option>([_dryRun, _showValues, _login, _resolve], command.Add);
     }
 
+    /// <summary>Takes the deployment's place in the managers' order; 0 for a dry run.</summary>
+    public async Task<ulong> BeginAsync(ParseResult result, string name, CancellationToken cancellationToken)
+    {
+        if (result.GetValue(_dryRun))
+        {
+            return 0;
+        }
+
+        var client = new StacksRpc.StacksClient(globals.Connect(result));
+        var request = new BeginDeploymentRequest { Name = name };
+        return (await client.BeginDeploymentAsync(request, cancellationToken: cancellationToken)).Beginning;
+    }
+
     public async Task<DeployStackRequest> RequestAsync(ParseResult result, string name, Stack stack, CancellationToken cancellationToken)
     {
         var resolve = HasResolveFlag(result) ? result.GetValue(_resolve)! : resolveImage;

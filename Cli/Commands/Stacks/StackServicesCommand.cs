@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using Mode = SwarmOrleans.Contracts.ServiceSpec.ModeOneofCase;
 using Status = SwarmOrleans.Contracts.ListServiceStatusesResponse.Types.ServiceStatus;
@@ -44,8 +45,8 @@ internal static class StackServicesCommand
                 return;
             }
 
-            var statuses = (await client.ListServiceStatusesAsync(
-                new ListServiceStatusesRequest { Services = { services.Select(s => s.Id) } }, cancellationToken: cancellationToken)).Statuses.ToDictionary(s => s.ServiceId);
+            var statuses = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
+                .CountAsync(services, cancellationToken);
             if (flags.Format(result) is not null || flags.IsQuiet(result))
             {
                 Fields.Write(globals.Output, flags.Format(result) ?? "table", flags.IsQuiet(result), services.Select(s => FieldsOf(s, statuses[s.Id])));

@@ -50,6 +50,7 @@ public static class AuditRecords
             CreateVolumeRequest r => $"volume {r.Spec?.Annotations?.Name}",
             CreateExtensionRequest r => $"extension {r.Annotations?.Name}",
             CreateResourceRequest r => $"resource {r.Annotations?.Name}",
+            BeginDeploymentRequest r => $"stack {r.Name}",
             DeployStackRequest r => $"stack {r.Name}",
             RemoveStackRequest r => $"stack {r.Name}",
             RollBackStackRequest r => $"stack {r.Name}",

@@ -44,7 +44,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "IngressControl", "RetryCertificate"),
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "Locking", "Unlock"),
-        (Operation.Write, Ours + "Stacks", "DeployStack RemoveStack"),
+        (Operation.Write, Ours + "Stacks", "BeginDeployment DeployStack RemoveStack"),
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
         (Operation.Write, Ours + "RestoreControl", "StartRestore UndoRestore DiscardSetAside"),
         (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService StartServices RestartService"),
@@ -90,7 +90,7 @@ public static class RpcOperations
     [
         ".Dispatcher/", ".LogBroker/", ".NodeCA/", ".Raft/", ".RaftMembership/", ".ResourceAllocator/", ".Doctor/", ".ManagerGroup/", ".NodeLogs/", ".Watch/", ".Audit/",
         ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn", ".ImageTransfers/", "/PreparePush", "/WriteBlob", "/FinishBlob",
-        "/AdmitTask", "/IdentifyContainers", ".CloneProbes/",
+        "/AdmitTask", "/IdentifyContainers", ".CloneProbes/", "/BeginDeployment",
     ];
 
     private static readonly FrozenSet<string> Audited =

@@ -71,6 +71,7 @@ public static class DeployerRequests
         RemoveImageRequest r => DeployerImages.WriteDenial(scope.Stacks, ImageCatalog.NameIn(r.Reference)),
         ListSeededFilesRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         ReseedVolumeRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
+        BeginDeploymentRequest r => scope.WriteStack(r.Name, _ => false),
         DeployStackRequest r => scope.WriteStack(r.Name, item => IsAffected(scope, r, item)),
         RemoveStackRequest r => scope.WriteStack(r.Name, _ => true),
         RollBackStackRequest r => scope.WriteStack(r.Name, item => item is not (Secret or Config)),

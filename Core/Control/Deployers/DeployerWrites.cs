@@ -21,6 +21,12 @@ internal static class DeployerWrites
                 continue;
             }
 
+            // No request supplies its content: it follows from the services, which are checked.
+            if (kind == ObjectKind.StackOrder)
+            {
+                continue;
+            }
+
             if ((stored ?? item) is StoredImage image)
             {
                 DeployerImages.RequireOwned(scope.Stacks, image.Name);

@@ -29,7 +29,7 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
                     Sequence = (service.Command?.Sequence ?? 0) + 1,
                     StopTimeout = request.StopTimeout,
                 };
-                return new StoreTransaction().Update(new Service(service) { Command = command, PendingStart = null });
+                return Admit(view, [new Service(service) { Command = command, PendingStart = null }]);
             },
             cancellationToken);
         return command;
@@ -52,15 +52,15 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
             ManagerCapabilities.Require(view, NodeCapabilities.OrderedStarts);
             var selection = request.ServiceIds.Union(request.AwaitedServiceIds).Select(view.Find<Service>);
             var order = new StartOrder(selection.OfType<Service>());
-            var transaction = new StoreTransaction();
+            var started = new List<Service>();
             foreach (var id in request.ServiceIds.Distinct())
             {
                 var service = Find(view, id, ServiceCommand.Types.Action.Start).Clone();
                 order.Request(service);
-                transaction.Update(service);
+                started.Add(service);
             }
 
-            return transaction;
+            return Admit(view, started);
         }
     }
 
@@ -71,6 +71,12 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
         {
             throw UseCaseException.Invalid("stop_timeout: must be from 0s to 24h");
         }
+    }
+
+    private static StoreTransaction Admit(StoreView view, IEnumerable<Service> commanded)
+    {
+        var services = commanded.Select(s => new ProposedService(view.Find<Service>(s.Id), s) { KeepsSpec = true });
+        return ServiceAdmission.Admit(new Proposal(view, ChangeIntent.Update, [.. services])).Transaction;
     }
 
     private static Service Find(StoreView view, string id, ServiceCommand.Types.Action action)

@@ -46,11 +46,13 @@ public static class RenamedServices
     }
 
     /// <summary>
-    /// Warnings for a service that is another one under a new name, as far as one service's request can tell.
+    /// The services that run the same command on one of its volumes.
     /// </summary>
-    public static IEnumerable<string> WarningsOf(StoreView view, Service service)
+    internal static IEnumerable<Twin> TwinsOf(StoreView view, Service service)
     {
-        if (!IsSoleWriter(service.Spec) || view.Find<Service>(service.Id) is not null)
+        // "compose up" sets share-volumes by itself, so there it is no permission.
+        var mayShare = service.Spec.Task is { Placement.ShareVolumes: true, Project: null };
+        if (mayShare || service.IsJob() || !WrittenMounts(service.Spec).Any())
         {
             yield break;
         }
@@ -62,16 +64,20 @@ public static class RenamedServices
         foreach (var other in names.Distinct().Select(view.FindByName<Service>).OfType<Service>())
         {
             var theirs = other.Spec.Task.Container;
-            var isTwin = theirs?.Image == own.Image
+            var isTwin = other.Id != service.Id
+                && theirs is not null
+                && RepositoryOf(theirs) == RepositoryOf(own)
                 && theirs.Command.Equals(own.Command)
                 && theirs.Args.Equals(own.Args);
             if (isTwin && IsWriting(view, other) && SharedSource(service.Spec, other.Spec) is { } source)
             {
-                yield return $"service {other.Spec.Annotations.Name} runs the same command on "
-                    + $"{VolumeLocation.TitleOf(source)}; two writers corrupt most databases";
+                yield return new Twin(other, source);
             }
         }
     }
+
+    private static string RepositoryOf(ContainerSpec container) =>
+        ImageReference.TryParse(container.Image)?.Repository ?? container.Image;
 
     private static bool IsSoleWriter(ServiceSpec spec) =>
         !Services.IsJob(spec) && spec.Task?.Placement?.ShareVolumes != true && WrittenMounts(spec).Any();
@@ -98,4 +104,11 @@ public static class RenamedServices
             .Where(mount => !mount.Readonly && LocalMounts.IsLocal(mount))
             .Where(mount => !Array.Exists(ownNames, name => mount.Source.Contains(name, StringComparison.Ordinal)));
     }
+}
+
+/// <summary>Another service with the same command on the same volume.</summary>
+internal sealed record Twin(Service Service, string Volume)
+{
+    public string Description => $"service {Service.Spec.Annotations.Name} runs the same command on "
+        + $"{VolumeLocation.TitleOf(Volume)}; two writers corrupt most databases";
 }

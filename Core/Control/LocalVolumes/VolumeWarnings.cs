@@ -30,11 +30,10 @@ public static class VolumeWarnings
         var kept = tasks.Where(t => t.NodeId.Length > 0 && !dirty.IsDirty(t, view.Find<Node>(t.NodeId))).Select(t => t.Slot).ToHashSet();
         var count = Math.Min(service.Spec.Replicated?.Replicas ?? service.Spec.ReplicatedJob?.TotalCompletions ?? 0, MaxSlots);
         var slots = tasks.Select(t => t.Slot).Order().Union(Enumerable.Range(service.IsJob() ? 0 : 1, MaxSlots).Select(i => (ulong)i)).Take((int)count).Except(kept);
-        var twins = RenamedServices.WarningsOf(view, service);
 
         // Stop-first frees the old task's ports and reservations for the new one.
         var stopping = service.Spec.Update?.Order == Order.StartFirst ? [] : tasks.Where(t => !kept.Contains(t.Slot)).Select(t => t.Id).ToHashSet();
-        return [.. TwoWriters(service.Spec), .. CanaryWriters(service.Spec), .. twins,
+        return [.. TwoWriters(service.Spec), .. CanaryWriters(service.Spec),
             .. Predict(view, service, slots, InputOf(view).Without(stopping))];
     }
 

@@ -34,6 +34,11 @@ internal static class ProblemKinds
     public const string CrashLoop = "crash-loop";
     public const string NoEligibleNode = "no-eligible-node";
     public const string UpdatePaused = "update-paused";
+    public const string UpdateBlocked = "update-blocked";
+    public const string SecondServer = "second-server";
+    public const string TwinServices = "twin-services";
+    public const string LabelDropped = "label-dropped";
+    public const string VolumeLeft = "volume-left";
     public const string MinReady = "min-ready";
     public const string JobFailed = "job-failed";
     public const string ReleaseFailed = "release-failed";

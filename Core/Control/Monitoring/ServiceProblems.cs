@@ -48,6 +48,7 @@ public static class ServiceProblems
         assessment.Ready = Math.Min(slots.Count - unready.Count, assessment.Desired);
         unready.RemoveAll(slot => IsFinished(service, slot));
         var symptom = CrashLoop(assessment, view, service, slots, failures, now)
+            ?? ChangeProblems.SecondServer(assessed)
             ?? BelowReplicas(assessment, view, service, unready, now);
         if (symptom is not null)
         {
@@ -59,6 +60,7 @@ public static class ServiceProblems
         RenamedNodeProblems.Add(assessment, view, service, slots);
         NestedVolumeProblems.Add(assessment, service, slots);
         AddPausedUpdate(assessment, view, service);
+        ChangeProblems.Add(assessment, view, assessed, now);
         MinReadyProblems.Add(assessment, view, assessed, now);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;

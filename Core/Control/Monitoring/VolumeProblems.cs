@@ -23,6 +23,7 @@ public static class VolumeProblems
             }
         }
 
+        ChangeProblems.AddLeftCopies(assessment, view, volume, now);
         return assessment;
     }
 

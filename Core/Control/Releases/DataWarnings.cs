@@ -47,7 +47,8 @@ public static class DataWarnings
             }
         }
 
-        return stopping.Count == 0 ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
+        var sparesMigrations = stopping.Count == 0 || stack.Length == 0;
+        return sparesMigrations ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
     }
 
     private static IEnumerable<string> OfSkippedRun(StoreView view, StackChange change, Release target)

@@ -9,4 +9,7 @@ public sealed record DeployedStack(IReadOnlyList<StackChange> Changes, Release? 
 {
     /// <summary>The names of the services that the managers start.</summary>
     public IReadOnlyList<string> Started { get; init; } = [];
+
+    /// <summary>The warnings of its admission.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

@@ -22,7 +22,7 @@ internal static class PausedUpdates
         }
     }
 
-    private static bool CanResume(StoreView view, Service service)
+    public static bool CanResume(StoreView view, Service service)
     {
         if (service is not { UpdateStatus.State: UpdateStatus.Types.UpdateState.Paused, Rollout: { } rollout }
             || view.Find<SwarmTask>(rollout.FailedTaskId) is not { } task

@@ -196,7 +196,6 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         }
 
         DeployerSpecs.KeepOffProcessNodes(UserCall.Deployer, spec.Task);
-        ManagerCapabilities.Require(view, stored?.Spec, spec);
         return spec;
     }
 

@@ -61,9 +61,9 @@ public sealed class StackReleases(
 
     /// <summary>Rolls back on a trial.</summary>
     /// <exception cref="UseCaseException">It would be refused.</exception>
-    public async Task<IReadOnlyList<StackChange>> TryAsync(
+    public Task<DeployedStack> TryAsync(
         TrialStore trial, StackRollback rollback, CancellationToken cancellationToken) =>
-        (await RunAsync(new DeployerStore(trial), rollback, cancellationToken)).Changes;
+        RunAsync(new DeployerStore(trial), rollback, cancellationToken);
 
     private static void RequireName(string field, string stack)
     {
@@ -79,10 +79,12 @@ public sealed class StackReleases(
         var run = new StackRun(target, rollback.Request, new StackIds(ids), time, requireSupported)
         {
             Planner = view => new RollbackPlanner(view, rollback.Target, rollback.Specs, time.GetUtcNow()).Plan(),
+            RollbackTarget = rollback.Target,
         };
         try
         {
-            return new DeployedStack(await run.DeployAsync(rollback.View, cancellationToken), run.Release);
+            var changes = await run.DeployAsync(rollback.View, cancellationToken);
+            return new DeployedStack(changes, run.Release) { Warnings = run.Warnings };
         }
         catch (UseCaseException e) when (e.Error != UseCaseError.Unavailable)
         {

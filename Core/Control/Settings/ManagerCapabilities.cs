@@ -67,6 +67,7 @@ public static class ManagerCapabilities
             ? "a scheduled job"
         : capability == NodeCapabilities.SafeRollbacks && view.All<Service>().Any(s => s.SkippedRun is not null)
             ? "a migration that was rolled back"
+        : capability == NodeCapabilities.Admission && view.Count<StackOrder>() > 0 ? "the swarm"
         : capability == NodeCapabilities.Releases && view.Count<Release>() > 0 ? "the swarm"
         : capability == NodeCapabilities.Notifications && view.Count<NotificationChannel>() > 0 ? "the swarm"
         : capability == NodeCapabilities.OffsiteBackups

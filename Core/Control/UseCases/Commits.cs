@@ -45,7 +45,7 @@ internal static class Commits
     public static async Task<ulong> DecideAsync(
         this ISwarmStore store, StoreView view, Func<StoreView, StoreTransaction> decide, CancellationToken cancellationToken)
     {
-        for (var attempt = 1; ; attempt++)
+        for (var attempt = 1; ;)
         {
             var result = await store.CommitAsync(decide(view).WithinLimits(store, view), cancellationToken);
             if (result.ConflictOrThrow() is not { } conflict)
@@ -53,7 +53,7 @@ internal static class Commits
                 return result.Version;
             }
 
-            if (attempt == Attempts)
+            if (conflict.UsesAnAttempt() && attempt++ == Attempts)
             {
                 throw Refusal(conflict);
             }
@@ -61,6 +61,9 @@ internal static class Commits
             view = store.Current;
         }
     }
+
+    /// <summary>All changes of a stack write its order, so a conflict there is no sign of a dispute.</summary>
+    public static bool UsesAnAttempt(this StoreConflict conflict) => conflict.Kind != ObjectKind.StackOrder;
 
     /// <summary>Commits; returns the condition that did not hold, or null.</summary>
     /// <exception cref="UseCaseException">Nothing could be committed, or the outcome is not known.</exception>

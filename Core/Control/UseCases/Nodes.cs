@@ -72,7 +72,8 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
 
     /// <summary>Removes a node that is down, or any worker by force; its tasks are orphaned in the same transaction.</summary>
     /// <exception cref="UseCaseException">It is a manager, or READY and not forced.</exception>
-    public async Task RemoveAsync(string id, bool force, CancellationToken cancellationToken)
+    /// <returns>Warnings about the data that leaves with it.</returns>
+    public async Task<IReadOnlyList<string>> RemoveAsync(string id, bool force, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
         var node = Find(view, id);
@@ -104,6 +105,7 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
         }
 
         await store.OrThrowAsync(transaction, cancellationToken);
+        return [.. LeftData.OfNode(view, id)];
     }
 
     private void Blacklist(StoreView view, Node node, StoreTransaction transaction)

@@ -5,14 +5,14 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Use cases of a service beside changes of its spec: pause and resume updates, go back to a revision, rebalance.</summary>
+/// <summary>Use cases of a service beside changes of its spec: pause and resume updates, rebalance.</summary>
 public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
 {
     /// <summary>True when the request is one of these, and its spec does not matter.</summary>
     public static bool Concerns(UpdateServiceRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return request.Rollout != RolloutAction.None || request.RollbackTo > 0;
+        return request.Rollout != RolloutAction.None && request.RollbackTo == 0;
     }
 
     /// <summary>The specs that the service has had lately, oldest first; the last one is the present one.</summary>
@@ -29,8 +29,8 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
 
     /// <summary>Does what the request asks for.</summary>
     /// <exception cref="UseCaseException">
-    /// The service does not exist, is being removed or has changed since the request's version; no update is in progress or paused; the revision is not kept,
-    /// or needs what is not there any more or in use; or its tasks never move.
+    /// The service does not exist, is being removed or has changed since the request's version; no update is in progress or paused;
+    /// or its tasks never move.
     /// </exception>
     public async Task<Service> ChangeAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
     {
@@ -40,40 +40,18 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
             throw UseCaseException.Invalid("service_version is required");
         }
 
-        var view = await store.ViewAsync(cancellationToken);
-        var service = view.Find<Service>(request.ServiceId) ?? throw UseCaseException.NotFound("service", request.ServiceId);
-        if (service.PendingDelete)
-        {
-            throw Refused($"service {service.Id} is being removed: its tasks are stopping");
-        }
+        return (await store.AdmitAsync(await store.ViewAsync(cancellationToken), Propose, cancellationToken)).Service;
 
-        var next = Changed(request, service, view);
-        next.Meta.Version = request.ServiceVersion;
-        var transaction = new StoreTransaction();
-        if (request.RollbackTo > 0)
+        Proposal Propose(StoreView view)
         {
-            ManagerCapabilities.Require(view, service.Spec, next.Spec);
-            next.Rollout = ServiceChange.RolloutOf(service, next, request);
-            ServiceChange.Begin(service, next, isRollback: true, Timestamp.FromDateTimeOffset(time.GetUtcNow()));
-            SplitVolumes.Require(view, next);
-            ServiceDependencies.Link(transaction, view, next);
-            RouteOwnership.Require(transaction, view, next);
-            PublishedPorts.Take(transaction, view, next, PublishedPorts.OtherCursor(view, next));
-            ServiceReferences.Require(transaction, view, next.Spec);
+            var stored = UpdateProposals.BasisOf(view, request);
+            var service = new ProposedService(stored, Changed(request, stored, view)) { KeepsSpec = true };
+            return new Proposal(view, ChangeIntent.Update, [service]);
         }
-
-        var written = await store.OrThrowAsync(transaction.Update(next), cancellationToken);
-        return store.Written(next, written);
     }
 
     private Service Changed(UpdateServiceRequest request, Service service, StoreView view)
     {
-        if (request.RollbackTo > 0)
-        {
-            return Rollouts.RollBackTo(service, view.Find<ServiceProgress>(service.Id), request.RollbackTo, time.GetUtcNow())
-                ?? throw Refused($"rollback_to: service {service.Id} has no earlier revision {request.RollbackTo}");
-        }
-
         return request.Rollout switch
         {
             RolloutAction.Pause => Rollouts.Pause(service) ?? throw Refused($"rollout: no update of service {service.Id} is in progress"),

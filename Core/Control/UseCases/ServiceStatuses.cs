@@ -1,4 +1,6 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
@@ -6,14 +8,14 @@ namespace SwarmOrleans.Control;
 public static class ServiceStatuses
 {
     /// <summary>The counts, all zero for a service that is gone.</summary>
-    public static ListServiceStatusesResponse.Types.ServiceStatus Of(string id, Service? service, IReadOnlyCollection<SwarmTask> tasks)
+    public static ListServiceStatusesResponse.Types.ServiceStatus Of(StoreView view, string id)
     {
-        ArgumentNullException.ThrowIfNull(tasks);
+        var service = view.Find<Service>(id);
         var status = new ListServiceStatusesResponse.Types.ServiceStatus { ServiceId = id };
         var isJob = service is not null && Services.IsJob(service.Spec);
         var isGlobal = service?.Spec.ModeCase is ServiceSpec.ModeOneofCase.Global or ServiceSpec.ModeOneofCase.GlobalJob;
         var iteration = service?.JobStatus?.JobIteration?.Index ?? 0;
-        foreach (var task in tasks)
+        foreach (var task in view.Tasks.OfService(id))
         {
             if (task.IsLost || (isJob && (task.JobIteration?.Index ?? 0) != iteration))
             {
@@ -21,7 +23,8 @@ public static class ServiceStatuses
             }
 
             var state = task.Status?.State ?? TaskState.New;
-            status.RunningTasks += task.IsServing() ? 1u : 0;
+            var isUnknown = view.Find<Node>(task.NodeId) is { } node && TaskPhases.Of(task, node) == SlotPhase.Unknown;
+            status.RunningTasks += task.IsServing() && !isUnknown ? 1u : 0;
             status.CompletedTasks += isJob && state == TaskState.Complete ? 1u : 0;
             if (isGlobal)
             {

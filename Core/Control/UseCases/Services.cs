@@ -1,6 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
@@ -21,47 +20,37 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 
     /// <summary>Stores a new service (API-18), its ports allocated.</summary>
     /// <exception cref="UseCaseException">The spec is invalid, needs what is not there, or the name is taken.</exception>
-    public async Task<Service> CreateAsync(ServiceSpec? spec, CancellationToken cancellationToken)
-    {
-        spec = ServiceSettings.Resolve(store.Current, spec, stored: null, keepSettings: false);
-        var service = ServiceChange.Create(ids.NewId(), spec, Now());
-        if (!ServiceReferences.Any(spec) && store.Current.Services.HoldingKey(StoreKeys.WaitsFor(spec.Annotations.Name)).Count == 0)
-        {
-            requireSupported?.Invoke(store.Current, null, spec);
-            SplitVolumes.Require(store.Current, service);
-            service.Endpoint = ServicePorts.EndpointWith(null, spec.Endpoint, []);
-            if (await store.TryAsync(new StoreTransaction().Create(service), cancellationToken) is { } conflict)
-            {
-                var refusal = Commits.Refusal(conflict);
-                throw conflict.Reason == ConflictReason.NameInUse ? refusal.Because(ErrorReason.ServiceNameInUse, spec.Annotations.Name) : refusal;
-            }
+    public async Task<Service> CreateAsync(ServiceSpec? spec, CancellationToken cancellationToken) =>
+        (await AdmitAsync(new CreateServiceRequest { Spec = spec }, cancellationToken)).Service;
 
-            return store.Current.Find<Service>(service.Id) ?? service;
+    /// <summary>As <see cref="CreateAsync"/>, with the warnings.</summary>
+    /// <exception cref="UseCaseException">It is refused.</exception>
+    public async Task<AdmittedService> AdmitAsync(CreateServiceRequest request, CancellationToken cancellationToken)
+    {
+        var first = store.Current;
+        var spec = ServiceSettings.Resolve(first, request.Spec, stored: null, keepSettings: false);
+        var service = ServiceChange.Create(ids.NewId(), spec, Now());
+
+        // A service that concerns no other object saves the read from the leader.
+        var concernsOthers = ServiceReferences.Any(spec)
+            || first.Services.HoldingKey(StoreKeys.WaitsFor(spec.Annotations.Name)).Count > 0
+            || first.FindByName<Service>(spec.Annotations.Name) is not null;
+        if (concernsOthers)
+        {
+            first = await store.ViewAsync(cancellationToken);
         }
 
-        var cursor = _cursor;
-        await store.DecideAsync(
-            await store.ViewAsync(cancellationToken),
-            view =>
-            {
-                if (view.FindByName<Service>(spec.Annotations.Name) is { } holder)
-                {
-                    throw NameInUse(spec, holder);
-                }
+        return await store.AdmitAsync(first, Propose, cancellationToken);
 
-                requireSupported?.Invoke(view, null, spec);
-                SplitVolumes.Require(view, service);
-                var next = service.Clone();
-                var transaction = new StoreTransaction();
-                ServiceDependencies.Link(transaction, view, next);
-                FixedAddresses.Require(view, next);
-                RouteOwnership.Require(transaction, view, next);
-                PublishedPorts.Take(transaction, view, next, cursor);
-                cursor = PublishedPorts.OtherCursor(view, next);
-                return ServiceReferences.Require(transaction.Create(next), view, spec);
-            },
-            cancellationToken);
-        return store.Current.Find<Service>(service.Id) ?? service;
+        Proposal Propose(StoreView view)
+        {
+            if (view.FindByName<Service>(spec.Annotations.Name) is { } holder)
+            {
+                throw NameInUse(spec, holder);
+            }
+
+            return Complete(new Proposal(view, ChangeIntent.Deploy, [new(Stored: null, service.Clone())]));
+        }
     }
 
     /// <summary>One service.</summary>
@@ -98,7 +87,12 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
 
     /// <summary>Replaces the spec or rolls it back, with all options of the request.</summary>
     /// <exception cref="UseCaseException">The spec is invalid, or the service has changed since the request's version.</exception>
-    public async Task<Service> UpdateAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
+    public async Task<Service> UpdateAsync(UpdateServiceRequest request, CancellationToken cancellationToken) =>
+        (await AdmitAsync(request, cancellationToken)).Service;
+
+    /// <summary>Replaces the spec, or goes back to an earlier one, and returns the warnings too.</summary>
+    /// <exception cref="UseCaseException">It is refused.</exception>
+    public async Task<AdmittedService> AdmitAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceId.Length == 0 || request.ServiceVersion is null)
@@ -106,23 +100,12 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
             throw UseCaseException.Invalid("service_id and service_version are required");
         }
 
-        var cursor = _cursor;
-        var next = new Service();
-        var written = await store.DecideAsync(
-            await store.ViewAsync(cancellationToken),
-            view =>
-            {
-                next = Updated(view, request);
-                var transaction = new StoreTransaction();
-                ServiceDependencies.Link(transaction, view, next);
-                FixedAddresses.Require(view, next);
-                RouteOwnership.Require(transaction, view, next);
-                PublishedPorts.Take(transaction, view, next, cursor);
-                cursor = PublishedPorts.OtherCursor(view, next);
-                return ServiceReferences.Require(transaction.Update(next), view, next.Spec);
-            },
-            cancellationToken);
-        return store.Written(next, written);
+        var first = await store.ViewAsync(cancellationToken);
+        var admitted = await store.AdmitAsync(
+            first, view => Complete(UpdateProposals.Of(view, request, Now())), cancellationToken);
+        return UpdateProposals.DetourOf(first, request) is { } detour
+            ? admitted with { Warnings = [detour.Message, .. admitted.Warnings] }
+            : admitted;
     }
 
     /// <summary>
@@ -130,14 +113,23 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     /// its secrets and configs at once.
     /// </summary>
     /// <exception cref="UseCaseException">It does not exist.</exception>
-    public async Task RemoveAsync(string id, CancellationToken cancellationToken)
+    /// <returns>Warnings about the data that stays.</returns>
+    public async Task<IReadOnlyList<string>> RemoveAsync(string id, CancellationToken cancellationToken)
     {
-        while (Find(await store.ViewAsync(cancellationToken), id) is { PendingDelete: false } service)
+        while (true)
         {
-            var result = await store.CommitAsync(new StoreTransaction().Update(ServiceChange.MarkForRemoval(service)), cancellationToken);
+            var view = await store.ViewAsync(cancellationToken);
+            if (Find(view, id) is not { PendingDelete: false } service)
+            {
+                return [];
+            }
+
+            var proposal = new Proposal(view, ChangeIntent.Remove, [ProposedService.Removal(service)]);
+            var admitted = ServiceAdmission.Admit(proposal);
+            var result = await store.CommitAsync(admitted.Transaction, cancellationToken);
             if (result.ConflictOrThrow() is not { } conflict)
             {
-                return;
+                return admitted.Warnings;
             }
 
             if (conflict.Reason != ConflictReason.OutOfSequence)
@@ -152,34 +144,11 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         IEnumerable<string> serviceIds, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
-        return [.. serviceIds.Select(id => ServiceStatuses.Of(id, view.Find<Service>(id), view.Tasks.OfService(id)))];
+        return [.. serviceIds.Select(id => ServiceStatuses.Of(view, id))];
     }
 
-    private Service Updated(StoreView view, UpdateServiceRequest request)
-    {
-        var id = request.ServiceId;
-        var old = view.Find<Service>(id)?.Spec;
-        var spec = ServiceSettings.Resolve(view, request.KeepSettings ? DockerApiUpdates.Restore(request.Spec, old) : request.Spec, old, request.KeepSettings);
-        var stored = Find(view, id);
-        if (stored.PendingDelete)
-        {
-            throw UseCaseException.Precondition($"service {id} is being removed: its tasks are stopping");
-        }
-
-        ServiceChange.Check(stored.Spec, spec);
-        if (stored.Meta.Version.Index != request.ServiceVersion.Index)
-        {
-            throw UseCaseException.Precondition($"update out of sequence: service {id} has been changed since it was read").Because(ErrorReason.VersionConflict);
-        }
-
-        SafeDefaults.Carry(spec, stored.Spec);
-        var next = ServiceChange.Apply(stored, spec, request.Rollback == UpdateServiceRequest.Types.Rollback.Previous, Now());
-        next.Rollout = ServiceChange.RolloutOf(stored, next, request);
-        ManagerCapabilities.Require(view, stored.Spec, next.Spec);
-        requireSupported?.Invoke(view, stored.Spec, next.Spec);
-        SplitVolumes.Require(view, next);
-        return next;
-    }
+    private Proposal Complete(Proposal proposal) =>
+        proposal with { Cursor = _cursor, RequireSupported = requireSupported };
 
     internal static bool IsJob(ServiceSpec spec) => spec.ModeCase is ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob;
 

@@ -42,6 +42,9 @@ internal sealed class ServiceActions(SwarmClients swarm, ISwarmStore store)
     {
         var spec = service.Spec.Clone();
         change(spec);
+        var intent = rollback == Rollback.Previous ? ChangeIntent.Rollback : ChangeIntent.Update;
+        var update = new UpdateServiceRequest { ServiceId = service.Id, Spec = spec, Rollback = rollback };
+        update.Intent = intent;
         return new OperatorAction
         {
             What = what,
@@ -51,9 +54,10 @@ internal sealed class ServiceActions(SwarmClients swarm, ISwarmStore store)
             PlanAsync = async cancellationToken =>
             {
                 var request = new PlanServiceRequest { ServiceId = service.Id, ServiceVersion = service.Meta.Version, Spec = spec, Rollback = rollback };
+                request.Intent = intent;
                 return [(await swarm.Explainer.PlanServiceAsync(request, cancellationToken: cancellationToken)).Plan];
             },
-            DoAsync = cancellationToken => UpdateAsync(service, new UpdateServiceRequest { ServiceId = service.Id, Spec = spec, Rollback = rollback }, cancellationToken),
+            DoAsync = cancellationToken => UpdateAsync(service, update, cancellationToken),
         };
     }
 

@@ -25,6 +25,9 @@ public sealed class PageProblems
     /// <summary>The same by event.</summary>
     public IReadOnlyList<ProblemGroup> Groups => field ??= ProblemGroup.Of(Items);
 
+    /// <summary>What becomes a critical problem if it lasts.</summary>
+    public IReadOnlyList<Problem> Pending { get; init; } = [];
+
     /// <summary>How many more the manager knows.</summary>
     public long Omitted { get; init; }
 
@@ -57,11 +60,17 @@ public sealed class PageProblems
 
     /// <summary>Only some problems, and those that affect everything.</summary>
     public PageProblems Only(Func<Problem, bool> isChosen) =>
-        new(Items.Where(p => isChosen(p) || ProblemQueries.AffectsAll(p))) { Error = Error, Omitted = Omitted };
+        new(Items.Where(p => isChosen(p) || ProblemQueries.AffectsAll(p)))
+        {
+            Error = Error,
+            Omitted = Omitted,
+            Pending = [.. Pending.Where(isChosen)],
+        };
 
     /// <summary>Whether a page would show the same for both.</summary>
     internal bool IsSameAs(PageProblems other) =>
-        Error == other.Error && Omitted == other.Omitted && Items.SequenceEqual(other.Items);
+        Error == other.Error && Omitted == other.Omitted && Items.SequenceEqual(other.Items)
+        && Pending.SequenceEqual(other.Pending);
 
     private static string? WorstOf(IEnumerable<Problem> problems)
     {

@@ -27,7 +27,7 @@ internal sealed class ProblemSource(SwarmClients swarm, TimeProvider time)
         try
         {
             var response = await swarm.Problems.ListProblemsAsync(request, null, deadline, cancellationToken);
-            return new PageProblems(response.Problems) { Omitted = response.Omitted };
+            return new PageProblems(response.Problems) { Omitted = response.Omitted, Pending = response.Pending };
         }
         catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -65,11 +65,11 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
             tally.Add(TaskConditions.Of(task, view));
         }
 
-        var status = ServiceStatuses.Of(service.Id, service, tasks);
+        var status = ReplicaCounts.Of(assessment);
         return new ServiceSummary(service, status)
         {
             Tasks = tally,
-            Running = (ulong)assessment.Slots.Count(slot => slot.IsServing),
+            Running = status.RunningTasks,
             Rest = RestOf(assessment, tally),
         };
     }

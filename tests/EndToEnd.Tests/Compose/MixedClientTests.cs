@@ -3,7 +3,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>Release 53ae77b neither assesses services nor orders starts. Its programs work with today's.</summary>
+/// <summary>The programs of an earlier release work with today's.</summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class MixedClientTests : LabTest
 {
@@ -55,6 +55,10 @@ public sealed class MixedClientTests : LabTest
         await RunAsync("compose stop");
         await RunAsync("compose start --wait");
         await AssertServesAsync("1002");
+
+        await RunAsync("service scale shop_web=2 --detach=false");
+        Assert.Equal(2, (await Swarm.TasksAsync("shop_web")).Count(task => task.IsServing()));
+        Assert.Contains("2/2", await RunAsync("service ls"));
 
         await RunAsync("service update shop_db --detach=false --force");
         Assert.Contains("the service was rolled back", await RunAsync("service rollback shop_db --detach=false"));

@@ -47,4 +47,10 @@ public enum InjectedBug
 
     /// <summary>A restore puts its content in place of the former one, and sets nothing aside.</summary>
     OverwriteOnRestore,
+
+    /// <summary>A service is stored without the marks that make its rollout keep working tasks.</summary>
+    StopWithoutReplacement,
+
+    /// <summary>A deployment begins when it is sent, after its build.</summary>
+    ForgetBeginnings,
 }

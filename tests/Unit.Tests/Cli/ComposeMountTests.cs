@@ -63,6 +63,7 @@ public sealed class ComposeMountTests : ComposeTest
         Services(Database, "volumes: {v: }");
         await DoAsync(Up);
         await ReplaceNodeAsync();
+        await AddOlderManagerAsync();
         var directory = _volumes.Add($"{Files.Root}/data", "node1", claim);
         if (hasData)
         {

@@ -40,7 +40,7 @@ public sealed class RolloutCommandTests : CommandLineTest
 
         await DoAsync("service", "rollback", "web");
 
-        Assert.EndsWith("rolling back to revision 1.\n", LastError, StringComparison.Ordinal);
+        Assert.EndsWith("rolling back to revision 1\n", LastError, StringComparison.Ordinal);
         Assert.Equal("v1", World.Store.Current.Find<Service>(id)!.Spec.Task.Container.Image);
     }
 

@@ -7,6 +7,7 @@ using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.Notifying;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.ControlApi;
+using SwarmOrleans.Silo.Deploying;
 using SwarmOrleans.Silo.Diagnosing;
 using SwarmOrleans.Silo.Explaining;
 using SwarmOrleans.Silo.Ingress;
@@ -191,7 +192,7 @@ public abstract class MonitoredTest : IManagerHealth
         _seconds++;
     }
 
-    private object[] Api(ServicePlanner planner)
+    private protected object[] Api(ServicePlanner planner)
     {
         var time = Swarm.Time;
         var explanations = new Explanations(Store, time);
@@ -206,6 +207,7 @@ public abstract class MonitoredTest : IManagerHealth
             new TestLogs(),
             new ExplainerService(explanations, planner),
             new AssessmentService(explanations),
+            new StackService(deployments, new StackRemovals(Store), planner),
             new ReleaseService(new StackReleases(Store, _ids, time), deployments, planner),
             new IngressService(Store, new IngressSettings(Store, time), new ProxyStatuses(Store, Machines, time)),
             new LifecycleService(new ServiceCommandWrites(Store)),

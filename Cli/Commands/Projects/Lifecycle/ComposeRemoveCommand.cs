@@ -79,7 +79,7 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
         var volumes = result.GetValue(_volumes) && stopped.Count > 0
             ? await ProjectVolumeRemoval.PrepareAsync(invoker, project.Name, null, isNamedOnly: true, cancellationToken)
             : null;
-        var removal = new OrderedRemoval(globals, result, project);
+        var removal = new OrderedRemoval(globals, result, project) { DeletesVolumes = result.GetValue(_volumes) };
         var changes = await removal.RemoveServicesAsync(stopped, cancellationToken);
         if (volumes is null)
         {

@@ -4,8 +4,8 @@ using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
-using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
@@ -44,8 +44,8 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
     }
 
-    // A change of the spec resumes a paused update, and the start of a failed migration may release a held one.
-    private static void RequireNoPause(ServiceState state, ulong? replicas)
+    // Older managers resume a paused update, and the start of a failed migration may release a held one.
+    private static void RequireNoPause(ServiceState state, ulong? replicas, bool managersAdmit)
     {
         if (state.Service.DependencyWait is { Failed: true } wait)
         {
@@ -53,9 +53,9 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
                 $"cannot scale {state.Name}: its update is held: {wait.Message}; run \"up\" or \"rollback\" first");
         }
 
-        var isChanged = replicas is not null && replicas != state.Service.Spec.Replicated?.Replicas;
-        var isPaused = state.Service.UpdateStatus?.State is State.Paused or State.RollbackPaused;
-        if (isChanged && isPaused && replicas > 0 && !state.Progress.HasConverged)
+        var scaled = state.Service.Spec.Clone();
+        scaled.Replicated?.Replicas = replicas ?? scaled.Replicated.Replicas;
+        if (!managersAdmit && FailedRollouts.StaysPaused(state.Assessment, scaled))
         {
             throw new CommandException(
                 $"cannot scale {state.Name}: that would resume its paused update; run \"up\" or \"rollback\" first");
@@ -79,9 +79,10 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
 
         var replicas = Plan(project with { Files = files }, wanted, result.GetValue(_noDeps));
+        var managersAdmit = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken);
         foreach (var state in project.Named(replicas.Keys))
         {
-            RequireNoPause(state, replicas[state.Name]);
+            RequireNoPause(state, replicas[state.Name], managersAdmit);
         }
 
         var commander = new ServiceCommander(globals, result) { Output = globals.Error };
@@ -154,16 +155,19 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
 
         var seeds = new ProjectSeeds(globals, result, steps.NamesOf(keys)) { Named = keys };
         var mounts = new ProjectMounts(globals, result, project, deployed) { Seeds = seeds };
-        var (stack, _) = await mounts.PlanAsync(cancellationToken);
-        var request = await steps.RequestAsync(_deployment, stack, keys, cancellationToken);
-        if (result.GetValue(_noDeps))
+        var options = new DeploymentOptions(ChangeIntent.Scale, keys, mounts, new ProjectImages(globals, result))
         {
-            UpAdjustments.DropUnmetDependencies(request.Services, deployed);
-        }
+            AdjustAsync = draft =>
+            {
+                if (result.GetValue(_noDeps))
+                {
+                    UpAdjustments.DropUnmetDependencies(draft.Services, deployed);
+                }
 
-        await new ProjectImages(globals, result).PinAsync(project.Builds, request, deployed, cancellationToken);
-        var scope = new StackScope(project.Name, IsProject: true);
-        var response = await _deployment.SendAsync(result, scope, request, stack, cancellationToken);
+                return Task.CompletedTask;
+            },
+        };
+        var (_, response) = await steps.DeployAsync(_deployment, options, cancellationToken);
         var style = new DifferenceStyle(ShowsDigests: globals.ShowsDigests(result));
         StackReport.Write(globals.Error, response, isDryRun: false, style);
     }
@@ -182,6 +186,7 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
             ServiceVersion = service.Meta.Version,
             Spec = service.Spec.Clone(),
             MonitorsWholeRollout = true,
+            Intent = ChangeIntent.Scale,
         };
         request.Spec.Replicated.Replicas = replicas.Value;
         await globals.Client(result).UpdateAsync(service, request, cancellationToken);

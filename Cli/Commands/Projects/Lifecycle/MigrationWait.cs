@@ -1,72 +1,60 @@
 using System.CommandLine;
+using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
-using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
 /// <summary>Holds a deployment back until the migrations that it would interrupt have ended (REL-13).</summary>
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
-/// <param name="migrations">The names of the services whose completion another one waits for.</param>
-internal sealed class MigrationWait(GlobalOptions globals, ParseResult result, IReadOnlySet<string> migrations)
+/// <param name="project">The project's name.</param>
+internal sealed class MigrationWait(GlobalOptions globals, ParseResult result, string project)
 {
     private static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(5);
+
+    private readonly long _began = TimeProvider.System.GetTimestamp();
 
     /// <summary>How long it waits; null for the default, and zero for no limit.</summary>
     public TimeSpan? Limit { get; init; }
 
-    /// <param name="project">The project's name.</param>
-    /// <param name="planAsync">Makes a dry run of the deployment.</param>
-    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <summary>Sends the deployment again whenever a migration has ended for which the managers refused it.</summary>
     /// <exception cref="CommandException">A migration still runs at the limit.</exception>
-    public async Task RunAsync(
-        string project, Func<Task<DeployStackResponse>> planAsync, CancellationToken cancellationToken)
+    public async Task<DeployStackResponse> RetryAsync(
+        Func<Task<DeployStackResponse>> sendAsync, CancellationToken cancellationToken)
     {
-        if (migrations.Count == 0)
+        while (true)
         {
-            return;
+            try
+            {
+                return await sendAsync();
+            }
+            catch (RpcException e) when (ErrorInfo.Of(e) is { Reason: ErrorReason.MigrationRunning } refusal)
+            {
+                var states = await StackState.ReadAsync(globals.Connect(result), project, cancellationToken);
+                await WaitAsync([.. states.Where(state => state.Name == refusal.Argument)], cancellationToken);
+            }
         }
+    }
 
+    /// <summary>Applies the rule to a dry run, for older managers.</summary>
+    /// <exception cref="CommandException">A migration still runs at the limit.</exception>
+    public async Task PredictAsync(
+        IReadOnlySet<string> migrations, Func<Task<DeployStackResponse>> planAsync, CancellationToken cancellationToken)
+    {
         var states = await StackState.ReadAsync(globals.Connect(result), project, cancellationToken);
         var running = states.Where(state => migrations.Contains(state.Name) && IsOnFirstAttempt(state)).ToList();
-        if (running.Count == 0)
+        if (running.Count > 0)
         {
-            return;
+            var plan = await planAsync();
+            running.RemoveAll(state => !RunningMigrations.IsInterruptedBy(state.Service.Spec, plan.Changes));
+            await WaitAsync(running, cancellationToken);
         }
-
-        var plan = await planAsync();
-        var replaced = plan.Changes.Where(StopsTasks).Select(change => change.Name).ToHashSet();
-        running.RemoveAll(state => !IsInterrupted(state, replaced));
-        foreach (var state in running)
-        {
-            await globals.Error.WriteLineAsync($"Waiting for the running migration {state.Name} to end");
-        }
-
-        await WaitAsync(running, cancellationToken);
     }
 
-    // One that keeps failing has no work to protect, and the deployment may be its fix.
-    private static bool IsOnFirstAttempt(ServiceState state) =>
-        state.OnNodes.Any(task => task.ShouldRun() && task.HasLiveContainer())
-        && !state.Assessment.Slots.Any(slot => slot.FollowsFailure || slot.Task.Lifecycle()?.ConsecutiveFailures > 0);
-
-    private static bool StopsTasks(StackChange change)
-    {
-        if (change.Kind != "service" || change.Action is Action.Keep or Action.Create)
-        {
-            return false;
-        }
-
-        return change.Action == Action.Remove
-            || Revivals.IsJob(change.NewSpec)
-            || !Equals(change.OldSpec.Task, change.NewSpec.Task);
-    }
-
-    private static bool IsInterrupted(ServiceState migration, HashSet<string> replaced) =>
-        replaced.Contains(migration.Name) || migration.Service.Spec.DependsOn.Any(d => replaced.Contains(d.Service));
+    private static bool IsOnFirstAttempt(ServiceState state) => RunningMigrations.IsOnFirstAttempt(state.Assessment);
 
     private static CommandException Refusal(ServiceState state, TimeSpan limit)
     {
@@ -78,12 +66,16 @@ internal sealed class MigrationWait(GlobalOptions globals, ParseResult result, I
 
     private async Task WaitAsync(List<ServiceState> running, CancellationToken cancellationToken)
     {
+        foreach (var state in running)
+        {
+            await globals.Error.WriteLineAsync($"Waiting for the running migration {state.Name} to end");
+        }
+
         var time = TimeProvider.System;
-        var began = time.GetTimestamp();
         var limit = Limit ?? DefaultLimit;
         while (running.Count > 0)
         {
-            if (limit > TimeSpan.Zero && time.GetElapsedTime(began) > limit)
+            if (limit > TimeSpan.Zero && time.GetElapsedTime(_began) > limit)
             {
                 throw Refusal(running[0], limit);
             }

@@ -12,6 +12,9 @@ internal sealed class OrderedRemoval(GlobalOptions globals, ParseResult result, 
 {
     private readonly HashSet<string> _reported = new(StringComparer.Ordinal);
 
+    /// <summary>The command goes on to delete volumes, and reports itself what stays.</summary>
+    public bool DeletesVolumes { get; init; }
+
     public async Task<List<StackChange>> RemoveServicesAsync(
         IReadOnlyList<ServiceState> selected, CancellationToken cancellationToken)
     {
@@ -70,7 +73,9 @@ internal sealed class OrderedRemoval(GlobalOptions globals, ParseResult result, 
         try
         {
             var request = new RemoveServiceRequest { ServiceId = service.Id };
-            await globals.Client(result).RemoveServiceAsync(request, cancellationToken: cancellationToken);
+            var client = globals.Client(result);
+            var response = await client.RemoveServiceAsync(request, cancellationToken: cancellationToken);
+            StackReport.Warn(globals, DeletesVolumes ? [] : response.Warnings);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {

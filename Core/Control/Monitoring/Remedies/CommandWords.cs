@@ -22,5 +22,5 @@ internal static class CommandWords
     public static string OfSize(long bytes) => $"{((bytes - 1) >> 20) + 1}m";
 
     private static bool IsPlain(string word) =>
-        !word.StartsWith('-') && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-' or '/');
+        !word.StartsWith('-') && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-' or '/' or '=');
 }

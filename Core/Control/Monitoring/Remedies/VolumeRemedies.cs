@@ -45,6 +45,10 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
             var start = NodeRemedies.Start(view, node);
             yield return isActive ? start : Remedy.Run($"{start.Text}, and activate it", $"node activate {_node}");
         }
+        else if (!OtherCopyNodes().Any())
+        {
+            yield return Remedy.Manual($"if its disk still exists, {LeftData.WayBackFromNode(claims[0].Volume)}");
+        }
 
         var target = EmptyTarget();
         if (isUp)

@@ -51,8 +51,12 @@ public sealed class StackDeployments(
             changes = [.. changes, .. await store.RetireAsync(request, cancellationToken)];
         }
 
-        return new DeployedStack(changes, run.Release) { Started = run.Started };
+        return new DeployedStack(changes, run.Release) { Started = run.Started, Warnings = run.Warnings };
     }
+
+    /// <summary>Gives a deployment of the stack its beginning; 0 until every manager is upgraded.</summary>
+    public Task<ulong> BeginAsync(string stack, CancellationToken cancellationToken) =>
+        DeploymentBeginnings.BeginAsync(store, stack, time.GetUtcNow(), cancellationToken);
 
     /// <summary>Waits until nothing that the request needs is being removed.</summary>
     /// <returns>The state then.</returns>
@@ -78,7 +82,8 @@ public sealed class StackDeployments(
     /// <summary>Deploys on a trial, where nothing is in the way of the request.</summary>
     /// <returns>What changes.</returns>
     /// <exception cref="UseCaseException">It would be refused.</exception>
-    public async Task<IReadOnlyList<StackChange>> TryAsync(TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
+    public async Task<DeployedStack> TryAsync(
+        TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(trial);
         var run = new StackRun(new DeployerStore(trial), request, new StackIds(ids), time, requireSupported);
@@ -94,7 +99,7 @@ public sealed class StackDeployments(
             });
         }
 
-        return changes;
+        return new DeployedStack(changes, Release: null) { Warnings = run.Warnings };
     }
 
     /// <summary>The one-off service of a deployed or tried request, without registry credentials.</summary>

@@ -170,7 +170,6 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
 
             // A deployment also finds an image that was pushed under the name that the service already has.
             ImagePins.Apply(view, spec, stored: null);
-            ManagerCapabilities.Require(view, stored.Spec, spec);
             Keep(stored.Spec, spec);
             DeployerSpecs.KeepConstraint(stored, spec.Task);
 
@@ -185,7 +184,6 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ProjectSpecs.Complete(view, spec, stored, renewsVolumes: request.RenewedServices.Contains(name));
             MigrationMarks.Apply(view, spec, stored, request);
             ServiceChange.Check(stored.Spec, spec);
-            FixedSettings.RequireSameVolumes(stored.Spec, spec);
         });
         var order = SafeDefaults.Apply(spec, stored, UnsetSettingsOf(view, name));
         var isSame = stored.Spec.Equals(spec) && stored.SkippedRun is not { RemovesService: true };
@@ -195,11 +193,6 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             RecordChange(StackChange.Types.Action.Keep, "service", name, stored.Id, stored.Spec, stored.Spec);
             _changes[^1].Reason = RolledBackStacks.Reason;
             return null;
-        }
-
-        if (!isSame)
-        {
-            HeldReleases.RequireNoSideEffect(view, request, stored, spec);
         }
 
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);

@@ -12,7 +12,7 @@ public sealed class StackRemovals(ISwarmStore store)
     /// each of them says why it stays.
     /// </summary>
     /// <exception cref="UseCaseException">There is no such stack.</exception>
-    public async Task<IReadOnlyList<StackChange>> RemoveAsync(string name, CancellationToken cancellationToken)
+    public async Task<RemoveStackResponse> RemoveAsync(string name, CancellationToken cancellationToken)
     {
         if (string.IsNullOrEmpty(name))
         {
@@ -20,14 +20,20 @@ public sealed class StackRemovals(ISwarmStore store)
         }
 
         var changes = new List<StackChange>();
+        var warnings = new List<string>();
         await store.DecideAsync(
             await store.ViewAsync(cancellationToken),
             view =>
             {
                 var services = view.All<Service>().Where(s => !s.PendingDelete && StackLabels.BelongsTo(name, s.Spec.Annotations)).OrderBy(DisplayNames.Of, StringComparer.Ordinal).ToList();
                 changes = [.. services.Select(s => Removal(s))];
-                var transaction = ReleaseHistory.Remove(new StoreTransaction(), view.ReleasesOf(name));
-                services.ForEach(service => transaction.Update(ServiceChange.MarkForRemoval(service)));
+                var proposal = new Proposal(view, ChangeIntent.Remove, services.ConvertAll(ProposedService.Removal))
+                {
+                    Deployment = new DeployStackRequest { Name = name, Prune = true },
+                };
+                var admitted = ServiceAdmission.Admit(proposal);
+                warnings = admitted.Warnings;
+                var transaction = ReleaseHistory.Remove(admitted.Transaction, view.ReleasesOf(name));
                 foreach (var task in OneOffReferences.OfStack(view, name))
                 {
                     transaction.Update(new SwarmTask(task) { DesiredState = TaskState.Remove });
@@ -47,7 +53,12 @@ public sealed class StackRemovals(ISwarmStore store)
             changes.Add(await RemoveAsync(item, cancellationToken));
         }
 
-        return changes.Count > 0 ? changes : throw UseCaseException.NotFound("stack", name);
+        if (changes.Count == 0)
+        {
+            throw UseCaseException.NotFound("stack", name);
+        }
+
+        return new RemoveStackResponse { Changes = { changes }, Warnings = { warnings } };
     }
 
     private async Task<StackChange> RemoveAsync(IStoreObject item, CancellationToken cancellationToken)

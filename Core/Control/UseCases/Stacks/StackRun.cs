@@ -27,11 +27,17 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     /// <summary>Plans in the place of the request, for a rollback.</summary>
     public Func<StoreView, StackPlan>? Planner { get; init; }
 
+    /// <summary>The release that a rollback restores.</summary>
+    public Release? RollbackTarget { get; init; }
+
     /// <summary>After the deployment, the release to wait for; null if there is none.</summary>
     public Release? Release { get; private set; }
 
     /// <summary>After the deployment, the names of the services that the managers start.</summary>
     public IReadOnlyList<string> Started { get; private set; } = [];
+
+    /// <summary>After the deployment, the warnings of its admission.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
 
     /// <summary>Deploys.</summary>
     /// <returns>What has changed, and what has stayed.</returns>
@@ -52,7 +58,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
                 return [.. plan.Changes.Select(c => _changes.GetValueOrDefault(c.Id, c))];
             }
 
-            if (conflict is not null && attempt++ == Attempts)
+            if (conflict is not null && conflict.UsesAnAttempt() && attempt++ == Attempts)
             {
                 throw Commits.Refusal(conflict);
             }
@@ -91,9 +97,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
 
     private StoreTransaction ServicesOf(StoreView view, StackPlan plan)
     {
-        var transaction = new StoreTransaction();
         var now = Timestamp.FromDateTimeOffset(time.GetUtcNow());
-        var ports = new Dictionary<(PortConfig.Types.Protocol, uint), string>();
         var written = plan.Services.Select(service => Write(service, plan.RollbackTo, now)).ToList();
         var makesRelease = ManagerCapabilities.AllSupport(view, NodeCapabilities.Releases);
         foreach (var service in written.Where(_ => makesRelease))
@@ -109,23 +113,12 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
             service.StopTimeout = request.StopTimeout;
         }
 
-        var removed = plan.Removed.Select(ServiceChange.MarkForRemoval).ToList();
-        ServiceDependencies.Link(transaction, view, [.. written, .. removed]);
-        SplitVolumes.Require(view, written);
-        RenamedServices.Require(view, request);
-        FixedAddresses.Require(view, [.. written, .. removed]);
-        RouteOwnership.Require(transaction, view, [.. written, .. removed]);
-        foreach (var ((stored, spec, _), next) in plan.Services.Zip(written))
+        var transaction = Admit(view, plan, written);
+        foreach (var item in plan.Relabelled)
         {
-            StackObjects.Check("service", spec.Annotations, () => requireSupported?.Invoke(view, stored?.Spec, spec));
-            RequireNoPortOf(plan.Removed, next);
-            PublishedPorts.Take(transaction, view, next, _cursor);
-            RequireOwnPorts(ports, next);
-            ServiceReferences.Require(stored is null ? transaction.Create(next) : transaction.Update(next), view, spec);
+            transaction.Update(item);
         }
 
-        plan.Relabelled.ToList().ForEach(item => transaction.Update(item));
-        removed.ForEach(s => transaction.Update(s));
         if (request.StartsServices || (plan.RollbackTo == 0 && DeploymentStarts.EndsRestore(view, request)))
         {
             Started = new DeploymentStarts(view, request, now.ToDateTimeOffset()).Add(transaction);
@@ -143,6 +136,39 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         }
 
         return transaction;
+    }
+
+    private StoreTransaction Admit(StoreView view, StackPlan plan, List<Service> written)
+    {
+        var intent = request switch
+        {
+            _ when plan.RollbackTo > 0 => ChangeIntent.Rollback,
+            { OneOffService: not null } => ChangeIntent.Run,
+            { Intent: ChangeIntent.Scale } => ChangeIntent.Scale,
+            _ => ChangeIntent.Deploy,
+        };
+        var services = plan.Services.Zip(written, (planned, next) => new ProposedService(planned.Stored, next));
+        var proposal = new Proposal(view, intent, [.. services, .. plan.Removed.Select(ProposedService.Removal)])
+        {
+            Deployment = request,
+            RollbackTo = RollbackTarget,
+            Cursor = _cursor,
+            RequireSupported = requireSupported,
+        };
+        var admitted = ServiceAdmission.Admit(proposal);
+        Warnings = admitted.Warnings;
+
+        // The plan shows the pins as they are stored.
+        foreach (var service in written)
+        {
+            if (_changes.GetValueOrDefault(service.Id) is { NewSpec: { } shown } change
+                && !Equals(shown.Task.Placement, service.Spec.Task.Placement))
+            {
+                change.NewSpec = StackPlanner.WithoutRegistryAuth(service.Spec);
+            }
+        }
+
+        return admitted.Transaction;
     }
 
     private static Service Write(PlannedService planned, ulong rollbackTo, Timestamp now)
@@ -167,39 +193,6 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         }
 
         return created;
-    }
-
-    // A removed service keeps its ports until its tasks have stopped, which is after this transaction.
-    private static void RequireNoPortOf(IEnumerable<Service> removed, Service next)
-    {
-        var wanted = (next.Spec.Endpoint?.Ports ?? []).Select(port => (port.Protocol, port.PublishedPort)).ToHashSet();
-        foreach (var holder in removed)
-        {
-            var held = holder.Endpoint?.Ports.FirstOrDefault(
-                port => port.PublishMode == PortConfig.Types.PublishMode.Ingress
-                    && wanted.Contains((port.Protocol, port.PublishedPort)));
-            if (held is not null)
-            {
-                var name = holder.Spec.Annotations.Name;
-                throw UseCaseException.Invalid(
-                    $"port '{held.PublishedPort}' is already in use by service '{name}' until that has stopped; "
-                    + $"run \"swarmctl service rm {name}\" first, and expect the port to be closed until you deploy")
-                    .Because(ErrorReason.InUse);
-            }
-        }
-    }
-
-    // The store's view does not know what the transaction itself takes.
-    private static void RequireOwnPorts(Dictionary<(PortConfig.Types.Protocol, uint), string> taken, Service service)
-    {
-        foreach (var port in (service.Endpoint?.Ports ?? []).Concat(service.Spec.Endpoint?.Ports ?? []).Where(p => p.PublishMode == PortConfig.Types.PublishMode.Ingress && p.PublishedPort != 0))
-        {
-            var name = service.Spec.Annotations.Name;
-            if (!taken.TryAdd((port.Protocol, port.PublishedPort), name) && taken[(port.Protocol, port.PublishedPort)] != name)
-            {
-                throw UseCaseException.Invalid($"port '{port.PublishedPort}' is published by the services {taken[(port.Protocol, port.PublishedPort)]} and {name} of the stack");
-            }
-        }
     }
 
     private static IEnumerable<IReadOnlyList<IStoreObject>> Batches(IEnumerable<IStoreObject> items)

@@ -54,7 +54,7 @@ public sealed class DeployerLimitTests(DeployerWorld world) : IClassFixture<Depl
         Assert.Equal(spec, world.View.FindByName<Service>("shop_app")!.Spec);
 
         await RemoveAsync();
-        var version = world.View.Version;
+        var before = world.View;
         var response = await SendAsync(world.Docker, "POST", "/services/create", json);
         if (spec.Task.Networks is [var hidden])
         {
@@ -68,7 +68,7 @@ public sealed class DeployerLimitTests(DeployerWorld world) : IClassFixture<Depl
 
         await AssertDeniedAsync(reason, world.Control.CreateServiceAsync(new() { Spec = spec }, cancellationToken: Stop));
         await AssertDeniedAsync(reason, new Stacks.StacksClient(world.Grpc).DeployStackAsync(new() { Name = "shop", Services = { spec } }, cancellationToken: Stop));
-        Assert.Equal(version, world.View.Version);
+        Assert.Equal(ObjectsOf(before), ObjectsOf(world.View));
 
         if (grant is not null)
         {

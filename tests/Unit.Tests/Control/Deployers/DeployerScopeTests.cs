@@ -39,7 +39,7 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         var deployed = _world.View;
         await RunAsync(_world.Grpc, up);
 
-        Assert.Equal(deployed.Version, _world.View.Version);
+        Assert.Equal(ObjectsOf(deployed), ObjectsOf(_world.View));
         Assert.Equal(("shop", "shop", "shop"), (deployed.FindByName<Service>("shop_web")!.Owner, deployed.FindByName<Secret>("shop_key")!.Owner, deployed.FindByName<Network>("shop_default")!.Owner));
         Assert.Matches("shop +shop_data", await RunAsync(_world.Grpc, "grant ls"));
         Assert.Matches("shop_web", (await SendAsync(_world.Browser, "GET", "/")).Text);

@@ -79,6 +79,10 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
         return output.ToString();
     }
 
+    /// <summary>All but the beginnings of deployments, which are stored whatever follows.</summary>
+    public static IEnumerable<IStoreObject> ObjectsOf(StoreView view) =>
+        Enum.GetValues<ObjectKind>().Except([ObjectKind.None, ObjectKind.StackOrder]).SelectMany(view.All);
+
     public static void AssertDenied(string reason, (HttpStatusCode Status, string Text) response) =>
         Assert.True(response.Status == HttpStatusCode.Forbidden && response.Text.Contains(reason, StringComparison.Ordinal), $"{response}");
 

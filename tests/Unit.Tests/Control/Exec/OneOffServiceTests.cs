@@ -121,7 +121,7 @@ public sealed class OneOffServiceTests
             () => new Secrets(_world.Store, _ids).RemoveAsync(key.Id, Stop));
         Assert.Contains("in use by the one-off task shop_db.run.", kept.Message, StringComparison.Ordinal);
 
-        Assert.All(await removals.RemoveAsync("shop", Stop), change => Assert.Empty(change.Reason));
+        Assert.All((await removals.RemoveAsync("shop", Stop)).Changes, change => Assert.Empty(change.Reason));
         Assert.Equal(TaskState.Remove, _world.View.Find<SwarmTask>(task.Id)!.DesiredState);
         var refusal = await Assert.ThrowsAsync<UseCaseException>(() => RunAsync(resolved));
         Assert.Equal("secret not found: shop_key", refusal.Message);

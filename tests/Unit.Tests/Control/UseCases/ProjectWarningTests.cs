@@ -40,7 +40,7 @@ public sealed class ProjectWarningTests : IDisposable
 
         var request = Request(keys);
         await _deployments.PinImagesAsync(request, Stop);
-        var plan = await _deployments.TryAsync(new TrialStore(_world.View, _time), request, Stop);
+        var plan = (await _deployments.TryAsync(new TrialStore(_world.View, _time), request, Stop)).Changes;
         var planned = _deployments.WarningsOf(plan).ToList();
 
         Assert.Equal(planned, await DeployAsync(Request(keys)));

@@ -177,7 +177,7 @@ public sealed class StackDeploymentTests : IAsyncDisposable
     public async Task RemovedStack_IsGone_AndCanBeDeployedAgainAtOnce()
     {
         await DeployAsync(Request("one"));
-        var removed = await new StackRemovals(_world.Store).RemoveAsync("s", Stop);
+        var removed = (await new StackRemovals(_world.Store).RemoveAsync("s", Stop)).Changes;
         Assert.Equal(["Remove s_db", "Remove s_web", "Remove s_page", "Remove s_net"], Tell(removed));
         Assert.Equal(0, _world.Store.Current.Count<Config>());
 
@@ -198,7 +198,7 @@ public sealed class StackDeploymentTests : IAsyncDisposable
         await DeployAsync(Request("one"));
         var network = _world.Store.Current.FindByName<Network>("s_net")!;
         await _world.CreateServiceAsync("guest", s => s.Task.Networks.Add(new NetworkAttachmentConfig { Target = network.Id }));
-        var kept = Assert.Single(await new StackRemovals(_world.Store).RemoveAsync("s", Stop), c => c.Action == Action.Keep);
+        var kept = Assert.Single((await new StackRemovals(_world.Store).RemoveAsync("s", Stop)).Changes, c => c.Action == Action.Keep);
         Assert.Equal(("s_net", true), (kept.Name, kept.Reason.Contains("in use by service", StringComparison.Ordinal)));
         await Assert.ThrowsAsync<UseCaseException>(() => new StackRemovals(_world.Store).RemoveAsync("none", Stop));
     }

@@ -43,9 +43,11 @@ public sealed class RenamedServiceTests : IAsyncLifetime
     }
 
     [Fact]
-    public void CreatedOneByOne_AsByTheDockerCli_ItGetsAWarning()
+    public async Task CreatedOneByOne_AsByTheDockerCli_ItGetsAWarning()
     {
-        var warnings = VolumeWarnings.OfService(_world.View, new Service { Id = "new", Spec = SpecOf("shop_pg") });
+        var services = new Services(_world.Store, new RandomIdSource(new Random(7)), TimeProvider.System);
+        var request = new CreateServiceRequest { Spec = SpecOf("shop_pg") };
+        var (_, warnings) = await services.AdmitAsync(request, TestContext.Current.CancellationToken);
 
         Assert.Equal(
             ["service shop_db runs the same command on volume data; two writers corrupt most databases"], warnings);

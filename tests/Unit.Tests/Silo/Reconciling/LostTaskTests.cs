@@ -220,6 +220,6 @@ public sealed class LostTaskTests
     private ulong RunningTasks()
     {
         var service = _world.Service("db");
-        return ServiceStatuses.Of(service.Id, service, _world.View.Tasks.OfService(service.Id)).RunningTasks;
+        return ServiceStatuses.Of(_world.View, service.Id).RunningTasks;
     }
 }

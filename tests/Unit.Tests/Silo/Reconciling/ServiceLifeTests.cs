@@ -47,8 +47,9 @@ public sealed class ServiceLifeTests
         {
             var request = new UpdateServiceRequest { ServiceId = id, ServiceVersion = Stored().Meta.Version };
             what(request);
-            Assert.True(ServiceRollouts.Concerns(request));
-            return rollouts.ChangeAsync(request, Token);
+            return ServiceRollouts.Concerns(request)
+                ? rollouts.ChangeAsync(request, Token)
+                : services.UpdateAsync(request, Token);
         }
 
         await runner.ReconcileAsync(id, Token);

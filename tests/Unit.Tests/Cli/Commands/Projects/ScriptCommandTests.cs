@@ -41,8 +41,9 @@ public sealed class ScriptCommandTests : RunningProjectTest
     }
 
     [Fact]
-    public async Task Scale_DoesNotResumeAPausedUpdate()
+    public async Task Scale_DoesNotResumeAPausedUpdate_UnderAnOlderManager()
     {
+        await AddOlderManagerAsync();
         Services("web: {image: x, scale: 3}");
         await DoAsync(Up);
         var paused = new UpdateStatus { State = UpdateStatus.Types.UpdateState.Paused };

@@ -1,0 +1,69 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>The one step between a user's change of services and its transaction (ADM-1). Pure.</summary>
+internal static class ServiceAdmission
+{
+    // A rule amends the services, adds writes or conditions, warns, or throws.
+    private static readonly Action<Proposal, Admitted>[] Rules =
+    [
+        OrderRule.Apply,
+
+        // These complete the change.
+        WorkingTaskRules.Protect,
+        PauseRule.Apply,
+        ReplacedNodeRules.MovePins,
+        ReplacedNodeRules.MoveClaims,
+
+        // These refuse what cannot work.
+        SpecRules.RequireSupport,
+        SpecRules.LinkDependencies,
+        SpecRules.RequireVolumes,
+        TwinRules.RequireNoOrphan,
+        SpecRules.RequireAddressesAndRoutes,
+        PortRule.Apply,
+        SpecRules.RequireReferences,
+
+        // These protect what runs, and its data.
+        MigrationRules.ProtectHeldUpdates,
+        MigrationRules.AwaitRunning,
+        WorkingTaskRules.RequireRestartable,
+        WorkingTaskRules.WarnOfWait,
+        DataRules.WarnOfInterruptions,
+        DataRules.WarnOfLeftVolumes,
+        DroppedLabelRule.Apply,
+        TwinRules.Warn,
+    ];
+
+    /// <exception cref="UseCaseException">A rule refuses it.</exception>
+    public static Admitted Admit(Proposal proposal)
+    {
+        var admitted = new Admitted(new StoreTransaction(), []);
+        foreach (var rule in Rules)
+        {
+            rule(proposal, admitted);
+        }
+
+        foreach (var (stored, next) in proposal.Services)
+        {
+            if (stored is null)
+            {
+                admitted.Transaction.Create(next);
+            }
+            else
+            {
+                admitted.Transaction.Update(next);
+            }
+        }
+
+        return admitted;
+    }
+}
+
+/// <summary>A change that may be committed, and what its author has to know.</summary>
+internal sealed record Admitted(StoreTransaction Transaction, List<string> Warnings);
+
+/// <summary>A service as it was stored, and the warnings of its admission.</summary>
+public sealed record AdmittedService(Service Service, IReadOnlyList<string> Warnings);
