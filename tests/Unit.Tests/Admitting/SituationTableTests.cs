@@ -1,0 +1,253 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+using SwarmOrleans.Testing;
+
+namespace SwarmOrleans.Tests.Unit.Admitting;
+
+/// <summary>
+/// Every situation runs through every front end, as the harmful change and as its harmless neighbour. A front end has
+/// the row's outcome unless the row states another, with the reason.
+/// </summary>
+public sealed class SituationTableTests : FrontEndTest
+{
+    private const string Volume = "volumes: ['data:/data']";
+    private const string Migrated = "swarmorleans.depends-on: 'shop_migrate:completed'";
+    private const string SwarmKitRules = "the Docker API keeps SwarmKit's rules";
+    private const string NoIntent = "a request without an intent is not refused for this";
+
+    private static readonly Difference NoField = new(FrontEnd.Console, null, "the console cannot edit this setting");
+
+    private static readonly Dictionary<string, Row> Table = new()
+    {
+        ["paused node"] = new(t => t.PausedNodeAsync(), "good:1, said, listed", "good:2"),
+        ["constraint"] = new(t => t.ConstraintAsync(), "a, said, listed", "b", NoField),
+        ["volume elsewhere"] = new(t => t.VolumeElsewhereAsync(), "a, said, listed", "b", NoField),
+        ["memory"] = new(t => t.MemoryAsync(), "600, said, listed", "900", NoField),
+        ["rollback without a node"] = new(t => t.RollbackWithoutNodeAsync(), "good:2, said, listed", "good:1"),
+        ["scaling a paused rollout"] = new(
+            t => t.ScalingAsync(),
+            "3 good, said",
+            "5 good",
+            new Difference(FrontEnd.DockerApi, "2 good", SwarmKitRules)),
+        ["failed previous revision"] = new(
+            t => t.FailedRevisionAsync(),
+            "good:1",
+            "good:2",
+            new Difference(FrontEnd.DockerApi, "missing:2", SwarmKitRules)),
+        ["rollback to a removed node"] = new(t => t.RemovedNodeAsync(), "good:1 on a, said", "good:1 on b"),
+        ["volume left behind"] = new(
+            t => t.LeftVolumeAsync(),
+            "removed, said, listed",
+            "removed",
+            new Difference(FrontEnd.DockerApi, "removed, listed", "Docker's response to a removal has no body")),
+        ["volume policy"] = new(
+            t => t.PolicyAsync(),
+            "None, said",
+            "None",
+            NoField,
+            new(FrontEnd.DockerApi, "None, said, listed", "the docker CLI hides warnings"),
+            new(FrontEnd.Sdk, "None, said, listed", "a program may ignore warnings")),
+        ["build overtaken by an update"] = new(t => t.OvertakenAsync(new() { Image = "good:4" }), "good:4", "good:3"),
+        ["build overtaken by a rollback"] = new(t => t.OvertakenAsync(new() { RollsBack = true }), "good:1", "good:3"),
+        ["build overtaken by a removal"] = new(t => t.OvertakenAsync(new() { Removes = true }), "removed", "good:3"),
+        ["held update"] = new(
+            t => t.HeldUpdateAsync(),
+            "good:1, refused, said",
+            "good:2",
+            new(FrontEnd.Compose, "good:2", "the file asks for both, the old migration and the new service"),
+            new(FrontEnd.Stack, "good:2", "the file asks for both, the old migration and the new service"),
+            new(FrontEnd.DockerApi, "good:2, said", NoIntent),
+            new(FrontEnd.Sdk, "good:2, said", NoIntent)),
+        ["running migration"] = new(
+            t => t.RunningMigrationAsync(),
+            "no wait, said",
+            "no wait",
+            new Difference(FrontEnd.Compose, "waited", "only its requests say that the client can wait")),
+    };
+
+    private bool _isHarmful;
+
+    public static MatrixTheoryData<string, FrontEnd, bool> Cells =>
+        new(Table.Keys, Enum.GetValues<FrontEnd>(), [true, false]);
+
+    private string Node => string.Join(' ', Swarm.Serving("web").Select(task => task.NodeId));
+
+    [Theory]
+    [MemberData(nameof(Cells))]
+    [Covers("ADM-1", "ADM-2", "ADM-3", "ADM-4", "UPD-21", "UPD-22")]
+    public async Task Situation_HasItsOutcome(string situation, FrontEnd front, bool isHarmful)
+    {
+        var row = Table[situation];
+        var difference = row.Differences.SingleOrDefault(other => other.Front == front);
+        Assert.NotEqual("", difference?.Reason);
+        Front = front;
+        _isHarmful = isHarmful;
+
+        var outcome = await row.RunAsync(this);
+
+        if (difference is { Outcome: null })
+        {
+            Assert.Contains("refused", outcome, StringComparison.Ordinal);
+        }
+        else
+        {
+            Assert.Equal(isHarmful ? difference?.Outcome ?? row.Harmful : row.Harmless, outcome);
+        }
+    }
+
+    // The state, whether the front end has said the words, and whether status lists the kind of problem.
+    private string Outcome(string state, Answer answer, string words, string kind = "") => state
+        + (answer.IsAccepted ? "" : ", refused")
+        + (answer.Text.Contains(words, StringComparison.Ordinal) ? ", said" : "")
+        + (Find(kind) is null ? "" : ", listed");
+
+    private string Blocked(string state, Answer answer) => Outcome(state, answer, "keeps its old", "update-blocked");
+
+    private void PauseIfHarmful(string node) => Change<Node>(
+        node, paused => paused.Spec.Availability = _isHarmful ? NodeSpec.Types.Availability.Pause : default);
+
+    private async Task<string> PausedNodeAsync()
+    {
+        await DeployAsync(new Edit { Keys = Volume });
+        AddNode("b");
+        PauseIfHarmful("a");
+        var answer = await ChangeAsync(new() { Image = "good:2" });
+        return Blocked(Swarm.Images("web"), answer);
+    }
+
+    private async Task<string> ConstraintAsync()
+    {
+        await DeployAsync(new Edit());
+        AddNode(_isHarmful ? "c" : "b");
+        var answer = await ChangeAsync(new() { Constraint = "node.hostname==b" });
+        return Blocked(Node, answer);
+    }
+
+    private async Task<string> VolumeElsewhereAsync()
+    {
+        await DeployAsync(new Edit { Keys = Volume, Policy = _isHarmful ? "require" : "none" });
+        AddNode("b");
+        var answer = await ChangeAsync(new() { Constraint = "node.hostname==b" });
+        return Blocked(Node, answer);
+    }
+
+    private async Task<string> MemoryAsync()
+    {
+        await DeployAsync(new Edit { Megabytes = 600 });
+        var answer = await ChangeAsync(new() { Megabytes = _isHarmful ? 2000 : 900 });
+        return Blocked($"{Swarm.Serving("web").Single().Spec.Resources.Reservations.MemoryBytes >> 20}", answer);
+    }
+
+    private async Task MoveFromBToAAsync()
+    {
+        AddNode("b");
+        await DeployAsync(new Edit { Constraint = "node.id==b" });
+        await DeployAsync(new Edit { Constraint = "node.id==a", Image = "good:2" });
+    }
+
+    private async Task<string> RollbackWithoutNodeAsync()
+    {
+        await MoveFromBToAAsync();
+        PauseIfHarmful("b");
+        var answer = await ChangeAsync(new() { RollsBack = true });
+        return Blocked(Swarm.Images("web"), answer);
+    }
+
+    private async Task<string> RemovedNodeAsync()
+    {
+        await MoveFromBToAAsync();
+        if (_isHarmful)
+        {
+            Commit(new StoreTransaction().Remove<Node>("b"));
+        }
+
+        var answer = await ChangeAsync(new() { RollsBack = true });
+        return Outcome($"{Swarm.Images("web")} on {Node}", answer, "now pinned to a");
+    }
+
+    private async Task<string> ScalingAsync()
+    {
+        await DeployAsync(new Edit { Replicas = 4 });
+        await DeployAsync(new Edit { Image = _isHarmful ? "missing:2" : "good:2" });
+        var answer = await ChangeAsync(new() { Replicas = 5 });
+
+        // "compose scale" waits for the added task, and so fails if that does.
+        var isStored = Swarm.Service("web").Spec.Replicated.Replicas == 5;
+        return Outcome($"{Swarm.Serving("web").Count} good", answer with { IsAccepted = isStored }, "stays paused");
+    }
+
+    private async Task<string> FailedRevisionAsync()
+    {
+        foreach (var image in (string[])["good:1", _isHarmful ? "missing:2" : "good:2", "good:3"])
+        {
+            await DeployAsync(new Edit { Image = image });
+        }
+
+        Assert.True((await ChangeAsync(new() { RollsBack = true })).IsAccepted);
+        return Swarm.Service("web").Spec.Task.Container.Image;
+    }
+
+    private async Task<string> LeftVolumeAsync()
+    {
+        await DeployAsync(new Edit { Keys = Volume }, new Edit("other") { Keys = _isHarmful ? "" : Volume });
+        Create(new VolumeCopy { Id = VolumeCopy.IdOf("a", "shop_data"), NodeId = "a", Volume = "shop_data" });
+        var answer = await ChangeAsync(new() { Removes = true });
+        var state = Swarm.Service("web") is null ? "removed" : "kept";
+        return Outcome(state, answer, "volume shop_data of shop_web stays on a", "volume-left");
+    }
+
+    private async Task<string> PolicyAsync()
+    {
+        await DeployAsync(new Edit { Keys = _isHarmful ? Volume : "" });
+        var answer = await ChangeAsync(new() { Policy = "none" });
+        var policy = Swarm.Service("web").Spec.Task.Placement.VolumeAffinity;
+        return Outcome($"{policy}", answer, "may start empty", "label-dropped");
+    }
+
+    // Its neighbour begins after the same change. Only scaling overtakes that one.
+    private async Task<string> OvertakenAsync(Edit later)
+    {
+        await DeployAsync(new Edit(), new Edit("other"));
+        await DeployAsync(new Edit { Image = "good:2" });
+        if (_isHarmful)
+        {
+            DuringBuild = async () => Assert.True((await ChangeAsync(later)).IsAccepted);
+        }
+        else
+        {
+            await ChangeAsync(later);
+            DuringBuild = () => CtlAsync("service scale shop_other=2");
+        }
+
+        var slow = await DeployAsync(new Edit { Image = "good:3" });
+        Assert.Equal(_isHarmful, !slow.IsAccepted);
+        Assert.Equal(_isHarmful, slow.Text.Contains("superseded", StringComparison.Ordinal));
+        return Swarm.Service("web") is null ? "removed" : Swarm.Images("web");
+    }
+
+    private async Task<string> HeldUpdateAsync()
+    {
+        await DeployAsync(new Edit("migrate") { Image = "done:1" }, new Edit { Label = Migrated });
+        await DeployAsync(new Edit("migrate") { Image = "crash1:2" }, new Edit { Image = "good:2" });
+        var answer = await ChangeAsync(new("migrate") { Image = _isHarmful ? "done:1" : "done:3" });
+        return Outcome(Swarm.Images("web"), answer, "would start without it");
+    }
+
+    private async Task<string> RunningMigrationAsync()
+    {
+        var first = new Edit("migrate") { Image = _isHarmful ? "crash70:1" : "done:1" };
+        await DeployAsync(first, new Edit { Label = Migrated });
+        var answer = await ChangeAsync(new("migrate") { Image = "done:2" });
+        var hasWaited = answer.Text.Contains("Waiting for the running migration", StringComparison.Ordinal);
+        return Outcome(hasWaited ? "waited" : "no wait", answer, "interrupts the running migration");
+    }
+
+    private sealed record Row(
+        Func<SituationTableTests, Task<string>> RunAsync,
+        string Harmful,
+        string Harmless,
+        params Difference[] Differences);
+
+    // Without an outcome, the front end cannot make the change.
+    private sealed record Difference(FrontEnd Front, string? Outcome, string Reason);
+}

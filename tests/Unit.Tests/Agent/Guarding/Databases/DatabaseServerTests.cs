@@ -1,0 +1,51 @@
+using CsCheck;
+using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.Agent.Guarding;
+
+public sealed class DatabaseServerTests
+{
+    private static readonly ContainerProgram Container = new(
+        [],
+        new Dictionary<string, string> { ["PGDATA"] = "/pg/data/", ["SLOT"] = "2" },
+        "/data",
+        new Dictionary<string, DatabaseFiles?> { ["/pg"] = new() { Path = "shop" }, ["/pg/tmp"] = null });
+
+    [Theory]
+    [InlineData("docker-entrypoint.sh,postgres", "/pg/data")]
+    [InlineData("docker-entrypoint.sh,-c,fsync=on", "/pg/data")]
+    [InlineData("tini,-g,--,gosu,postgres,/usr/bin/postgres,-D,/other", "/other")]
+    [InlineData("/bin/start-postgres", "/pg/data")]
+    [InlineData("sh,-ec,chown postgres /pg && exec postgres -D \"/pg/${SLOT}\"", "/pg/2")]
+    [InlineData("bash,-c,export PGDATA=/pg/b; su postgres -c 'postgres -i'", "/pg/b")]
+    [InlineData("docker-entrypoint.sh,mariadbd", "/var/lib/mysql")]
+    [InlineData("mysqld,--datadir=/sql", "/sql")]
+    [InlineData("mongod,--dbpath,db", "/data/db")]
+    [InlineData("redis-server,--dbfilename,b.rdb", "/data/b.rdb")]
+    [InlineData("redis-server,--save,", null)]
+    [InlineData("redis-server,s.conf,--sentinel", null)]
+    [InlineData("docker-entrypoint.sh,psql,-U,postgres", null)]
+    [InlineData("docker-entrypoint.sh,postgres,--version", null)]
+    [InlineData("gosu,postgres,pg_dump,postgres", null)]
+    [InlineData("/backup-postgres.sh", null)]
+    [InlineData("sh,-c,while true; do pg_dump -h postgres; echo 'a; postgres'; done", null)]
+    [InlineData("sh,-c,postgres -D /pg/$(hostname)", null)]
+    public void Command_TellsTheServersData(string command, string? data) =>
+        Assert.Equal(data, DatabaseServers.DataOf(command.Split(','), Container));
+
+    [Theory]
+    [InlineData("/pg/data", "shop/data")]
+    [InlineData("/pg/tmp/data", null)]
+    [InlineData("/pgdata", null)]
+    public void Path_IsInItsInnermostMount(string path, string? onNode) =>
+        Assert.Equal(onNode, Container.Locate(path)?.Path);
+
+    [Fact]
+    public void AnyScript_GivesAnAbsolutePathOrNone()
+    {
+        string[] words = ["postgres", "sh", "-c", "-D", " ", " ", ";", "'", "\"", "$A", "A=", "..", "\n", "#"];
+        Gen.Int[0, words.Length - 1].Select(index => words[index]).Array[0, 30].Seeded().Sample(
+            parts => DatabaseServers.DataOf(["sh", "-c", string.Concat(parts)], Container) is null or ['/', ..]);
+    }
+}
