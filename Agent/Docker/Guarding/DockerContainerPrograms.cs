@@ -79,5 +79,5 @@ internal sealed class DockerContainerPrograms(DockerClient client, bool isLocal)
     }
 
     private string RealPathOf(string path) =>
-        (isLocal ? VolumeFiles.RealPath(path) : null) ?? LocalMounts.Normalize(path);
+        DatabaseServers.Canonical((isLocal ? VolumeFiles.RealPath(path) : null) ?? LocalMounts.Normalize(path));
 }

@@ -59,6 +59,13 @@ internal sealed class DatabaseGuard(
         }
     }
 
+    // A bind mount can lead into a volume.
+    private static EngineContainer ByVolume(EngineContainer container)
+    {
+        var sources = container.Writes.Select(DatabaseServers.Canonical);
+        return container with { Writes = [.. sources.Select(s => LocalMounts.IsBind(s) ? s : s.Split('/')[0])] };
+    }
+
     private async Task<GuardDecision> AskManagerAsync(
         SwarmTask task, DatabaseFiles files, EngineContainer? first, CancellationToken cancellationToken)
     {
@@ -107,7 +114,7 @@ internal sealed class DatabaseGuard(
         EngineContainer own, DatabaseFiles files, CancellationToken cancellationToken)
     {
         var containers = await engine.ListContainersAsync(cancellationToken);
-        foreach (var (other, _, _) in WriterRules.OthersOf(own, containers, localState))
+        foreach (var (other, _, _) in WriterRules.OthersOf(ByVolume(own), containers.Select(ByVolume), localState))
         {
             var isStarted = other.IsRunning || _isAdmitted.GetValueOrDefault(other.Task?.TaskId ?? "");
             if (!isStarted || await programs.DescribeAsync(other.Id, cancellationToken) is not { } theirs)

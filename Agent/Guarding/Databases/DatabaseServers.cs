@@ -29,6 +29,9 @@ internal static partial class DatabaseServers
         return null;
     }
 
+    /// <summary>A path into the engine's directory of a volume, as that volume's name and the rest.</summary>
+    public static string Canonical(string source) => VolumeDirectory().Replace(source, "$1");
+
     /// <summary>Redis hides its flags from the list of processes, so only its command can tell this.</summary>
     public static bool IsCache(ContainerProgram container) =>
         container.Command.Any(word => word.Contains("--save", StringComparison.Ordinal));
@@ -93,6 +96,9 @@ internal static partial class DatabaseServers
 
         return null;
     }
+
+    [GeneratedRegex(@"^/.*/volumes/([^/]+)/_data(?=/|$)")]
+    private static partial Regex VolumeDirectory();
 
     [GeneratedRegex(@"^(?:start|run)[-_](postgres|mysqld|mariadbd|mongod)(?:ql)?(?:\.sh)?$")]
     private static partial Regex StartScript();

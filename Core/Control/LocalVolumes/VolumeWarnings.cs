@@ -96,7 +96,8 @@ public static class VolumeWarnings
         where order.Order == Order.StartFirst
         from mount in spec.Task.Container?.Mounts ?? []
         where LocalMounts.IsLocal(mount) && !mount.Readonly
-        select $"{order.Field}: start-first runs two writers on {VolumeLocation.TitleOf(mount.Source)}, which corrupts most databases; use stop-first";
+        select $"{order.Field}: start-first runs two writers on {VolumeLocation.TitleOf(mount.Source)}, which corrupts most databases; "
+            + "use stop-first, which only the database servers that agents recognize get by themselves";
 
     private static IEnumerable<string> CanaryWriters(ServiceSpec spec) =>
         from mount in spec.Task.Container?.Mounts ?? []

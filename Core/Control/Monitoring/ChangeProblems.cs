@@ -14,7 +14,9 @@ internal static class ChangeProblems
     /// <summary>Null unless a task waits because it would be a second server on a database (VOL-15).</summary>
     public static Symptom? SecondServer(ServiceAssessment assessed)
     {
-        if (assessed.FindHold(Hold.Types.Kind.DatabaseInUse) is not { } hold)
+        // A replica that is down for another cause is the greater problem.
+        var isOnlyCause = assessed.Slots.All(slot => slot.IsServing || slot.Task.Status.WaitsForVolume);
+        if (!isOnlyCause || assessed.FindHold(Hold.Types.Kind.DatabaseInUse) is not { } hold)
         {
             return null;
         }

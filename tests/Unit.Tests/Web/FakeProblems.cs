@@ -8,6 +8,8 @@ internal sealed class FakeProblems : SwarmOrleans.Contracts.Problems.ProblemsBas
 {
     public IReadOnlyList<Problem> Items { get; set; } = [];
 
+    public List<Problem> Pending { get; } = [];
+
     public uint Omitted { get; set; }
 
     /// <summary>Makes every call fail.</summary>
@@ -27,6 +29,6 @@ internal sealed class FakeProblems : SwarmOrleans.Contracts.Problems.ProblemsBas
             .Where(problem => request.ObjectId.Length == 0
                 || problem.Object.Id == request.ObjectId
                 || problem.Object.ServiceId == request.ObjectId);
-        return new ListProblemsResponse { Problems = { chosen }, Omitted = Omitted };
+        return new ListProblemsResponse { Problems = { chosen }, Omitted = Omitted, Pending = { Pending } };
     }
 }

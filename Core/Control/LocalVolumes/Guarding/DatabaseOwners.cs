@@ -16,7 +16,12 @@ internal sealed class DatabaseOwners(StoreView view, SwarmTask task)
     /// <returns>Why the task must wait; null if it need not.</returns>
     public string? Decide(AdmitTaskRequest request, StoreTransaction writes)
     {
-        if (task.Spec.OneOff is not null || view.Find<ServiceProgress>(task.ServiceId) is not { } progress)
+        if (task.Spec.OneOff is not null)
+        {
+            return request.Database is { } opened ? OfOneOff(opened) : null;
+        }
+
+        if (view.Find<ServiceProgress>(task.ServiceId) is not { } progress)
         {
             return null;
         }
@@ -47,6 +52,13 @@ internal sealed class DatabaseOwners(StoreView view, SwarmTask task)
 
     private DatabaseWait WaitFor(DatabaseFiles files, string owner) =>
         new() { TaskId = task.Id, Files = files, Owner = owner };
+
+    // It must not slip in while the owner restarts, and it never becomes the owner.
+    private string? OfOneOff(DatabaseFiles files) => OwnersOf(files)
+        .Where(owner => Keeps(owner.Service, owner.Database, evenIfStopped: false))
+        .Select(owner => $"{VolumeLocation.TitleOf(files.Volume)} has the database of service "
+            + $"{owner.Service.Spec.Annotations.Name}, which a second server would corrupt; stop that service first")
+        .FirstOrDefault();
 
     private DatabaseWait? BesideRunning(DatabaseFiles files, SwarmTask running)
     {
@@ -124,7 +136,7 @@ internal sealed class DatabaseOwners(StoreView view, SwarmTask task)
 
         var slot = view.Assess(owner, DateTimeOffset.UnixEpoch).Slots
             .FirstOrDefault(slot => slot.Slot == database.Slot && (slot.NodeId == "" || slot.NodeId == task.NodeId));
-        if (slot is null || owner.IsStopped())
+        if (slot is null or { Obstacle: SlotObstacle.Stopped or SlotObstacle.NotRestarted } || owner.IsStopped())
         {
             return evenIfStopped;
         }

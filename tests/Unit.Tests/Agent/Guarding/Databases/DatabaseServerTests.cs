@@ -41,6 +41,12 @@ public sealed class DatabaseServerTests
     public void Path_IsInItsInnermostMount(string path, string? onNode) =>
         Assert.Equal(onNode, Container.Locate(path)?.Path);
 
+    [Theory]
+    [InlineData("/var/lib/docker/volumes/pg/_data/15", "pg/15")]
+    [InlineData("/srv/volumes/pg/_database", "/srv/volumes/pg/_database")]
+    public void BindIntoAVolume_IsThatVolume(string source, string path) =>
+        Assert.Equal(path, DatabaseServers.Canonical(source));
+
     [Fact]
     public void AnyScript_GivesAnAbsolutePathOrNone()
     {
