@@ -31,6 +31,7 @@ internal static class ServiceAdmission
         MigrationRules.AwaitRunning,
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
+        FailedRevisionRule.Apply,
         DataRules.WarnOfInterruptions,
         DataRules.WarnOfLeftVolumes,
         DroppedLabelRule.Apply,

@@ -53,7 +53,10 @@ internal sealed class ReplacementCheck(Workspace work)
 
         _nodes.Vacate(key);
         var affinity = key.NodeId.Length == 0 ? DecideAffinity(key) : new AffinityDecision([]);
-        if (affinity is { WaitReason: { } reason, IsLocked: false })
+
+        // The data is the cause only if some node could run the task.
+        if (affinity is { WaitReason: { } reason, IsLocked: false }
+            && work.Nodes.Any(node => _nodes.ProblemOf(node.Id) is null))
         {
             return new PlacementWait { Cause = $"its replacement is {reason}", IsTemporary = affinity.IsTemporary };
         }

@@ -1,3 +1,4 @@
+using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;

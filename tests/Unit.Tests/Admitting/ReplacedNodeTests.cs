@@ -28,9 +28,10 @@ public sealed class ReplacedNodeTests : FrontEndTest
     }
 
     [Theory]
-    [InlineData(0, "a")]
-    [InlineData(1, "b")]
-    public async Task VolumeClaim_MovesOnlyToTheCopyThatWasLastWritten(ulong age, string node)
+    [InlineData(0, "node.id==a", "a")]
+    [InlineData(0, "node.hostname==a", "a")]
+    [InlineData(1, "node.id==a", "b")]
+    public async Task VolumeClaim_MovesOnlyToTheCopyThatWasLastWritten(ulong age, string constraint, string node)
     {
         AddNode("b");
         await DeployAsync(new Edit { Keys = "volumes: ['data:/data']", Constraint = "node.id==b" });
@@ -43,7 +44,7 @@ public sealed class ReplacedNodeTests : FrontEndTest
         copy.Identity.WriterVersion = claim.Meta.Version.Index - age;
         Create(copy);
 
-        await DeployAsync(new Edit { Constraint = "node.id==a" });
+        await DeployAsync(new Edit { Constraint = constraint });
 
         Assert.Equal(node, Assert.Single(View.All<VolumeClaim>()).NodeId);
     }

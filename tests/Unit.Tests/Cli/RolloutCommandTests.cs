@@ -38,6 +38,8 @@ public sealed class RolloutCommandTests : CommandLineTest
             await ReconcileAsync(id);
         }
 
+        await DoAsync("service", "update", "web", "--rollback", "--dry-run");
+        Assert.Contains("goes to revision 2, whose rollout", LastOutput + LastError, StringComparison.Ordinal);
         await DoAsync("service", "rollback", "web");
 
         Assert.EndsWith("rolling back to revision 1\n", LastError, StringComparison.Ordinal);

@@ -80,13 +80,28 @@ internal static class ReplacedNodeRules
 
         foreach (var service in proposal.Written)
         {
-            if (LivePinOf(view, service.Next.Spec) is { } own)
+            if ((LivePinOf(view, service.Next.Spec) ?? RejoinedNodeOf(proposal, service)) is { } own)
             {
                 successors[service.Name] = own;
             }
         }
 
         return successors;
+    }
+
+    // Without a pin, the successor is the one node that has all of the service's data from removed nodes.
+    private static Node? RejoinedNodeOf(Proposal proposal, ProposedService service)
+    {
+        var view = proposal.View;
+        var lost = view.LocalVolumes.ClaimsBy(service.Name)
+            .Where(claim => view.Find<Node>(claim.NodeId) is null && LeftData.Mounts(service.Next, claim))
+            .ToList();
+        var holders = lost.Take(1)
+            .SelectMany(claim => view.LocalVolumes.CopiesOf(claim.Volume))
+            .Select(copy => view.Find<Node>(copy.NodeId))
+            .Where(node => node is not null && lost.TrueForAll(claim => HasData(proposal, node, claim)))
+            .ToList();
+        return holders is [var only] ? only : null;
     }
 
     private static bool HasData(Proposal proposal, Node successor, VolumeClaim claim)

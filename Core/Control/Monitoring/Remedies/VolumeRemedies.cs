@@ -179,7 +179,7 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
         var switched = HasFreeCopies(nodeId) ? SlotClaims : claims;
         return Remedy.Run(
             $"{lead}use the copy on {view.NodeName(nodeId)}",
-            switched.Select(claim => $"volume claim {claim.Volume} {FlagsFor(nodeId)}"));
+            switched.Select(claim => $"volume claim {CommandWords.Quote(claim.Volume)} {FlagsFor(nodeId)}"));
     }
 
     private Remedy Release() => Remedy.Run("start empty", ReleaseLines()).Losing($"all data in {_volumes}");

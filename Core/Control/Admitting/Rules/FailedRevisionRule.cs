@@ -1,0 +1,25 @@
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Warns of a rollback that was asked to go to a revision that has failed (REL-6).</summary>
+internal static class FailedRevisionRule
+{
+    public static void Apply(Proposal proposal, Admitted admitted)
+    {
+        if (proposal is not { Intent: ChangeIntent.Rollback, Deployment: null, Client: ClientKind.Native })
+        {
+            return;
+        }
+
+        var service = proposal.Services[0];
+        var revisions = proposal.View.Find<ServiceProgress>(service.Next.Id)?.Revisions ?? [];
+        var target = revisions.FirstOrDefault(revision => revision.SpecVersion.Equals(service.Next.SpecVersion));
+        if (target is { IsUnfinished: true })
+        {
+            admitted.Warnings.Add(
+                $"this goes to revision {target.Number}, whose rollout has failed or was overtaken; "
+                + $"\"swarmctl service rollback {service.Name}\" skips such revisions");
+        }
+    }
+}
