@@ -115,11 +115,16 @@ internal sealed class TwoClients(int seed, InjectedBug bug = InjectedBug.None) :
         var names = request.Services.Select(spec => spec.Annotations.Name).ToList();
         var isOvertaken = names.Exists(name => _decided.GetValueOrDefault(name) > build.Step);
         var image = request.Services[0].Task.Container.Image;
-        var stored = View.All<Service>().Count(service => service.Spec.Task.Container.Image == image);
-        var isSuperseded = refusal?.Info.Reason == ErrorReason.Superseded;
-        if (stored != (isOvertaken ? 0 : names.Count) || isOvertaken != isSuperseded)
+        var stored = names.FindAll(name => View.FindByName<Service>(name)?.Spec.Task.Container.Image == image);
+        var undoes = stored.Exists(name => _decided.GetValueOrDefault(name) > build.Step);
+
+        // A run leaves the services that were rolled back as they are.
+        var isRight = refusal is null
+            ? !undoes && (stored.Count == names.Count || request.Intent == ChangeIntent.Run)
+            : isOvertaken && stored.Count == 0 && refusal.Info.Reason == ErrorReason.Superseded;
+        if (!isRight)
         {
-            throw new ViolationException(OrderCheck, $"step {build.Step} stored {stored} services: {refusal?.Message}");
+            throw new ViolationException(OrderCheck, $"step {build.Step} stored {stored.Count}: {refusal?.Message}");
         }
 
         if (refusal is null && request.Intent == ChangeIntent.Deploy)
