@@ -131,7 +131,7 @@ public sealed class SafeDefaultsTests
         spec.Task.Placement.Constraints.Add(constraint);
         var release = await _world.DeployAsync(spec);
         Assert.Equal((Outcome.RolledBack, 1), (release.Outcome, _world.FewestServing));
-        Assert.Contains("a task got no node", release.Reason, StringComparison.Ordinal);
+        Assert.Contains("no suitable node for its replacement", release.Reason, StringComparison.Ordinal);
     }
 
     private static ServiceSpec Reserving(string image, int megabytes, int maxPerNode)
