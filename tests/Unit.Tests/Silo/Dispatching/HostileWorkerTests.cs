@@ -55,7 +55,7 @@ public sealed class HostileWorkerTests : IAsyncDisposable
         string[] known = [id, id, id, id, "n1", "n2", "m1", "t1", "t2", "s1", "net", "web", "10.0.0.5", "cluster1"];
         var answers = new ConcurrentBag<(string Method, StatusCode Code)>();
         await Parallel.ForEachAsync(Requests(known), new ParallelOptions { MaxDegreeOfParallelism = 24 }, async (request, _) =>
-            answers.Add((request.Method.Name, await AnswerAsync(worker, request.Method, request.Messages))));
+            answers.Add((request.Method.Name, await AnswerInTimeAsync(worker, request.Method, request.Messages))));
 
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', answers.CountBy(a => a).OrderBy(a => a.Key.Method).Select(a => $"{a.Key.Method} {a.Key.Code} {a.Value}")));
         Assert.Empty(answers.Where(a => !Proper.Contains(a.Code)).Distinct());
@@ -102,6 +102,19 @@ public sealed class HostileWorkerTests : IAsyncDisposable
                 var count = method.IsClientStreaming ? random.Next(5) : 1;
                 yield return (method, [.. Enumerable.Range(0, count).Select(_ => messages.Next(method.InputType).ToByteArray())]);
             }
+        }
+    }
+
+    // The client can leave a write pending after its call has ended, even past the call's deadline.
+    private async Task<StatusCode> AnswerInTimeAsync(GrpcChannel worker, MethodDescriptor method, List<byte[]> messages)
+    {
+        try
+        {
+            return await AnswerAsync(worker, method, messages).WaitAsync(TimeSpan.FromSeconds(25), _life.Token);
+        }
+        catch (TimeoutException)
+        {
+            return StatusCode.DeadlineExceeded;
         }
     }
 
