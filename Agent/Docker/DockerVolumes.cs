@@ -67,6 +67,10 @@ internal sealed class DockerVolumes(Engine engine, TimeProvider time) : IEngineV
         await Errors.TranslateAsync(() => _client.Volumes.CreateAsync(parameters, cancellationToken));
     }
 
+    public async Task<bool> IsPrunableAsync(string name, CancellationToken cancellationToken) =>
+        await Errors.TranslateAsync(() => _client.Volumes.InspectAsync(name, cancellationToken).OrNullAsync())
+            is { Driver: "local", Options: null or { Count: 0 } };
+
     public async Task RemoveAsync(string name, CancellationToken cancellationToken)
     {
         var users = await UsersAsync(name, cancellationToken);

@@ -31,6 +31,9 @@ public interface IGuardedEngine
     Task<ObservedSource?> ObserveSourceAsync(string volume, CancellationToken cancellationToken) =>
         Task.FromResult<ObservedSource?>(null);
 
+    /// <summary>Creates the directory of a source that was observed as missing.</summary>
+    void CreateSource(string path) => throw new TaskException($"cannot create {path} on this node");
+
     /// <summary>Stores an identity durably.</summary>
     /// <returns>False if the volume is gone, or does not have the update's previous identity.</returns>
     Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken);

@@ -22,7 +22,8 @@ internal sealed class StartGuard(
         engine.Programs is { } programs ? new DatabaseGuard(engine, programs, session, localState) : null;
 
     /// <summary>Whether the task has a mount that is checked before its first start.</summary>
-    public static bool Guards(SwarmTask task) => task.Spec?.Container?.Mounts.Any(IsGuarded) == true;
+    public static bool Guards(SwarmTask task) =>
+        task.Spec?.Container?.Mounts.Any(IsGuarded) == true || VolumeSources.ReadOnlyBindsOf(task, null).Any();
 
     /// <summary>The guard for all starts of a task, whose templates are expanded.</summary>
     public TaskGuard For(SwarmTask task) => new(this, engine, task, time);
@@ -176,6 +177,12 @@ internal sealed class StartGuard(
         }
 
         request.Sources.Add(await engine.ObserveSourcesAsync(task, cancellationToken));
-        return await session.AdmitAsync(request, cancellationToken);
+        var response = await session.AdmitAsync(request, cancellationToken);
+        foreach (var name in response.SourcesToCreate.Where(request.Sources.ContainsKey))
+        {
+            engine.CreateSource(request.Sources[name].Path);
+        }
+
+        return response;
     }
 }

@@ -22,6 +22,9 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
     private List<ObservedCopy>? _copies;
     private Dictionary<string, ObservedSource> _sources = [];
 
+    // As they were when this agent last let the container start.
+    private Dictionary<string, ObservedSource> _admitted = [];
+
     /// <summary>The time between two checks of a task that waits. The first comes after zero.</summary>
     public static TimeSpan PauseAfter(TimeSpan previous) =>
         TimeSpan.FromTicks(Math.Clamp((previous * 1.25).Ticks, FirstPause.Ticks, MaxPause.Ticks));
@@ -31,7 +34,7 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
     /// <param name="cancellationToken">Gives up.</param>
     public async Task BeforePrepareAsync(Action<GuardDecision> report, CancellationToken cancellationToken)
     {
-        if (LocalMounts.Any(task.Spec))
+        if (SourceObservations.NamesOf(task).Any())
         {
             await WaitAsync(
                 () => DecideAsync(() => guard.CheckCopiesAsync(task, cancellationToken)), report, cancellationToken);
@@ -52,7 +55,10 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
     public async Task RememberAsync(CancellationToken cancellationToken)
     {
         _copies = await ObserveAsync(cancellationToken);
-        _sources = await engine.ObserveReadableAsync(LocalMounts.SourcesOf(task, null), cancellationToken);
+        var sources = await engine.ObserveReadableAsync(SourceObservations.NamesOf(task), cancellationToken);
+
+        // A container keeps a disk that is unmounted under it, so an empty source may not be the one that it runs on.
+        _sources = sources.Where(source => !source.Value.IsEmpty || HasMountPointIn(_admitted, source)).ToDictionary();
     }
 
     public async Task<GuardDecision> CheckAsync(ContainerObservation container, CancellationToken cancellationToken)
@@ -72,10 +78,13 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
                 return judged.Waits ? judged : lost;
             }
 
+            var sources = await engine.ObserveSourcesAsync(task, cancellationToken);
             var isUnchanged = _copies is not null
                 && _copies.Zip(await ObserveAsync(cancellationToken)).All(Continues)
-                && await HasSameMountPointsAsync(cancellationToken);
-            return await guard.CheckStartAsync(task, container.Id, isUnchanged, cancellationToken);
+                && sources.All(source => HasMountPointIn(_sources, source));
+            var decision = await guard.CheckStartAsync(task, container.Id, isUnchanged, cancellationToken);
+            _admitted = decision.Waits ? [] : sources;
+            return decision;
         });
     }
 
@@ -117,7 +126,7 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
     // Other tasks that share a volume raise its generation.
     private static bool Continues((ObservedCopy Known, ObservedCopy Now) copy)
     {
-        if (copy.Known.Presence != copy.Now.Presence)
+        if (copy.Known.Presence != copy.Now.Presence || copy.Now.Presence == ObservedCopy.Types.Presence.Missing)
         {
             return false;
         }
@@ -126,11 +135,9 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
             || (copy.Now.Identity?.Id == known.Id && copy.Now.Identity.Generation >= known.Generation);
     }
 
-    private async Task<bool> HasSameMountPointsAsync(CancellationToken cancellationToken)
-    {
-        var sources = await engine.ObserveSourcesAsync(task, cancellationToken);
-        return sources.All(source => source.Value.MountPoint == _sources.GetValueOrDefault(source.Key)?.MountPoint);
-    }
+    private static bool HasMountPointIn(
+        Dictionary<string, ObservedSource> known, KeyValuePair<string, ObservedSource> source) =>
+        source.Value.MountPoint == known.GetValueOrDefault(source.Key)?.MountPoint;
 
     private async Task<List<ObservedCopy>> ObserveAsync(CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.LocalVolumes;
 
-/// <summary>Finds the mount point of a path on the host, and whether it has data. Writes nothing.</summary>
+/// <summary>Finds the mount point of a path on the host, and whether it has data.</summary>
 /// <param name="root">What leads to the host's root directory; empty if that is the agent's.</param>
 /// <param name="mountTable">The host's mountinfo file.</param>
 /// <param name="time">Clock.</param>
@@ -67,11 +67,33 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
             }
             while (source.MountPoint != MountPointOf(source.Path));
 
+            if (!source.IsEmpty && Directory.Exists(root + source.Path))
+            {
+                BindUpload.AddLineage(source, root + source.Path);
+            }
+
             return source;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Creates a directory with the mode that the engine gives to a missing bind source.</summary>
+    /// <exception cref="TaskException">That fails.</exception>
+    public void Create(string path)
+    {
+        try
+        {
+            if (IsMissing(root + path))
+            {
+                Directory.CreateDirectory(root + path).UnixFileMode = (UnixFileMode)0b111_101_101;
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new TaskException($"cannot create {path}: {e.Message}", isTemporary: true, inner: e);
         }
     }
 

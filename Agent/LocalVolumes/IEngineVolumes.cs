@@ -23,6 +23,9 @@ internal interface IEngineVolumes
     /// <summary>Creates a volume without labels that the engine's prune commands leave alone.</summary>
     Task CreateUnprunableAsync(string name, CancellationToken cancellationToken);
 
+    /// <summary>Whether the volume exists, and a prune deletes it unless a container mounts it.</summary>
+    Task<bool> IsPrunableAsync(string name, CancellationToken cancellationToken);
+
     /// <summary>Deletes a volume, if it exists, and the exited task containers that would prevent that.</summary>
     Task RemoveAsync(string name, CancellationToken cancellationToken);
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.Restoring;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Disks;
 
@@ -17,16 +18,19 @@ public sealed partial class LocalVolumeAgent : IDisposable
     private readonly IEngineVolumes _engine;
     private readonly DiskBudget _disks;
     private readonly StagingArea _staging;
+    private readonly AsideVolumes _asides;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private string _lastError = "";
     private string? _root;
+    private long? _protectionFailedAt;
 
     internal LocalVolumeAgent(IEngineVolumes engine, DiskBudget disks, string nodeId, TimeProvider time, ILogger logger)
     {
         _engine = engine;
         _disks = disks;
         _staging = new StagingArea(engine, nodeId);
+        _asides = new AsideVolumes(engine);
         _time = time;
         _logger = logger;
     }
@@ -34,7 +38,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
     /// <summary>Stores identities; null for an agent that keeps none.</summary>
     internal IGuardedEngine? Identities { get; init; }
 
-    internal OffsiteBackups.VolumeAccess CreateAccess() => new(_engine, _staging, _disks, _time);
+    internal OffsiteBackups.VolumeAccess CreateAccess() => new(_engine, _staging, _disks, _time) { Asides = _asides };
 
     /// <summary>The handler of <see cref="VolumeStreams.Protocol"/>.</summary>
     public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken) =>
@@ -50,6 +54,11 @@ public sealed partial class LocalVolumeAgent : IDisposable
             try
             {
                 var all = await _engine.ListAsync(cancellationToken);
+                if (await ProtectAsidesAsync(all, cancellationToken))
+                {
+                    all = await _engine.ListAsync(cancellationToken);
+                }
+
                 var inventory = new VolumeInventory { Local = { all.Local.Where(name => !StagingArea.IsStaging(name)) }, Remote = { all.Remote } };
                 await AddIdentitiesAsync(inventory, cancellationToken);
                 await AddSourcesAsync(inventory, all, asked.WatchedPaths, cancellationToken);
@@ -101,6 +110,33 @@ public sealed partial class LocalVolumeAgent : IDisposable
 
     /// <inheritdoc />
     public void Dispose() => (_engine as IDisposable)?.Dispose();
+
+    // True if the list is out of date now.
+    private async Task<bool> ProtectAsidesAsync(VolumeInventory all, CancellationToken cancellationToken)
+    {
+        // An attempt causes events, which would start the next one at once.
+        if (_protectionFailedAt is { } failedAt && _time.GetElapsedTime(failedAt) < RetryInterval)
+        {
+            return false;
+        }
+
+        var hasChanged = false;
+        foreach (var name in AsideVolumes.Among(all.Local))
+        {
+            try
+            {
+                _root ??= (await _engine.DescribeAsync(cancellationToken)).Root;
+                hasChanged |= await _asides.ProtectAsync(_root, name, cancellationToken);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or TaskException)
+            {
+                _protectionFailedAt = _time.GetTimestamp();
+                LogProtectionFailed(name, e.Message);
+            }
+        }
+
+        return hasChanged;
+    }
 
     private async Task AddIdentitiesAsync(VolumeInventory inventory, CancellationToken cancellationToken)
     {
@@ -158,4 +194,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
 
     [LoggerMessage(6702, LogLevel.Warning, "cannot report the node's volumes: {Reason}")]
     private partial void LogReportFailed(string reason);
+
+    [LoggerMessage(6705, LogLevel.Warning, "cannot protect the set-aside volume {Volume} from a prune: {Reason}")]
+    private partial void LogProtectionFailed(string volume, string reason);
 }

@@ -1,5 +1,6 @@
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.OffsiteBackups.Binds;
+using SwarmOrleans.Agent.Restoring;
 using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
@@ -10,6 +11,8 @@ internal sealed class VolumeAccess(IEngineVolumes engine, StagingArea staging, D
     public IEngineVolumes Engine => engine;
 
     public DiskBudget Disks => disks;
+
+    public AsideVolumes Asides { get; init; } = new(engine);
 
     public BindSites Binds { get; } = new(engine.ContainsAgentAsync);
 

@@ -10,11 +10,13 @@ namespace SwarmOrleans.Agent.Restoring;
 /// </summary>
 internal abstract class DiskPlace(string content, string directory) : ISwapPlace
 {
-    protected const string DataName = "_data";
+    public const string DataName = "_data";
+    public const string DownloadName = "download";
+    public const string JournalName = "swarmorleans-swap";
 
     public abstract string Aside { get; }
 
-    public string DownloadDirectory => Path.Combine(directory, "download");
+    public string DownloadDirectory => Path.Combine(directory, DownloadName);
 
     public ulong? ContentInode => VolumeFiles.InodeOf(content);
 
@@ -36,7 +38,7 @@ internal abstract class DiskPlace(string content, string directory) : ISwapPlace
 
     protected string AsideContent => Path.Combine(directory, DataName);
 
-    private string JournalFile => Path.Combine(directory, "swarmorleans-swap");
+    private string JournalFile => Path.Combine(directory, JournalName);
 
     /// <summary>Creates the directory beside the content, if it is missing.</summary>
     public abstract Task CreateAsideAsync(CancellationToken cancellationToken);

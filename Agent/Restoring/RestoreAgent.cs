@@ -13,8 +13,6 @@ namespace SwarmOrleans.Agent.Restoring;
 internal sealed class RestoreAgent(
     VolumeAccess volumes, VolumeDownloader downloader, TaskCommands commands, IRepositories repositories)
 {
-    private readonly KeyedGate _places = new();
-
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<RestoreCommand>(cancellationToken);
@@ -78,7 +76,7 @@ internal sealed class RestoreAgent(
         NodeStream stream, RestoreCommand command, string? imported, CancellationToken cancellationToken)
     {
         return stream.RequestAsync<Empty>(
-            stop => _places.RunAsync(command.AsideName, () => ReplyAsync(stop), stop), cancellationToken);
+            stop => volumes.Asides.Gate.RunAsync(command.AsideName, () => ReplyAsync(stop), stop), cancellationToken);
 
         async Task ReplyAsync(CancellationToken stop) =>
             await stream.SendAsync(await RunAsync(command, imported, stop), stop);
@@ -94,7 +92,7 @@ internal sealed class RestoreAgent(
         }
 
         DiskPlace place = site is null
-            ? new VolumePlace(volumes, (await volumes.Engine.DescribeAsync(cancellationToken)).Root, command)
+            ? await OpenVolumeAsync(command, cancellationToken)
             : new BindPlace(volumes, site, command);
         var swap = new ContentSwap(place, command);
         switch (command.Verb)
@@ -128,6 +126,13 @@ internal sealed class RestoreAgent(
         }
 
         return await swap.RunAsync(cancellationToken);
+    }
+
+    private async Task<VolumePlace> OpenVolumeAsync(RestoreCommand command, CancellationToken cancellationToken)
+    {
+        var root = (await volumes.Engine.DescribeAsync(cancellationToken)).Root;
+        await volumes.Asides.ResumeAsync(root, command.AsideName, cancellationToken);
+        return new VolumePlace(volumes, root, command);
     }
 
     private async Task<RestoreReply> FillInAsync(

@@ -113,6 +113,8 @@ internal sealed class DockerGuardedEngine(Engine engine, bool isLocal) : IGuarde
             : null;
     }
 
+    public void CreateSource(string path) => HostSources.Local.Create(path);
+
     public async Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken)
     {
         var (presence, directory) = await LocateAsync(update.Volume, cancellationToken);

@@ -23,6 +23,17 @@ internal static class BindUpload
         _ = Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, 0);
     }
 
+    /// <summary>Adds what identifies a directory, if a backup has given it a lineage.</summary>
+    public static void AddLineage(ObservedSource source, string path)
+    {
+        using var directory = Entry.OpenRoot(path);
+        if (StoredLineageOf(directory) is { } lineage)
+        {
+            source.Lineage = lineage;
+            source.Inode = directory.Status.Inode;
+        }
+    }
+
     /// <summary>Checks the source, and gives the snapshot and the result its lineage.</summary>
     /// <returns>The absolute paths below it that the snapshot leaves out.</returns>
     public static List<string> Prepare(BindSite site, BackupItem item, BackupReply.Types.Item result)
@@ -60,7 +71,7 @@ internal static class BindUpload
     }
 
     // An attribute is restored with the directory, and is gone from one that was deleted and created again.
-    private static string LineageOf(Entry directory)
+    private static string? StoredLineageOf(Entry directory)
     {
         var value = new byte[LineageLength];
         var length = Syscalls.GetAttribute(directory.Path, LineageAttribute, value, value.Length);
@@ -69,8 +80,18 @@ internal static class BindUpload
             return Encoding.ASCII.GetString(value);
         }
 
+        return null;
+    }
+
+    private static string LineageOf(Entry directory)
+    {
+        if (StoredLineageOf(directory) is { } stored)
+        {
+            return stored;
+        }
+
         var lineage = RandomNumberGenerator.GetHexString(LineageLength, lowercase: true);
-        value = Encoding.ASCII.GetBytes(lineage);
+        var value = Encoding.ASCII.GetBytes(lineage);
         return Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, 0) == 0 ? lineage : "";
     }
 }

@@ -15,6 +15,17 @@ public static class VolumeSources
         && source.MountPoint.Length < mountPoint.Length
         && $"{source.Path}/".StartsWith($"{mountPoint}/", StringComparison.Ordinal);
 
+    /// <summary>The bind paths that a task only reads. They tie it to no node, but can be on a disk too.</summary>
+    public static IEnumerable<string> ReadOnlyBindsOf(SwarmTask task, Node? node)
+    {
+        ArgumentNullException.ThrowIfNull(task);
+        return (task.Spec?.Container?.Mounts ?? [])
+            .Where(mount => mount is { Type: Mount.Types.Type.Bind, Readonly: true, Source: not "/" })
+            .Where(mount => LocalMounts.IsLocal(new Mount { Type = mount.Type, Source = mount.Source }))
+            .Select(mount => LocalMounts.SourceOf(mount, task, node?.Description))
+            .Except(LocalMounts.SourcesOf(task, node));
+    }
+
     /// <summary>A driver and its options as text, without credentials; empty for a plain local volume.</summary>
     public static string DescribeOptions(string? driver, IDictionary<string, string>? options)
     {

@@ -51,6 +51,13 @@ public static class OperationWrites
             }
         }
 
+        var isClaim = operation.Type == VolumeOperation.Types.Type.Claim;
+        var aliases = operation.Volumes.SelectMany(path => CopySources.AliasesOf(view, operation.TargetNodeId, path));
+        foreach (var alias in isClaim ? aliases.Except(operation.Volumes) : [])
+        {
+            transaction.SetMark(view, operation.TargetNodeId, alias, Mark.Chosen);
+        }
+
         // The operator has now chosen the data of a task that had started without it.
         var warned = view.LocalVolumes.ClaimsOn(operation.TargetNodeId).Where(claim => claim.Warning.Length > 0);
         foreach (var claim in warned.Where(claim => operation.Volumes.Contains(claim.Volume)))

@@ -18,13 +18,28 @@ public static class VolumeProblems
         {
             if (SymptomOf(view, judge, claim) is { } symptom)
             {
-                assessment.Add(symptom with { Id = ProblemIds.OfVolume(volume, claim.NodeId) });
+                var id = ProblemIds.OfVolume(volume, claim.NodeId);
+                if (id == IdOf(view, claim))
+                {
+                    assessment.Add(symptom with { Id = id });
+                }
+
                 assessment.Recheck(now + VolumeRemedies.RecheckInterval);
             }
         }
 
         ChangeProblems.AddLeftCopies(assessment, view, volume, now);
         return assessment;
+    }
+
+    /// <summary>The problem of a claim. The spellings of an unmounted path share one.</summary>
+    internal static string IdOf(StoreView view, VolumeClaim claim)
+    {
+        var first = CopySources.AliasesOf(view, claim.NodeId, claim.Volume)
+            .Where(alias => view.LiveClaimsOn(claim.NodeId).Any(other => other.Volume == alias))
+            .Append(claim.Volume)
+            .Min(StringComparer.Ordinal);
+        return ProblemIds.OfVolume(first!, claim.NodeId);
     }
 
     private static Symptom? SymptomOf(StoreView view, CopyJudge judge, VolumeClaim claim)

@@ -111,7 +111,8 @@ internal static class RestoreCopies
         {
             // A path that was not restored may be one directory that both nodes share.
             var isOnlyClaimed = row.Progress is { Source: Source.None, UndoesId.Length: 0 };
-            var left = isOnlyClaimed ? null : view.LocalVolumes.Copy(row.SourceNodeId, row.Volume);
+            var nodeId = row.RejoinedNodeId.Length > 0 ? row.RejoinedNodeId : row.SourceNodeId;
+            var left = isOnlyClaimed ? null : view.LocalVolumes.Copy(nodeId, row.Volume);
             return left is not null && left.IsLeftBehind() && !claimed.Contains(left.NodeId) ? [left] : [];
         }
 

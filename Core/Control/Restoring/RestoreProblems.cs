@@ -71,11 +71,11 @@ public static class RestoreProblems
         }
 
         var node = CommandWords.OfNode(view, copy.NodeId);
-        var hasReturned = row.IsRecovery || row.Progress.IsSourceLost;
+        var hasReturned = row.IsRecovery || row.RejoinedNodeId.Length > 0 || row.Progress.IsSourceLost;
         var origin = row.Snapshot is null ? "" : $" from the backup of {row.Snapshot.Time.ToDateTimeOffset():u}";
         var finding = hasReturned ? "has since returned with" : "has a copy with";
         var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
-            .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress.Sequence);
+            .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress?.Sequence);
         var volume = CommandWords.Quote(row.Volume);
         var use = isLast && copy.NodeId == row.SourceNodeId
             ? $"backup undo {volume}"

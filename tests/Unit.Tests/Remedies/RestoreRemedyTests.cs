@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
@@ -63,6 +64,43 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         Assert.Equal(node, WithVolumes.NodesOf("db"));
     }
 
+    [Theory]
+    [InlineData(0, "use that copy", "b")]
+    [InlineData(1, "delete it on b", "a")]
+    public async Task Restore_WhoseRemovedNodeJoinsAgain_ListsItsBindMount(int choice, string text, string node)
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true }, "/files");
+        Change<VolumeRestore>("restore", row =>
+        {
+            row.SourceNodeId = "removed";
+            row.Bind = new BindSource();
+            row.Snapshot = new BackupSnapshot { Lineage = "files", Time = new Timestamp() };
+        });
+        await ReportPathsAsync("a", "files", inode: 1);
+
+        // Neither another directory at that path, nor the restored one on a shared file system.
+        await ReportPathsAsync("c", "other", inode: 3);
+        await ReportPathsAsync("c", "files", inode: 1);
+        await ReportPathsAsync("b", "files", inode: 2);
+        Assert.Equal("a=Claimed b=Stale", WithVolumes!.Copies("/files"));
+
+        await RemedyAsync(text, choice: choice);
+        await ReportPathsAsync("b", "files", inode: 2);
+        Assert.Equal(node, WithVolumes.NodesOf("db"));
+        Assert.Empty(RestoreProblems.Of(View, Now));
+    }
+
+    private async Task ReportPathsAsync(string node, string lineage, ulong inode)
+    {
+        var inventory = new VolumeInventory();
+        foreach (var path in (await WithVolumes!.Catalog.ReportAsync(node, inventory, default)).WatchedPaths)
+        {
+            inventory.Sources[path] = new() { Path = path, MountPoint = "/", Lineage = lineage, Inode = inode };
+        }
+
+        await WithVolumes.Catalog.ReportAsync(node, inventory, default);
+    }
+
     private async Task StartAsync(RestoreProgress progress, string volume = "data")
     {
         WithVolumes = new ClaimWorld();
@@ -92,6 +130,12 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
             && RestoreSteps.Next(View, row, TimeSpan.Zero, WithVolumes!.Now) is { } write)
         {
             Commit(write);
+        }
+
+        foreach (var claim in View.LocalVolumes.ActiveOperations.Where(operation => operation.RestoreId.Length == 0))
+        {
+            Commit(OperationWrites.Complete(View, claim));
+            Change<VolumeOperation>(claim.Id, operation => operation.Phase = VolumeOperation.Types.Phase.Done);
         }
 
         return Task.CompletedTask;

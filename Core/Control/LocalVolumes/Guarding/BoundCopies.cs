@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Mark = SwarmOrleans.Contracts.VolumeCopy.Types.Mark;
@@ -13,7 +14,7 @@ internal static class BoundCopies
     {
         if (CopySources.AreEnabled(view))
         {
-            var paths = UsedOn(view, nodeId).Union(StoredOn(view, nodeId)).Order(StringComparer.Ordinal);
+            var paths = PathsOn(view, nodeId).Order(StringComparer.Ordinal);
             response.WatchedPaths.AddRange(paths.Take(LocalVolumeCatalog.MaxPerNode));
             response.AwaitsSource = view.LocalVolumes.CopiesOn(nodeId).Any(c => c.IsUnmounted() || c.IsLeftBehind());
         }
@@ -28,16 +29,26 @@ internal static class BoundCopies
         }
 
         var used = UsedOn(view, nodeId);
-        foreach (var path in used.Union(StoredOn(view, nodeId)).Where(inventory.Sources.ContainsKey))
+        var read = ReadOn(view, nodeId);
+        foreach (var path in PathsOn(view, nodeId).Where(inventory.Sources.ContainsKey))
         {
             var stored = view.LocalVolumes.Copy(nodeId, path);
             var copy = stored?.Clone() ?? CopySources.Blank(nodeId, path);
             CopySources.Observe(view, copy, inventory.Sources[path]);
+            if (!used.Contains(path))
+            {
+                RejoinedBinds.Recognize(transaction, view, copy);
+            }
+
+            var isNeeded = used.Contains(path) || (read.Contains(path) && (stored is not null || copy.HasOwnDisk()));
             if (stored is null)
             {
-                transaction.Create(copy);
+                if (isNeeded || copy.Mark == Mark.Stale)
+                {
+                    transaction.Create(copy);
+                }
             }
-            else if (!used.Contains(path) && !ProtectsData(copy))
+            else if (!isNeeded && !ProtectsData(copy))
             {
                 transaction.Remove(stored);
             }
@@ -51,6 +62,17 @@ internal static class BoundCopies
     // A global service has no claim, and may be deployed again.
     private static bool ProtectsData(VolumeCopy copy) =>
         copy.Mark == Mark.Stale || copy.IsUnmounted() || (copy.HasOwnDisk() && !copy.Source.IsEmpty);
+
+    private static IEnumerable<string> PathsOn(StoreView view, string nodeId) => UsedOn(view, nodeId)
+        .Union(ReadOn(view, nodeId))
+        .Union(StoredOn(view, nodeId))
+        .Union(RejoinedBinds.SoughtOn(view, nodeId).Select(row => row.Volume));
+
+    private static HashSet<string> ReadOn(StoreView view, string nodeId)
+    {
+        var tasks = view.Tasks.OfNode(nodeId).Where(task => task.IsOnNode());
+        return [.. tasks.SelectMany(task => VolumeSources.ReadOnlyBindsOf(task, view.Find<Node>(nodeId)))];
+    }
 
     private static IEnumerable<string> StoredOn(StoreView view, string nodeId) =>
         view.LocalVolumes.CopiesOn(nodeId).Select(copy => copy.Volume).Where(LocalMounts.IsBind);

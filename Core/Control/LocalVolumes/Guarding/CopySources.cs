@@ -68,6 +68,7 @@ internal static class CopySources
                 .Max(StringComparer.Ordinal) ?? "";
         }
 
+        copy.CreatesSource &= source.Equals(copy.Source);
         copy.Source = source;
         if (!copy.IsUnmounted())
         {
@@ -76,7 +77,25 @@ internal static class CopySources
     }
 
     /// <summary>Changes a row so that the data is expected where its node has last looked.</summary>
-    public static void Accept(VolumeCopy copy) => copy.ExpectedMountPoint = copy.Source?.MountPoint ?? "";
+    public static void Accept(VolumeCopy copy)
+    {
+        copy.CreatesSource |= copy.IsUnmounted() && copy.Source.IsMissing;
+        copy.ExpectedMountPoint = copy.Source?.MountPoint ?? "";
+    }
+
+    /// <summary>The other spellings of a bind path that wait for the same disk, such as /a/ for /a.</summary>
+    public static IEnumerable<string> AliasesOf(StoreView view, string nodeId, string path)
+    {
+        if (!view.LocalVolumes.Copy(nodeId, path).IsUnmounted())
+        {
+            return [];
+        }
+
+        return view.LocalVolumes.CopiesOn(nodeId)
+            .Where(other => other.IsUnmounted() && other.Volume != path)
+            .Select(other => other.Volume)
+            .Where(other => LocalMounts.Normalize(other) == LocalMounts.Normalize(path));
+    }
 
     /// <summary>Null unless its disk is not mounted.</summary>
     public static CopyFault? FaultOf(StoreView view, VolumeCopy copy)
@@ -89,15 +108,12 @@ internal static class CopySources
         var node = CommandWords.OfNode(view, copy.NodeId);
         var mount = $"mount {copy.ExpectedMountPoint} on {view.NodeName(copy.NodeId)}";
         var claim = $"volume claim {CommandWords.Quote(copy.Volume)} --node {node}";
-
-        // The engine creates the source of a Compose file's bind mount, but no device.
-        var needsDirectory = copy.Source.IsMissing && !LocalMounts.IsBind(copy.Volume);
-        var accept = needsDirectory ? $"create {copy.Source.Path} and start empty" : "start empty";
+        var accept = Remedy.Run("start empty", claim).Losing("the use of the data on that disk");
         var problem = $"{VolumeLocation.TitleOf(copy.Volume)} on {view.NodeName(copy.NodeId)} has no data, "
             + $"because {copy.ExpectedMountPoint} is not mounted";
-        return new CopyFault(problem, $"mount it, or {accept} with \"swarmctl {claim}\"")
+        return new CopyFault(problem, $"mount it, or start empty with \"swarmctl {claim}\"")
         {
-            OwnRemedies = [Remedy.Manual(mount), Remedy.Run(accept, claim).Losing("the use of the data on that disk")],
+            OwnRemedies = [Remedy.Manual(mount), accept],
         };
     }
 }

@@ -81,8 +81,14 @@ internal sealed class TaskAdmission
             }
         }
 
+        foreach (var path in VolumeSources.ReadOnlyBindsOf(_task, _view.Find<Node>(_task.NodeId)))
+        {
+            CheckReadOnlyBind(path, request.Sources.GetValueOrDefault(path));
+        }
+
         if (_response.WaitReason.Length > 0)
         {
+            _response.SourcesToCreate.Clear();
             _response.Updates.Clear();
         }
     }
@@ -101,6 +107,23 @@ internal sealed class TaskAdmission
         }
     }
 
+    // Most are on the root file system, and need no row.
+    private void CheckReadOnlyBind(string path, ObservedSource? source)
+    {
+        if (source is null)
+        {
+            return;
+        }
+
+        var stored = _view.LocalVolumes.Copy(_task.NodeId, path);
+        var copy = stored?.Clone() ?? CopySources.Blank(_task.NodeId, path);
+        CheckSource(copy, source);
+        if (stored is not null || copy.HasOwnDisk())
+        {
+            Store(stored, copy);
+        }
+    }
+
     // No policy lets a task write below a mount point: the disk would hide that data when it returns.
     private void CheckSource(VolumeCopy copy, ObservedSource? source)
     {
@@ -108,6 +131,10 @@ internal sealed class TaskAdmission
         if (CopySources.FaultOf(_view, copy) is { } fault)
         {
             Wait($"{fault.Problem}; {fault.Remedy}");
+        }
+        else if (copy.CreatesSource)
+        {
+            _response.SourcesToCreate.Add(copy.Volume);
         }
     }
 

@@ -115,7 +115,7 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
         if (data.Fault is not null)
         {
             var repairs = data.Fault.OwnRemedies ?? volumes.OfFault(data.Fault);
-            return new([ProblemIds.OfVolume(claim.Volume, claim.NodeId)], [.. repairs]);
+            return new([VolumeProblems.IdOf(view, claim)], [.. repairs]);
         }
 
         var node = view.Find<Node>(claim.NodeId);

@@ -72,7 +72,7 @@ public sealed class VolumeKindTests : BackupLabTest
     {
         await StartAsync(new LabOptions { Hosts = 1 }, "restic", "losetup", "mkfs.ext4");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
-        await RunAsync(Machine, $"truncate -s 2G {Image}; mkfs.ext4 -q {Image}; mkdir -p {Disk}/device");
+        await RunAsync(Machine, $"truncate -s 2G {Image}; mkfs.ext4 -q {Image}; mkdir -p {Disk}");
         await MountAsync();
         await RunAsync(Machine, $"mkdir {Disk}/device {Disk}/bind");
         await DeployAsync(Project);

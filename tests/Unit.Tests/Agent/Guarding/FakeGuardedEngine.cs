@@ -25,8 +25,15 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
 
     public HashSet<string> MissingPaths { get; } = [];
 
+    /// <summary>What every source looks like.</summary>
+    public ObservedSource Source { get; set; } = new();
+
+    public AdmitTaskResponse Admission { get; } = new();
+
+    public void CreateSource(string path) => MissingPaths.Remove(path);
+
     public Task<ObservedSource?> ObserveSourceAsync(string volume, CancellationToken cancellationToken) =>
-        Task.FromResult<ObservedSource?>(new() { IsMissing = MissingPaths.Contains(volume) });
+        Task.FromResult<ObservedSource?>(new(Source) { Path = volume, IsMissing = MissingPaths.Contains(volume) });
 
     public Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<EngineContainer>>([.. Containers]);
@@ -49,7 +56,7 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
     public Task<AdmitTaskResponse?> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
     {
         RequireQuorum();
-        return Task.FromResult(Verdicts is null ? null : new AdmitTaskResponse());
+        return Task.FromResult(Verdicts is null ? null : Admission);
     }
 
     public Task<IdentifyContainersResponse?> IdentifyAsync(

@@ -85,6 +85,49 @@ public sealed class VolumeGuardTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(false, true, false, true)]
+    [InlineData(false, true, true, true)]
+    [InlineData(false, false, false, false)]
+    [InlineData(true, true, false, false)]
+    public void Restart_NeedsAManager_IfItsSourceWasEmptyWhenTheAgentFoundItRunning(
+        bool isOwnStart, bool isEmpty, bool isReadOnly, bool waits)
+    {
+        var guard = GuardOf(new Mount { Type = Mount.Types.Type.Bind, Source = "/mnt/db", Readonly = isReadOnly });
+        _engine.Source = new ObservedSource { MountPoint = "/", IsEmpty = isEmpty };
+        if (isOwnStart)
+        {
+            Assert.False(Waits(guard, RunState.Created));
+        }
+
+        Assert.True(guard.RememberAsync(_session.Token).IsCompletedSuccessfully);
+        _engine.HasQuorum = false;
+
+        Assert.Equal(waits, Waits(guard, RunState.Exited));
+    }
+
+    [Fact]
+    public void Restart_NeedsAManager_IfItsVolumeWasMissingWhenTheAgentFoundItRunning()
+    {
+        var guard = GuardOf(new Mount { Type = Mount.Types.Type.Volume, Source = "data" });
+        _engine.Copy.Presence = ObservedCopy.Types.Presence.Missing;
+        Assert.True(guard.RememberAsync(_session.Token).IsCompletedSuccessfully);
+        _engine.HasQuorum = false;
+
+        Assert.True(Waits(guard, RunState.Exited));
+    }
+
+    [Fact]
+    public void AcceptedSource_IsCreated_IfItIsTheTasksOwn()
+    {
+        var guard = GuardOf(new Mount { Type = Mount.Types.Type.Bind, Source = "/mnt/db" });
+        _engine.MissingPaths.UnionWith(["/mnt/db", "/other"]);
+        _engine.Admission.SourcesToCreate.AddRange(_engine.MissingPaths);
+
+        Assert.False(Waits(guard, RunState.Created));
+        Assert.Equal("/other", Assert.Single(_engine.MissingPaths));
+    }
+
     [Fact]
     public void PredecessorThatTheEngineIsStillStarting_IsWaitedFor()
     {
@@ -233,6 +276,21 @@ public sealed class VolumeGuardTests : IDisposable
         Pass(3);
 
         Assert.True(HasStarted);
+    }
+
+    private TaskGuard GuardOf(Mount mount)
+    {
+        _ = _guard.RunAsync(_engine, _session.Token);
+        var spec = new TaskSpec { Container = new ContainerSpec { Mounts = { mount } } };
+        return _guard.Starts.For(new SwarmTask { Id = "new", Spec = spec });
+    }
+
+    private bool Waits(TaskGuard guard, RunState state)
+    {
+        var check = guard.CheckAsync(new ContainerObservation("new", state), _session.Token);
+        _thread.Settle();
+        Assert.True(check.IsCompleted);
+        return check.Result.Waits;
     }
 
     private EngineContainer TaskContainer(string id, string nodeId = "n") => new()

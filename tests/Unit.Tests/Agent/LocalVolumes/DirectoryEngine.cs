@@ -23,6 +23,9 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
 
     public List<VolumeUser> Users { get; } = [];
 
+    /// <summary>Called before and after a volume is removed, or created as unprunable.</summary>
+    public Action AroundChange { get; set; } = () => { };
+
     public bool WasMounted { get; set; }
 
     public static (NodeStream Near, NodeStream Far) Pair()
@@ -55,10 +58,23 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
     public Task<string> CreateAsync(string name, IDictionary<string, string> labels, CancellationToken cancellationToken) =>
         Task.FromResult(Directory.CreateDirectory(PathOf(name)).FullName);
 
-    public Task CreateUnprunableAsync(string name, CancellationToken cancellationToken) =>
-        CreateAsync(name, new Dictionary<string, string>(), cancellationToken);
+    public async Task CreateUnprunableAsync(string name, CancellationToken cancellationToken)
+    {
+        AroundChange();
+        await CreateAsync(name, new Dictionary<string, string>(), cancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(Root, name, "opts.json"), "", cancellationToken);
+        AroundChange();
+    }
 
-    public Task RemoveAsync(string name, CancellationToken cancellationToken) => ToolProcess.OutputOfAsync("rm", ["-rf", Path.Combine(Root, name)], cancellationToken);
+    public Task<bool> IsPrunableAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(Directory.Exists(PathOf(name)) && !File.Exists(Path.Combine(Root, name, "opts.json")));
+
+    public async Task RemoveAsync(string name, CancellationToken cancellationToken)
+    {
+        AroundChange();
+        await ToolProcess.OutputOfAsync("rm", ["-rf", Path.Combine(Root, name)], cancellationToken);
+        AroundChange();
+    }
 
     public Task<IReadOnlyList<VolumeUser>> UsersAsync(string name, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<VolumeUser>>(Users);
 

@@ -27,7 +27,9 @@ internal sealed class DiskWorld(string volume)
     }
 
     /// <summary>Why the task waits; empty if it starts.</summary>
-    public async Task<string> AdmitAsync()
+    public async Task<string> AdmitAsync() => (await AskAsync()).WaitReason;
+
+    public async Task<AdmitTaskResponse> AskAsync()
     {
         var task = Swarm.Tasks("db")[0];
         var name = task.Spec.Container.Mounts[0].Source;
@@ -37,7 +39,7 @@ internal sealed class DiskWorld(string volume)
             request.Copies.Add(new ObservedCopy { Volume = name });
         }
 
-        return (await new VolumeAdmissions(Swarm.Store).AdmitAsync("a", request, default)).WaitReason;
+        return await new VolumeAdmissions(Swarm.Store).AdmitAsync("a", request, default);
     }
 
     /// <summary>Reports as an agent does: first without the paths that the managers watch.</summary>

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.OffsiteBackups;
 
 namespace SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
@@ -74,7 +75,7 @@ public sealed class UnmountedDiskTests
     }
 
     [Fact]
-    public async Task Release_ThatSpellsThePathInAnotherWay_WaitsToo()
+    public async Task Release_ThatSpellsThePathInAnotherWay_WaitsToo_WithOneProblemAndOneClaim()
     {
         var world = await StartAsync();
         world.Source = DiskWorld.Unmounted;
@@ -82,6 +83,65 @@ public sealed class UnmountedDiskTests
         await world.Swarm.UpdateAsync("db", spec => spec.Task.Container.Mounts[0].Source += "/");
 
         Assert.Contains(Cause, await world.AdmitAsync());
+        await world.ReportAsync();
+        Assert.Single(Problems());
+        await world.ClaimAsync();
+        Assert.Empty(await world.AdmitAsync());
+        Assert.Empty(Problems());
+
+        IEnumerable<Symptom> Problems() => world.Swarm.View.All<VolumeClaim>()
+            .SelectMany(claim => VolumeProblems.Of(world.Swarm.View, claim.Volume, world.Swarm.Now).Symptoms);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ReadOnlyBind_WaitsForItsDisk_WithoutAClaim(bool ranBeforeUpgrade)
+    {
+        var world = new DiskWorld(DiskWorld.Bind);
+        await world.DeployAsync(spec => spec.Task.Container.Mounts[0].Readonly = true);
+        await (ranBeforeUpgrade ? world.ReportAsync() : world.AdmitAsync());
+
+        world.Source = DiskWorld.Unmounted;
+        Assert.Contains(Cause, await world.AdmitAsync());
+        await world.ClaimAsync();
+
+        Assert.Empty(await world.AdmitAsync());
+        Assert.Empty(world.Swarm.View.All<VolumeClaim>());
+    }
+
+    [Fact]
+    public async Task ReadOnlyBind_OnTheRootFileSystem_IsNotRecorded()
+    {
+        var world = new DiskWorld(DiskWorld.Bind) { Source = DiskWorld.Unmounted };
+        await world.DeployAsync(spec => spec.Task.Container.Mounts[0].Readonly = true);
+
+        Assert.Empty(await world.AdmitAsync());
+        await world.ReportAsync();
+
+        Assert.Empty(world.Swarm.View.All<VolumeCopy>());
+    }
+
+    [Theory]
+    [InlineData(DiskWorld.Bind)]
+    [InlineData(DiskWorld.Device)]
+    public async Task MissingSource_IsCreatedOnce_AfterAClaim(string volume)
+    {
+        var missing = new ObservedSource(DiskWorld.Unmounted) { IsMissing = true };
+        var world = new DiskWorld(volume);
+        await world.DeployAsync();
+        await world.AdmitAsync();
+        world.Source = missing;
+        Assert.Empty((await world.AskAsync()).SourcesToCreate);
+
+        await world.ClaimAsync();
+        await world.ReportAsync();
+        Assert.Equal([volume], (await world.AskAsync()).SourcesToCreate);
+
+        world.Source = DiskWorld.Unmounted;
+        await world.AdmitAsync();
+        world.Source = missing;
+        Assert.Empty((await world.AskAsync()).SourcesToCreate);
     }
 
     [Fact]
