@@ -18,10 +18,14 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
     public async Task FinishAsync(VolumeOperation operation, CancellationToken cancellationToken)
     {
         var done = await RunAsync(operation, cancellationToken);
+        var drop = done.Volumes.Any(LocalMounts.IsBind)
+            ? "forget it with \"swarmctl volume release"
+            : "delete it with \"swarmctl volume rm";
 
         // After a machine has joined again, the name stands for the new node, and the "old" data is the live copy.
         var leftover = done.NodeIds.Count() < 2 || done.SourceNodeName == done.TargetNodeName ? ""
-            : $" The old data stays on {done.SourceNodeName}; delete it with \"swarmctl volume rm {string.Join(' ', done.Volumes)} --node {done.SourceNodeName}\".";
+            : $" The old data stays on {done.SourceNodeName}; "
+                + $"{drop} {string.Join(' ', done.Volumes)} --node {done.SourceNodeName}\".";
         globals.WriteResult(result, done, $"Completed the {done.Title}.{leftover}");
     }
 
