@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Guarding;
@@ -11,6 +12,8 @@ namespace SwarmOrleans.Agent.Docker;
 /// <param name="isLocal">Its paths are this machine's.</param>
 internal sealed class DockerContainerPrograms(DockerClient client, bool isLocal) : IContainerPrograms
 {
+    private const int MaxTextBytes = 64 << 10;
+
     public async Task<ContainerProgram?> DescribeAsync(string id, CancellationToken cancellationToken)
     {
         var container = await Errors.TranslateAsync(
@@ -55,6 +58,36 @@ internal sealed class DockerContainerPrograms(DockerClient client, bool isLocal)
                 // It has exited meanwhile, or the engine's machine has no ps.
                 return [];
             }
+        }
+    }
+
+    public Task<string?> ReadTextAsync(string id, string path, CancellationToken cancellationToken) =>
+        Errors.TranslateAsync(() => ReadTextAsync(id, path, followsLink: true, cancellationToken));
+
+    private async Task<string?> ReadTextAsync(
+        string id, string path, bool followsLink, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var found = await client.Containers.GetArchiveFromContainerAsync(
+                id, new ContainerPathStatParameters { Path = path }, statOnly: false, cancellationToken);
+            await using (var archive = new TarReader(found.Stream!))
+            {
+                var entry = await archive.GetNextEntryAsync(copyData: false, cancellationToken);
+                if (entry is { Length: <= MaxTextBytes, DataStream: { } content })
+                {
+                    using var reader = new StreamReader(content);
+                    return await reader.ReadToEndAsync(cancellationToken);
+                }
+            }
+
+            return followsLink && found.Stat.LinkTarget is { Length: > 0 } target
+                ? await ReadTextAsync(id, target, followsLink: false, cancellationToken)
+                : null;
+        }
+        catch (Exception e) when (e is DockerApiException or InvalidDataException or EndOfStreamException)
+        {
+            return null;
         }
     }
 

@@ -31,8 +31,11 @@ internal sealed class DatabaseGuard(
             return decision;
         }
 
-        var data = DatabaseServers.DataOf(program.Command, program)
-            ?? await DataOfTwinAsync(program, others, cancellationToken);
+        // Reading files takes time, which the only writer of an application's volume need not spend.
+        var data = others.Count > 0 || DatabaseServers.HasServer(program)
+            ? await ReadDataAsync(own, program, cancellationToken)
+            : DatabaseServers.DataOf(program.Command, program);
+        data ??= await DataOfTwinAsync(program, others, cancellationToken);
         if (data is null || program.Locate(data) is not { } files)
         {
             return decision;
@@ -87,7 +90,7 @@ internal sealed class DatabaseGuard(
         return new GuardDecision(reason, []);
     }
 
-    // A start script says nothing by itself, but another container with that script shows what it starts.
+    // Where a start script has branches, another container with that script shows what it starts.
     private async Task<string?> DataOfTwinAsync(
         ContainerProgram own, IEnumerable<OtherWriter> others, CancellationToken cancellationToken)
     {
@@ -135,7 +138,7 @@ internal sealed class DatabaseGuard(
     private async Task<string?> DataOfAsync(
         EngineContainer container, ContainerProgram program, CancellationToken cancellationToken)
     {
-        var data = DatabaseServers.DataOf(program.Command, program);
+        var data = await ReadDataAsync(container, program, cancellationToken);
         if (data is not null || DatabaseServers.IsCache(program))
         {
             return data;
@@ -145,4 +148,8 @@ internal sealed class DatabaseGuard(
         return processes.Select(line => DatabaseServers.DataOf(line.Split(' '), program))
             .FirstOrDefault(path => path is not null && program.Locate(path) is not null);
     }
+
+    private Task<string?> ReadDataAsync(
+        EngineContainer container, ContainerProgram program, CancellationToken cancellationToken) =>
+        new ServerFiles(program, path => programs.ReadTextAsync(container.Id, path, cancellationToken)).FindDataAsync();
 }

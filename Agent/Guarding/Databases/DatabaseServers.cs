@@ -29,6 +29,10 @@ internal static partial class DatabaseServers
         return null;
     }
 
+    /// <summary>Whether its image derives from a database's official one.</summary>
+    public static bool HasServer(ContainerProgram container) =>
+        Array.Exists(Images, image => container.Variables.ContainsKey(image.Variable));
+
     /// <summary>A path into the engine's directory of a volume, as that volume's name and the rest.</summary>
     public static string Canonical(string source) => VolumeDirectory().Replace(source, "$1");
 
@@ -83,7 +87,7 @@ internal static partial class DatabaseServers
         return Path.Combine(ValueOf(call, "--dir") ?? ".", file);
     }
 
-    private static string? ValueOf(string[] call, params string[] flags)
+    public static string? ValueOf(string[] call, params string[] flags)
     {
         for (var i = call.Length - 1; i >= 0; i--)
         {

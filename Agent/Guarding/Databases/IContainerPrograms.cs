@@ -10,6 +10,9 @@ public interface IContainerPrograms
 
     /// <summary>The command lines of its processes; none if the engine cannot tell.</summary>
     Task<IReadOnlyList<string>> ListProcessesAsync(string id, CancellationToken cancellationToken);
+
+    /// <summary>A script or configuration file; null if it is missing, unreadable or too large for one.</summary>
+    Task<string?> ReadTextAsync(string id, string path, CancellationToken cancellationToken);
 }
 
 /// <summary>A container's settings, with the defaults of its image.</summary>

@@ -109,6 +109,24 @@ public static class RenamedServices
 /// <summary>Another service with the same command on the same volume.</summary>
 internal sealed record Twin(Service Service, string Volume)
 {
+    private static readonly string[] Servers = ["postgres", "mysqld", "mariadbd", "mongod"];
+    private static readonly string[] Directories = ["/var/lib/postgresql", "/var/lib/mysql", "/data/db"];
+
+    /// <summary>It runs an image's server on its usual directory. An older agent may have started both.</summary>
+    public bool IsOnDatabase
+    {
+        get
+        {
+            var container = Service.Spec.Task.Container;
+            var program = container.Command.Concat(container.Args).FirstOrDefault();
+            var isServer = program is null or ['-', ..] || Servers.Contains(program);
+            var targets = container.Mounts.Where(mount => mount.Source == Volume).Select(mount => mount.Target);
+            return isServer
+                && !container.Env.Any(variable => variable.StartsWith("PGDATA=", StringComparison.Ordinal))
+                && targets.Any(target => Directories.Any(usual => target.StartsWith(usual, StringComparison.Ordinal)));
+        }
+    }
+
     public string Description => $"service {Service.Spec.Annotations.Name} runs the same command on "
         + $"{VolumeLocation.TitleOf(Volume)}; two writers corrupt most databases";
 }

@@ -60,7 +60,8 @@ internal static class ChangeProblems
         if (twin is not null)
         {
             var remedy = Remedy.Manual("unless the program can share its files, give each a volume of its own");
-            assessment.Add(new Symptom(ProblemKinds.TwinServices, Severity.Advice, subject, twin.Description, remedy));
+            var severity = twin.IsOnDatabase ? Severity.Warning : Severity.Advice;
+            assessment.Add(new Symptom(ProblemKinds.TwinServices, severity, subject, twin.Description, remedy));
             assessment.Recheck(now + RecheckInterval);
         }
 

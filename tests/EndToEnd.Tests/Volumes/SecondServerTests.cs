@@ -12,6 +12,7 @@ public sealed class SecondServerTests : LabTest
           db:
             image: postgres
             command: COMMAND
+            configs: [{source: boot, target: "/${COMPOSE_PROJECT_NAME}.sh"}]
             restart: always
             volumes: ["data:/var/lib/postgresql/data"]
             healthcheck: {test: pg_isready, interval: 1s, retries: 120}
@@ -24,6 +25,7 @@ public sealed class SecondServerTests : LabTest
             depends_on: [db]
             deploy: {replicas: 2, update_config: {monitor: 1s}}
         volumes: {data: {name: shop-data}}
+        configs: {boot: {content: exec /bin/start-postgres}}
         """;
 
     [Fact]
@@ -32,6 +34,10 @@ public sealed class SecondServerTests : LabTest
     [Fact]
     [Trait(Tier.Trait, Tier.Extended)]
     public Task Preview_NeverOpensIt_BehindAnUnknownScript() => RunAsync("sh -c '. /bin/start-postgres'");
+
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
+    public Task Preview_NeverOpensIt_WithAScriptOfItsOwn() => RunAsync("sh /${COMPOSE_PROJECT_NAME}.sh");
 
     private async Task RunAsync(string command)
     {

@@ -47,6 +47,22 @@ public sealed class DatabaseServerTests
     public void BindIntoAVolume_IsThatVolume(string source, string path) =>
         Assert.Equal(path, DatabaseServers.Canonical(source));
 
+    [Theory]
+    [InlineData("/boot.sh", "#!/bin/sh\nset -e\nexec docker-entrypoint.sh \\\n postgres", "/pg/data")]
+    [InlineData("/boot.sh,postgres", "if [ -z $A ]; then\nexit 1\nfi\nexec \"$@\"", "/pg/data")]
+    [InlineData("/boot.sh,psql", "exec \"$@\"", null)]
+    [InlineData("/entrypoint.sh", "export PGDATA=/pg/b\npostgres &\nwait", "/pg/b")]
+    [InlineData("/boot.sh,dump", "case $1 in\nserve)\npostgres\n;;\nesac", null)]
+    [InlineData("/boot.sh,dump", "[ $1 = dump ] && exec pg_dump\nexec postgres", null)]
+    [InlineData("/boot.sh", "serve() {\npostgres\n}\npg_dump", null)]
+    [InlineData("postgres,-D,/etc/pg", "#data_directory = '/x'\r\ndata_directory = '/pg/15/'\r\n", "/pg/15")]
+    public async Task ScriptOrConfiguration_TellsTheServersData(string command, string file, string? data)
+    {
+        var container = Container with { Command = command.Split(',') };
+
+        Assert.Equal(data, await new ServerFiles(container, _ => Task.FromResult<string?>(file)).FindDataAsync());
+    }
+
     [Fact]
     public void AnyScript_GivesAnAbsolutePathOrNone()
     {
