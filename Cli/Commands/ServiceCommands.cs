@@ -56,7 +56,9 @@ internal static class ServiceCommands
             foreach (var service in services)
             {
                 var image = globals.ImageOf(result, service.Spec.Task.Container);
-                table.Add([service.Id, service.Spec.Annotations.Name, image, Replicas(service, counts[service.Id]), .. more.Select(_ => Ports.Format(Ports.Of(service)))]);
+                var replicas = Replicas(service, counts[service.Id]);
+                var published = more.Select(_ => Ports.Format(Ports.Of(service)));
+                table.Add([service.Id, service.Spec.Annotations.Name, image, replicas, .. published]);
             }
 
             table.WriteTo(globals.Output);
@@ -70,11 +72,14 @@ internal static class ServiceCommands
     private static string Number(Service service, Status counts) => service.Spec.ModeCase switch
     {
         ServiceSpec.ModeOneofCase.Replicated => string.Create(
-            CultureInfo.InvariantCulture, $"{counts.RunningTasks}/{service.Spec.Replicated.Replicas + service.CanaryReplicas()}"),
+            CultureInfo.InvariantCulture,
+            $"{counts.RunningTasks}/{service.Spec.Replicated.Replicas + service.CanaryReplicas()}"),
         ServiceSpec.ModeOneofCase.ReplicatedJob => string.Create(
             CultureInfo.InvariantCulture,
-            $"{counts.RunningTasks}/{service.Spec.ReplicatedJob.MaxConcurrent} ({counts.CompletedTasks}/{service.Spec.ReplicatedJob.TotalCompletions} completed)"),
-        ServiceSpec.ModeOneofCase.GlobalJob => string.Create(CultureInfo.InvariantCulture, $"global job ({counts.CompletedTasks} completed)"),
+            $"{counts.RunningTasks}/{service.Spec.ReplicatedJob.MaxConcurrent} "
+            + $"({counts.CompletedTasks}/{service.Spec.ReplicatedJob.TotalCompletions} completed)"),
+        ServiceSpec.ModeOneofCase.GlobalJob =>
+            string.Create(CultureInfo.InvariantCulture, $"global job ({counts.CompletedTasks} completed)"),
         _ => "global",
     };
 

@@ -95,7 +95,8 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
 
     /// <summary>What a deployment of a stack would lead to, one service after the other. Nothing is written.</summary>
     /// <exception cref="UseCaseException">It would be refused, for that reason.</exception>
-    public async Task<DeployedStack> PlanAsync(StackDeployments stacks, DeployStackRequest request, CancellationToken cancellationToken)
+    public async Task<DeployedStack> PlanAsync(
+        StackDeployments stacks, DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(stacks);
         var view = await stacks.ReadyAsync(request, cancellationToken);

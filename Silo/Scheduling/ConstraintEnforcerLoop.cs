@@ -35,7 +35,8 @@ public sealed class ConstraintEnforcerLoop(ISwarmStore store, TimeProvider time)
     private async Task EnforceAsync(
         StoreView view, Node node, Node? before, long term, CancellationToken cancellationToken)
     {
-        var violations = ConstraintEnforcer.FindViolations(node, view.Tasks.OfNode(node.Id), view.Find<Service>, before);
+        var violations = ConstraintEnforcer.FindViolations(
+            node, view.Tasks.OfNode(node.Id), view.Find<Service>, before);
         if (violations.Count == 0)
         {
             return;

@@ -92,7 +92,7 @@ until_true 60 "m1 is ready" ready 1
 swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca "$lab/pebble.pem" > /dev/null
 swarm ingress disable > /dev/null
 follow; follow
-is "three managers" "$(swarm node ls | grep -c ' REACHABLE')" 3
+until_true 60 "three managers" managers 3
 follow; follow
 until_true 60 "the certificate is there" on "$user" curl -fsS https://counter.example.com/health
 follow
@@ -109,8 +109,11 @@ first_image=$(web_images)
 run_on "$user" env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
   swarmctl compose -f examples/counter/compose.yaml up --build
 is "the release runs a new image" "$(web_images)" "!($first_image)"
+run_on "$user" env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
+  swarmctl compose -f examples/counter/compose.yaml rollback
+is "the rollback runs the first image" "$(web_images)" "$first_image"
 swarm backup run
-echo "  the release and a backup took $((SECONDS - began)) s"
+echo "  the release, its rollback and a backup took $((SECONDS - began)) s"
 swarm status
 is "the first leader still leads" "$(cat "$lab"/agent?.log | grep -c 'became the Raft leader')" 1
 [ -z "${MEMORY:-}" ] || is "nothing was killed for memory" "$(oom_kills)" 0

@@ -33,14 +33,21 @@ public static class VolumeWarnings
 
         // Stop-first frees the old task's ports and reservations for the new one.
         var stopping = service.Spec.Update?.Order == Order.StartFirst ? [] : tasks.Where(t => !kept.Contains(t.Slot)).Select(t => t.Id).ToHashSet();
+
+        // Admission has named the cause where the old task stays, and that need not be its data.
+        var assessed = ServiceAssessments.InputOf(view, service, DateTimeOffset.UnixEpoch);
+        var keepsOldTask = service.KeepsWorkingTasks
+            && count == 1
+            && !service.IsJob()
+            && PlacementWaits.Predict(assessed, 1) is { IsTemporary: false };
         return [.. TwoWriters(service.Spec), .. CanaryWriters(service.Spec),
-            .. Predict(view, service, slots, InputOf(view).Without(stopping))];
+            .. Predict(view, service, keepsOldTask ? [] : slots, InputOf(view).Without(stopping))];
     }
 
     /// <summary>Warnings for a stack deployment or its dry run.</summary>
     public static IEnumerable<string> OfStack(StoreView view, IEnumerable<StackChange> changes) => changes
         .Where(c => c is { NewSpec: not null, Action: StackChange.Types.Action.Create or StackChange.Types.Action.Update })
-        .SelectMany(c => c.Plan?.Warnings ?? OfService(view, new Service { Id = c.Id, Spec = c.NewSpec })).Distinct();
+        .SelectMany(c => c.Plan?.Warnings ?? OfService(view, AsDeployed(c))).Distinct();
 
     /// <summary>Warnings for an updated node, such as a drained one.</summary>
     public static IReadOnlyList<string> OfNode(StoreView view, Node node)
@@ -91,12 +98,16 @@ public static class VolumeWarnings
     // Placement filters do not depend on the time.
     internal static ExplainInput InputOf(StoreView view) => Explanations.InputOf(view, DateTimeOffset.UnixEpoch);
 
+    private static Service AsDeployed(StackChange change) =>
+        new() { Id = change.Id, Spec = change.NewSpec, KeepsWorkingTasks = true };
+
     private static IEnumerable<string> TwoWriters(ServiceSpec spec) =>
         from order in new[] { (Field: "update", spec.Update?.Order), (Field: "rollback", spec.Rollback?.Order) }
         where order.Order == Order.StartFirst
         from mount in spec.Task.Container?.Mounts ?? []
         where LocalMounts.IsLocal(mount) && !mount.Readonly
-        select $"{order.Field}: start-first runs two writers on {VolumeLocation.TitleOf(mount.Source)}, which corrupts most databases; "
+        select $"{order.Field}: start-first runs two writers on {VolumeLocation.TitleOf(mount.Source)}, "
+            + "which corrupts most databases; "
             + "use stop-first, which only the database servers that agents recognize get by themselves";
 
     private static IEnumerable<string> CanaryWriters(ServiceSpec spec) =>

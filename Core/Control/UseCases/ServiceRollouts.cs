@@ -29,7 +29,8 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
 
     /// <summary>Does what the request asks for.</summary>
     /// <exception cref="UseCaseException">
-    /// The service does not exist, is being removed or has changed since the request's version; no update is in progress or paused;
+    /// The service does not exist, is being removed or has changed since the request's version;
+    /// no update is in progress or paused;
     /// or its tasks never move.
     /// </exception>
     public async Task<Service> ChangeAsync(UpdateServiceRequest request, CancellationToken cancellationToken)

@@ -55,7 +55,8 @@ public sealed class DumpPresetTests : BackupLabTest
             create table orders as select g, md5(g::text) as t from generate_series(1, 1000000) g;
             create user ada password 'secret' in role clerks; create database books;
             \c books
-            create table pages as select 'DROP DATABASE postgres;' union all select 'Zoë'; grant all on pages to clerks;
+            create table pages as select 'DROP DATABASE postgres;' union all select 'Zoë';
+            grant all on pages to clerks;
             alter database books set default_transaction_read_only = on;
             """);
         const string Summary = """

@@ -198,7 +198,8 @@ public sealed class StackDeploymentTests : IAsyncDisposable
         await DeployAsync(Request("one"));
         var network = _world.Store.Current.FindByName<Network>("s_net")!;
         await _world.CreateServiceAsync("guest", s => s.Task.Networks.Add(new NetworkAttachmentConfig { Target = network.Id }));
-        var kept = Assert.Single((await new StackRemovals(_world.Store).RemoveAsync("s", Stop)).Changes, c => c.Action == Action.Keep);
+        var removal = await new StackRemovals(_world.Store).RemoveAsync("s", Stop);
+        var kept = Assert.Single(removal.Changes, c => c.Action == Action.Keep);
         Assert.Equal(("s_net", true), (kept.Name, kept.Reason.Contains("in use by service", StringComparison.Ordinal)));
         await Assert.ThrowsAsync<UseCaseException>(() => new StackRemovals(_world.Store).RemoveAsync("none", Stop));
     }
