@@ -1,10 +1,11 @@
 using System.Text;
+using Google.Protobuf;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Images;
 
 /// <summary>
-/// Remembers the commit of the last build of each image name on this machine. A label would change the image with
+/// Remembers the origin of the last build of each image name on this machine. A label would change the image with
 /// every commit, and a tag would keep it from being pruned.
 /// </summary>
 internal sealed class BuildRecords(string directory)
@@ -17,21 +18,31 @@ internal sealed class BuildRecords(string directory)
         "swarmctl",
         "builds"));
 
-    /// <summary>Empty if it is unknown, as for an image that something else has built or tagged.</summary>
-    public string CommitOf(string image, string id)
+    /// <summary>Null for an image that something else has built or tagged.</summary>
+    public BuildRecord? Find(string image, string id)
     {
         try
         {
-            return File.ReadAllLines(FileOf(image)) is [var commit, var built] && built == id ? commit : "";
+            return File.ReadAllLines(FileOf(image)) switch
+            {
+                [var commit, var built] when built == id => new BuildRecord(id, commit, Inputs: null),
+                [var commit, var inputs, var kind, .. var services, var built] when built == id =>
+                    new BuildRecord(id, commit, BuildInputs.Parser.ParseFrom(Convert.FromBase64String(inputs)))
+                    {
+                        IsRequested = kind == bool.TrueString,
+                        DeployedTo = services,
+                    },
+                _ => null,
+            };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
         {
-            return "";
+            return null;
         }
     }
 
     /// <summary>The error; null after a success.</summary>
-    public string? TryAdd(string image, string id, string commit)
+    public string? TryAdd(string image, BuildRecord record)
     {
         try
         {
@@ -42,7 +53,8 @@ internal sealed class BuildRecords(string directory)
             }
 
             // The id comes last, so a torn record matches no image.
-            File.WriteAllLines(FileOf(image), [commit, id]);
+            string[] origin = [record.Commit, record.Inputs!.ToByteString().ToBase64(), record.IsRequested.ToString()];
+            File.WriteAllLines(FileOf(image), [.. origin, .. record.DeployedTo.TakeLast(MaxRecords), record.Id]);
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -53,4 +65,14 @@ internal sealed class BuildRecords(string directory)
 
     private string FileOf(string image) =>
         Path.Combine(directory, ImageManifest.Abbreviate(ImageManifest.DigestOf(Encoding.UTF8.GetBytes(image))));
+}
+
+/// <summary>A build on this machine. Version 0.3.0 recorded no inputs.</summary>
+internal sealed record BuildRecord(string Id, string Commit, BuildInputs? Inputs)
+{
+    /// <summary><c>compose build</c> has made it, for the next deployment to each swarm.</summary>
+    public bool IsRequested { get; init; }
+
+    /// <summary>The IDs of the services that have had a requested build.</summary>
+    public IReadOnlyList<string> DeployedTo { get; init; } = [];
 }

@@ -1,7 +1,5 @@
-using Grpc.Core;
 using SwarmOrleans.Compose.Building;
 using SwarmOrleans.Contracts;
-using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
 
 namespace SwarmOrleans.Cli.Images;
 
@@ -10,8 +8,6 @@ namespace SwarmOrleans.Cli.Images;
 /// <param name="isOnNode">Whether the engine is a node's.</param>
 internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
 {
-    private static readonly TimeSpan SocketTimeout = TimeSpan.FromSeconds(5);
-
     public static async Task<ImageBuilder> CreateAsync(
         TextWriter progress, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
     {
@@ -25,36 +21,13 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
         return new ImageBuilder(progress, isOnNode);
     }
 
-    /// <summary>For a command that needs no cluster. It asks only a manager on this machine.</summary>
-    public static async Task<ImageBuilder> CreateAsync(
-        TextWriter progress, string controlSocket, CancellationToken cancellationToken)
-    {
-        if (!File.Exists(controlSocket))
-        {
-            return new ImageBuilder(progress, isOnNode: false);
-        }
-
-        try
-        {
-            var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + SocketTimeout;
-            var listed = await new ControlClient(ControlSocket.Connect(controlSocket))
-                .ListNodesAsync(new ListNodesRequest(), deadline: deadline, cancellationToken: cancellationToken);
-            return await CreateAsync(progress, listed.Nodes, cancellationToken);
-        }
-        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
-        {
-            await progress.WriteLineAsync($"Warning: cannot use {controlSocket}, so no node cleans up this build");
-            return new ImageBuilder(progress, isOnNode: false);
-        }
-    }
-
-    public async Task BuildAsync(ImageBuild build, CancellationToken cancellationToken)
+    /// <returns>The image's ID.</returns>
+    public async Task<string> BuildAsync(ImageBuild build, CancellationToken cancellationToken)
     {
         var docker = new LocalDocker(progress);
         if (!isOnNode)
         {
-            await docker.BuildAsync(build, _ => Task.CompletedTask, cancellationToken);
-            return;
+            return await docker.BuildAsync(build, _ => Task.CompletedTask, cancellationToken);
         }
 
         var name = build.Target.Name;
@@ -64,11 +37,9 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
         {
             // The container of a failed step would keep its image for ever.
             var tidy = build with { Arguments = ["--force-rm", .. build.Arguments] };
-            await docker.BuildAsync(tidy, KeepStageAsync, cancellationToken);
-            if (await LocalDocker.FindAsync(build.Image, null, cancellationToken) is { } id)
-            {
-                await TagAsync(id, BuildTag.Of(name, id));
-            }
+            var id = await docker.BuildAsync(tidy, KeepStageAsync, cancellationToken);
+            await TagAsync(id, BuildTag.Of(name, id));
+            return id;
         }
         finally
         {

@@ -24,6 +24,18 @@ internal sealed record ImagePlatform(string Os, string Architecture, string Vari
         return new ImagePlatform(parts[0], architecture, parts.ElementAtOrDefault(2) ?? "");
     }
 
+    /// <summary>Whether an architecture is that of a <c>--platform</c> value. Null allows any.</summary>
+    public static bool Allows(string? platform, string? architecture)
+    {
+        if (platform is null or "linux" || string.IsNullOrEmpty(architecture))
+        {
+            return true;
+        }
+
+        var full = platform.Contains('/', StringComparison.Ordinal) ? platform : $"linux/{platform}";
+        return Parse("platform", full).Architecture == Parse("platform", $"linux/{architecture}").Architecture;
+    }
+
     /// <summary>The images of this platform. Without a variant it means the default one, or else any.</summary>
     public List<T> Select<T>(IEnumerable<T> images, Func<T, ImagePlatform> platformOf)
     {

@@ -56,6 +56,14 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
         return request?.Reference is { } reference && stored.Exists(i => i.Id == reference.Id) ? reference : null;
     }
 
+    /// <summary>After a restore, for one, the managers list images whose layers they lack.</summary>
+    public async Task<bool> IsCompleteAsync(StoredImage image, CancellationToken cancellationToken)
+    {
+        var request = await FindPushedAsync(image.Config.Digest, new(image.Name, null, null), cancellationToken);
+        return request is not null
+            && (await _client.PreparePushAsync(request, cancellationToken: cancellationToken)).Uploads.Count == 0;
+    }
+
     /// <summary>Opens an archive for the duration of <paramref name="use"/>, and names it in errors.</summary>
     public async Task<T> ReadAsync<T>(
         string what, Func<Task<Stream>> open, string? image, Func<ImageArchive, Task<T>> use)

@@ -18,7 +18,7 @@ internal sealed partial class LocalDocker(TextWriter progress)
         if (isOk)
         {
             var fields = output.Trim().Split(' ');
-            return platform?.Split('/').Contains(fields[^1]) == false ? null : fields[0];
+            return ImagePlatform.Allows(platform, fields.ElementAtOrDefault(1)) ? fields[0] : null;
         }
 
         return error.Contains("no such image", StringComparison.OrdinalIgnoreCase) ? null : throw new CommandException($"docker image inspect {image}: {error}");
@@ -132,15 +132,37 @@ internal sealed partial class LocalDocker(TextWriter progress)
         return [.. tags.Where(found => FileSystemName.MatchesSimpleExpression(pattern, found.Tag))];
     }
 
-    public async Task BuildAsync(ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
+    /// <returns>The ID of the built image.</returns>
+    public async Task<string> BuildAsync(
+        ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo("docker", ["build", .. build.Arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
-        if (await NeedsLoadAsync(cancellationToken))
+        var scratch = Directory.CreateTempSubdirectory("swarmctl-build-");
+        try
         {
-            start.ArgumentList.Insert(1, "--load");
-        }
+            var command = new BuildInvocation(build, await HasBuildxAsync(cancellationToken), scratch.FullName);
+            await RunBuildAsync(command.Prepare(), build, onLine, cancellationToken);
 
-        build.Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
+            // The tag comes last, since another job on this engine may have moved it.
+            foreach (var name in command.ReadIds().Append(build.Image))
+            {
+                if (await TryInspectAsync(name, cancellationToken) is { } image)
+                {
+                    return image.Id;
+                }
+            }
+
+            throw new CommandException(
+                $"the build of service {build.Service} has not loaded {build.Image} into the local engine");
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    private async Task RunBuildAsync(
+        ProcessStartInfo start, ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
+    {
         using var process = Start(start);
         using var stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
         var input = WriteAsync(process.StandardInput, build.Input);
@@ -157,17 +179,16 @@ internal sealed partial class LocalDocker(TextWriter progress)
         }
     }
 
-    // Another builder keeps its result in its cache, so an older local image would be deployed.
-    private static async Task<bool> NeedsLoadAsync(CancellationToken cancellationToken)
+    // Podman's docker command answers for buildx too, but lacks its flags.
+    private static async Task<bool> HasBuildxAsync(CancellationToken cancellationToken)
     {
-        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("BUILDX_BUILDER")))
+        if (Environment.GetEnvironmentVariable("DOCKER_BUILDKIT")?.ToLowerInvariant() is "0" or "f" or "false")
         {
             return false;
         }
 
-        // The legacy builder ignores the variable and refuses the flag.
-        var (_, help, _) = await RunAsync(["build", "--help"], ReadTextAsync, cancellationToken);
-        return help.Contains("--load", StringComparison.Ordinal);
+        var (isOk, version, _) = await RunAsync(["buildx", "version"], ReadTextAsync, cancellationToken);
+        return isOk && version.Contains("buildx", StringComparison.Ordinal);
     }
 
     [GeneratedRegex("latest: digest: (sha256:[0-9a-f]{64})")]

@@ -46,7 +46,7 @@ part_compose() {
   deploy_shop
   for host in 0 1 2; do is "h$host runs it" "$(inside $host shop_web 'cat /www/version; printenv COLOR || env | grep COLOR' | xargs)" "1 *blue"; done
   before=$(tasks shop_web) worker=$(tasks shop_worker)
-  is "a second up" "$(compose up)" "*Using the local image*sent 0 bytes*Nothing has changed.*"
+  is "a second up" "$(compose up)" "*Using the deployed image*Nothing has changed.*"
   is "its plan" "$(compose up --dry-run)" "*Nothing has changed."
   is "a forced build of the same source" "$(compose up --build)" "*Building web*Nothing has changed.*"
   is "nothing has restarted" "$(tasks shop_web)" "$before"

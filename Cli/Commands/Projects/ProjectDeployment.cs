@@ -90,6 +90,7 @@ internal sealed class ProjectDeployment(
         }
 
         var response = await wait.RetryAsync(SendAsync, cancellationToken);
+        options.Images.MarkDeployed(response);
         if (!managersAdmit && !request.DryRun)
         {
             await options.Mounts.ReleaseRemovedNodeAsync(cancellationToken);

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 
 namespace SwarmOrleans.Cli.Commands.Releases;
 
@@ -28,7 +29,8 @@ internal static class GitCommit
         return DateTimeOffset.TryParse(text.Trim(), CultureInfo.InvariantCulture, out var time) ? time : null;
     }
 
-    private static async Task<string> RunAsync(
+    /// <returns>The output; empty after any failure.</returns>
+    public static async Task<string> RunAsync(
         string directory, string[] arguments, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo("git", ["-C", directory, .. arguments])
@@ -36,6 +38,7 @@ internal static class GitCommit
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);

@@ -10,6 +10,8 @@ namespace SwarmOrleans.Compose.Building;
 /// <summary>Turns the <c>build</c> sections of a loaded project into command lines of <c>docker build</c>.</summary>
 internal sealed partial class BuildReader(string project, StackMap model, Func<string, string?> valueOf, Warnings warnings)
 {
+    public bool IgnoresServiceContexts { get; init; }
+
     /// <summary>Whether a build context is a URL or a Git repository, and no path.</summary>
     public static bool IsRemote(string context) =>
         context.Contains("://", StringComparison.Ordinal) || ((string[])["git@", "github.com/", "service:"]).Any(prefix => context.StartsWith(prefix, StringComparison.Ordinal));
@@ -44,7 +46,7 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
             builds.Add(Read(entry.Key, spec.Task.Container.Image, service, build));
         }
 
-        return builds;
+        return builds.ConvertAll(new ServiceContexts(builds, model["services"]).Link);
     }
 
     private static IEnumerable<string> Each(string flag, IEnumerable<string?> values) => values.Where(value => value is { Length: > 0 }).Select(value => $"{flag}={value}");
@@ -101,9 +103,11 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
         };
     }
 
-    private static IEnumerable<string> OptionsOf(MapReader build)
+    private IEnumerable<string> OptionsOf(MapReader build)
     {
-        var contexts = build.Pairs("additional_contexts").ToLookup(c => c.Text?.StartsWith("service:", StringComparison.Ordinal) == true, c => $"{c.Name}={c.Text}");
+        var contexts = build.Pairs("additional_contexts").ToLookup(
+            c => IgnoresServiceContexts && c.Text?.StartsWith(ServiceContexts.Prefix, StringComparison.Ordinal) == true,
+            c => $"{c.Name}={c.Text}");
         if (contexts[true].Any())
         {
             build.Unsupported("additional_contexts", "build.");

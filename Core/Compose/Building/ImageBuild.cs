@@ -30,9 +30,35 @@ internal sealed record ImageBuild(string Service, string Image, SwarmImage Targe
     public string Context => Arguments[^1];
 
     /// <summary>The names that the build gives the image.</summary>
-    public IEnumerable<string> Tags => Arguments
-        .Where(flag => flag.StartsWith(TagFlag, StringComparison.Ordinal))
-        .Select(tag => tag[TagFlag.Length..]);
+    public IEnumerable<string> Tags => ValuesOf("--tag");
+
+    /// <summary>The builds that its <c>service:</c> contexts lead to, directly or not.</summary>
+    public IReadOnlyList<ImageBuild> Bases { get; init; } = [];
+
+    public IEnumerable<string> ValuesOf(string flag) => Arguments
+        .Where(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal))
+        .Select(argument => argument[(flag.Length + 1)..]);
+
+    /// <summary>The values of a flag that takes NAME=VALUE. The last one of a name counts.</summary>
+    public SortedDictionary<string, string> PairsOf(string flag, char separator = '=')
+    {
+        var pairs = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var parts in ValuesOf(flag).Select(value => value.Split(separator, 2)).Where(p => p.Length == 2))
+        {
+            pairs[parts[0]] = parts[1];
+        }
+
+        return pairs;
+    }
+
+    /// <summary>Adds flags, also to its bases. The context comes last, and a later build argument wins.</summary>
+    public ImageBuild With(IReadOnlyList<string> flags)
+    {
+        return Extend(this) with { Bases = [.. Bases.Select(Extend)] };
+
+        ImageBuild Extend(ImageBuild build) =>
+            build with { Arguments = [.. build.Arguments.SkipLast(1), .. flags, build.Context] };
+    }
 
     /// <summary>Adds the name that <c>--compatibility</c> gives an image that the file does not name.</summary>
     public ImageBuild WithLegacyName(string project)
@@ -45,6 +71,6 @@ internal sealed record ImageBuild(string Service, string Image, SwarmImage Targe
     /// <summary>Whether a pull is tried before a build, as Compose does.</summary>
     public bool TriesPull(bool isLocal, bool isForced) => IsNamed && !isForced && PullPolicy is not ("build" or "never") && (!isLocal || PullPolicy == "always");
 
-    /// <summary>Whether it is built, once a pull has been tried.</summary>
-    public bool MustBuild(bool isLocal, bool isForced) => !isLocal || isForced || PullPolicy == "build";
+    /// <summary>Whether it is built, whatever images there are.</summary>
+    public bool MustBuild(bool isForced) => isForced || PullPolicy == "build";
 }

@@ -45,7 +45,11 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         var stack = new StackReader(name, files, ValueOf) { ReadsContent = readsContent }.Read(MapReader.ForProject(model, warnings), StackDirectory.At(files, source.Directory));
         ProjectLinks.Resolve(name, model, stack.Services);
         CloseInternalPorts(stack, warnings);
-        var builds = new BuildReader(name, model, ValueOf, warnings).Read(stack.Services, isIgnored: source.IgnoredKeys.Contains("build"));
+        var buildReader = new BuildReader(name, model, ValueOf, warnings)
+        {
+            IgnoresServiceContexts = source.IgnoredKeys.Contains("build.additional_contexts"),
+        };
+        var builds = buildReader.Read(stack.Services, isIgnored: source.IgnoredKeys.Contains("build"));
         warnings.MissingVariables.UnionWith(source.MissingVariables);
         var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys).Concat(NameCollisions.Of(stack)).ToList();
         return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported)

@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Finds the commits that the images of a release were built from.</summary>
+/// <summary>Finds the commits and inputs that the images of a release were built from.</summary>
 internal static class ImageCommits
 {
     /// <summary>Fills a new release. An image that the client says nothing about keeps its earlier commit.</summary>
@@ -11,6 +11,7 @@ internal static class ImageCommits
     {
         // The restored release counts most, and then the newest.
         var known = new Dictionary<string, string>(StringComparer.Ordinal);
+        var inputs = new Dictionary<string, BuildInputs>(StringComparer.Ordinal);
         foreach (var earlier in view.ReleasesOf(release.Stack).OrderBy(other => other.Number == release.RollbackTo))
         {
             foreach (var (service, image) in ImagesOf(view.Find<ReleaseSpecs>(earlier.Id)))
@@ -18,6 +19,11 @@ internal static class ImageCommits
                 if (earlier.ImageCommits.TryGetValue(service, out var commit))
                 {
                     known[image] = commit;
+                }
+
+                if (earlier.ImageInputs.TryGetValue(image, out var built))
+                {
+                    inputs[image] = built;
                 }
             }
         }
@@ -30,6 +36,34 @@ internal static class ImageCommits
             {
                 release.ImageCommits[service] = commit;
             }
+
+            if ((note?.ImageInputs.GetValueOrDefault(image) ?? inputs.GetValueOrDefault(image)) is { } built)
+            {
+                release.ImageInputs[image] = built;
+            }
+        }
+    }
+
+    /// <summary>Other inputs can give the deployed image, and so no release. The next machine must know them.</summary>
+    public static void Amend(StoreView view, StoreTransaction transaction, Release? last, ReleaseNote? note)
+    {
+        if (last is null || note is not { ImageInputs.Count: > 0 })
+        {
+            return;
+        }
+
+        var next = last.Clone();
+        foreach (var (_, image) in ImagesOf(view.Find<ReleaseSpecs>(last.Id)))
+        {
+            if (note.ImageInputs.TryGetValue(image, out var built))
+            {
+                next.ImageInputs[image] = built;
+            }
+        }
+
+        if (!next.Equals(last))
+        {
+            transaction.Update(next);
         }
     }
 

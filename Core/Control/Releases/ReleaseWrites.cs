@@ -13,6 +13,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
 {
     private const int MaxMessageLength = 1000;
     private const int MaxCommitLength = 100;
+    private const int MaxInputsBytes = 1024;
 
     private readonly IReadOnlyList<Release> _history = view.ReleasesOf(request.Name);
 
@@ -24,6 +25,11 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         foreach (var commit in note?.ImageCommits.Values ?? [])
         {
             RequireLine("image_commits", commit, MaxCommitLength);
+        }
+
+        if (note is not null && note.ImageInputs.Values.Any(inputs => inputs.CalculateSize() > MaxInputsBytes))
+        {
+            throw UseCaseException.Invalid($"image_inputs: each must have at most {MaxInputsBytes} bytes");
         }
     }
 
@@ -45,12 +51,14 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         var retriesFailure = isRetry && failed.Any(entry => entries.ContainsKey(entry.Name));
         if (!hasChanges && !retriesFailure && last?.Outcome == Outcome.Running)
         {
+            ImageCommits.Amend(view, transaction, last, request.Note);
             return plan.RollbackTo == 0 || plan.RollbackTo == last.RollbackTo ? last : null;
         }
 
         var endsFailure = plan.RollbackTo > 0 && ReleaseHistory.LastDecided(_history)?.Outcome == Outcome.Failed;
         if (!hasChanges && !isRetry && !endsFailure)
         {
+            ImageCommits.Amend(view, transaction, last, request.Note);
             return null;
         }
 

@@ -41,21 +41,23 @@ public sealed class CheckoutTests : LabTest
         Assert.Contains($"{second} (web built from {first})", await RunAsync(Server, "swarmctl compose history"));
         Assert.DoesNotContain("Building", await RunAsync(Client, $"{Up} -d"));
 
-        Assert.Contains($"is left over from {first}", await RunAsync(Server, $"{Up} -d"));
+        Assert.Contains("Building web", await RunAsync(Server, $"{Up} -d"));
         Assert.Equal("2\n", await ReadAsync("/version"));
 
         await CommitAsync("echo text > README");
         var output = await RunAsync(Server, $"{Up} -d");
-        Assert.Contains($"was built from {second}", output);
+        Assert.Contains("Building web", output);
         Assert.Contains("Nothing has changed", output);
         Assert.Contains("Nothing has changed", await RunAsync(Server, $"{Up} -d --build"));
 
-        // Of an image that another tool has built, only the age is known.
+        // Of an image that another tool has built, the inputs are unknown.
         await RunAsync(Client, "echo 3 > version; docker build -qt shop-web .; git checkout -q version");
-        await RunAsync(Client, $"{Up} -d");
+        Assert.Contains("--no-build deploys it", await RunAsync(Client, $"{Up} -d"));
+        Assert.Equal("2\n", await ReadAsync("/version"));
+        await RunAsync(Client, $"{Up} -d --no-build");
         Assert.Equal("3\n", await ReadAsync("/version"));
         await RunAsync(Server, $"{Up} -d");
-        Assert.Contains("left over from an unknown commit", await RunAsync(Client, $"{Up} -d"));
+        Assert.Contains("Using the deployed image", await RunAsync(Client, $"{Up} -d"));
         Assert.Equal("2\n", await ReadAsync("/version"));
     }
 

@@ -1,5 +1,4 @@
 using SwarmOrleans.Cli.Images;
-using SwarmOrleans.Compose.Building;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Tests.Unit.Compose;
@@ -11,41 +10,36 @@ public sealed class ImageCommitTests
 {
     private readonly ReleaseWorld _world = new();
 
-    // The deployed build was pushed at minute 10, and the checkout committed at minute 20.
-    [Theory]
-    [InlineData("a1", "b2", 30, true)]
-    [InlineData("b2-dirty", "b2", 30, true)]
-    [InlineData("b2", "b2", 5, false)]
-    [InlineData("b2", "b2-dirty", 30, false)]
-    [InlineData("b2-dirty", "b2-dirty", 30, false)]
-    [InlineData("b2-dirty", "b2-dirty", 5, true)]
-    [InlineData("", "b2", 15, true)]
-    [InlineData("", "b2", 30, false)]
-    [InlineData("", "", 5, true)]
-    [InlineData("", "", 15, false)]
-    public void LocalImage_IsALeftover_ByItsCommitOrElseItsAge(string built, string checkout, int minute, bool expected)
-    {
-        var start = DateTimeOffset.UnixEpoch;
-        var origin = new BuildOrigin(built, checkout, start.AddMinutes(minute))
-        {
-            DeployedAt = start.AddMinutes(10),
-            CommittedAt = checkout.Length > 0 ? start.AddMinutes(20) : null,
-        };
-
-        Assert.Equal(expected, origin.IsLeftover());
-    }
-
     [Fact]
-    public void RecordedCommit_IsOnlyThatOfTheBuiltImage()
+    public void Record_IsOnlyThatOfTheBuiltImage_AndOneWithoutInputsStillOpens()
     {
         using var directory = new ProjectDirectory();
         var records = new BuildRecords($"{directory.Root}/builds");
-        Assert.Empty(records.CommitOf("web", "id1"));
+        var record = new BuildRecord("id1", "a1", new() { Files = "f" }) { IsRequested = true, DeployedTo = ["s"] };
+        Assert.Null(records.Find("web", "id1"));
 
-        Assert.Null(records.TryAdd("web", "id1", "a1"));
+        Assert.Null(records.TryAdd("web", record));
 
-        Assert.Equal("a1", records.CommitOf("web", "id1"));
-        Assert.Empty(records.CommitOf("web", "id2"));
+        var found = records.Find("web", "id1")!;
+        Assert.Equal(record.DeployedTo, found.DeployedTo);
+        Assert.Equal(record, found with { DeployedTo = record.DeployedTo });
+        Assert.Null(records.Find("web", "id2"));
+
+        File.WriteAllLines(Directory.GetFiles($"{directory.Root}/builds")[0], ["b2", "id2"]);
+        Assert.Equal("b2", records.Find("web", "id2")?.Commit);
+    }
+
+    [Fact]
+    public async Task Inputs_FollowTheirImage_AndAreRecordedEvenIfItIsUnchanged()
+    {
+        await DeployAsync("a1", "a1", Spec("web", "good:1"));
+        var again = Request(Spec("web", "good:1"));
+        again.Note = new ReleaseNote { ImageInputs = { ["good:1"] = new BuildInputs { Files = "f" } } };
+        await _world.Deployments.ReleaseAsync(again, TestContext.Current.CancellationToken);
+        await DeployAsync("b2", "b2", Spec("web", "good:2"));
+        await _world.RollBackAsync(1);
+
+        Assert.Equal(["f", null, "f"], _world.History.Select(r => r.ImageInputs.Values.SingleOrDefault()?.Files));
     }
 
     [Fact]

@@ -1,13 +1,17 @@
 using System.CommandLine;
+using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
 
 /// <summary><c>swarmctl compose build</c>. It needs no cluster.</summary>
 internal static class ComposeBuildCommand
 {
+    private static readonly TimeSpan ManagerTimeout = TimeSpan.FromSeconds(5);
+
     public static Command Create(GlobalOptions globals, ProjectInput input)
     {
         var services = ComposeCommands.ServicesArgument();
@@ -40,15 +44,12 @@ internal static class ComposeBuildCommand
             }
 
             var flags = passedOn.Where(result.GetValue).Select(flag => flag.Name)
-                .Concat((result.GetValue(variables) ?? []).Select(variable => $"--build-arg={variable}"))
+                .Concat((result.GetValue(variables) ?? []).Select(variable => $"--build-arg={WithValue(variable)}"))
                 .ToList();
-            var builder = await ImageBuilder.CreateAsync(globals.Error, globals.SocketOf(result), cancellationToken);
-            var commits = new BuildCommits(globals);
+            var local = new LocalBuilds(globals, await FindNodesAsync(globals, result, cancellationToken));
             foreach (var build in builds)
             {
-                // The context comes last, and a later build argument wins.
-                string[] arguments = [.. build.Arguments.SkipLast(1), .. flags, build.Arguments[^1]];
-                await commits.BuildAsync(builder, build with { Arguments = arguments }, cancellationToken);
+                await local.BuildAsync(build, flags, cancellationToken);
                 await globals.Output.WriteLineAsync($"Built image {build.Image}");
             }
 
@@ -58,6 +59,27 @@ internal static class ComposeBuildCommand
             }
         });
         return command;
+    }
+
+    // A name alone takes its value from the environment.
+    private static string WithValue(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { } value ? $"{variable}={value}" : variable;
+
+    private static async Task<IReadOnlyList<Node>> FindNodesAsync(
+        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + ManagerTimeout;
+            var listed = await globals.Client(result)
+                .ListNodesAsync(new ListNodesRequest(), deadline: deadline, cancellationToken: cancellationToken);
+            return listed.Nodes;
+        }
+        catch (Exception e) when (e is RpcException or CommandException && !cancellationToken.IsCancellationRequested)
+        {
+            await globals.Error.WriteLineAsync("No manager answers, so the default platform is the local engine's");
+            return [];
+        }
     }
 
     private static async Task PushAsync(GlobalOptions globals, ImageBuild build, CancellationToken cancellationToken)

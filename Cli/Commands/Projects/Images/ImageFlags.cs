@@ -7,7 +7,7 @@ internal sealed class ImageFlags
 {
     private readonly Option<bool> _build = new("--build")
     {
-        Description = "build images even if the local engine has them",
+        Description = "build images even if their inputs are unchanged",
     };
 
     private readonly Option<bool> _noBuild = new("--no-build")

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Building;
@@ -13,9 +14,9 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     // A dry run builds and pushes nothing, so it cannot know the digest.
     private static readonly string UnknownDigest = ImageManifest.Sha256 + new string('0', 64);
 
-    private readonly BuildCommits _commits = new(globals);
+    private readonly List<(string Image, BuildRecord Record, string Reference)> _requested = [];
     private ListNodesResponse? _nodes;
-    private ImageBuilder? _builder;
+    private LocalBuilds? _builds;
 
     public bool Rebuilds { get; init; }
 
@@ -37,17 +38,21 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var users = specs.ToLookup(spec => spec.Task.Container.Image, StringComparer.Ordinal);
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
         await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
-        var platform = needed.Count > 0 ? await DefaultPlatformAsync(cancellationToken) : null;
+        var running = new DeployedBuilds(globals, result, request, [.. deployed.Select(state => state.Service)]);
         request.Note ??= new ReleaseNote();
         foreach (var given in needed)
         {
-            var commit = "";
-            if (await AdjustAsync(BuildPlatform.WithDefault(given, platform), cancellationToken) is { } build)
+            var services = running.UsersOf(users[given.Image]);
+            var provided = await ProvideAsync(WithPolicy(given), running, services, request.DryRun, cancellationToken);
+            var commit = provided?.Commit ?? "";
+            if (provided is not null)
             {
-                var replaced = LeftoverCheck.ReplacedBy(users[build.Image], deployed.Select(s => s.Service.Spec));
-                var leftovers = new LeftoverCheck(globals, result, _commits, replaced);
-                (var reference, commit) = await ProvideAsync(build, leftovers, request.DryRun, cancellationToken);
-                Pin(users[build.Image], reference);
+                Pin(users[given.Image], provided.Reference);
+            }
+
+            if (provided?.Inputs is { } inputs)
+            {
+                request.Note.ImageInputs[provided.Reference] = inputs;
             }
 
             foreach (var spec in users[given.Image].Where(spec => !ReferenceEquals(spec, request.OneOffService)))
@@ -69,6 +74,19 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         }
     }
 
+    /// <summary>A build of <c>compose build</c> goes to a service once, so that it never undoes a later one.</summary>
+    public void MarkDeployed(DeployStackResponse response)
+    {
+        foreach (var (image, record, reference) in _requested)
+        {
+            var users = StackDeployment.ServicesOf(response).Where(c => c.NewSpec.Task.Container.Image == reference);
+            if (_builds!.Find(image, record.Id) is { } stored)
+            {
+                _builds.Save(image, stored with { DeployedTo = [.. stored.DeployedTo.Union(users.Select(c => c.Id))] });
+            }
+        }
+    }
+
     // Nodes need neither a policy nor credentials for an image in the store.
     private static void Pin(IEnumerable<ServiceSpec> specs, string reference)
     {
@@ -82,17 +100,6 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
     private static bool IsFromRegistry(ServiceSpec spec) => !SwarmImage.IsNamedBy(spec.Task.Container.Image);
 
-    private async Task<string?> DefaultPlatformAsync(CancellationToken cancellationToken)
-    {
-        if (Environment.GetEnvironmentVariable("DOCKER_DEFAULT_PLATFORM") is { Length: > 0 })
-        {
-            // docker reads it itself.
-            return null;
-        }
-
-        return BuildPlatform.Of(await NodesAsync(cancellationToken));
-    }
-
     private async Task<IReadOnlyList<Node>> NodesAsync(CancellationToken cancellationToken)
     {
         _nodes ??= await globals.Client(result)
@@ -100,33 +107,14 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         return _nodes.Nodes;
     }
 
-    // Null if the nodes are to pull the image instead.
-    private async Task<ImageBuild?> AdjustAsync(ImageBuild build, CancellationToken cancellationToken)
+    private ImageBuild WithPolicy(ImageBuild build)
     {
         if (Pull is not null && (build.PullPolicy != "build" || NeverBuilds))
         {
-            build = build with { PullPolicy = Pull.Value.ToString().ToLowerInvariant() };
+            return build with { PullPolicy = Pull.Value.ToString().ToLowerInvariant() };
         }
 
-        if (!NeverBuilds)
-        {
-            return build;
-        }
-
-        if (await LocalDocker.TryInspectAsync(build.Image, cancellationToken) is not null
-            && await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken) is not null)
-        {
-            return build.PullPolicy == "build" ? build with { PullPolicy = null } : build;
-        }
-
-        if (!build.IsNamed)
-        {
-            var platform = build.Platform is null ? "" : $" for {build.Platform}";
-            throw new CommandException(
-                $"--no-build: the local engine lacks the image of service {build.Service}{platform}");
-        }
-
-        return null;
+        return NeverBuilds && build.PullPolicy == "build" ? build with { PullPolicy = null } : build;
     }
 
     private async Task PinLocalImagesAsync(
@@ -165,54 +153,73 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         }
     }
 
-    /// <returns>The image's reference and commit.</returns>
-    private async Task<(string Reference, string Commit)> ProvideAsync(
-        ImageBuild build, LeftoverCheck leftovers, bool isDryRun, CancellationToken cancellationToken)
+    /// <returns>Null if the nodes are to pull the image instead.</returns>
+    private async Task<ProvidedImage?> ProvideAsync(
+        ImageBuild build,
+        DeployedBuilds running,
+        List<Service> users,
+        bool isDryRun,
+        CancellationToken cancellationToken)
     {
-        var id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
-        var isPulled = build.TriesPull(id is not null, Rebuilds);
-        if (isPulled && !isDryRun)
+        _builds ??= new LocalBuilds(globals, await NodesAsync(cancellationToken));
+        if (build.MustBuild(Rebuilds))
         {
-            isPulled = await TryPullAsync(build, cancellationToken);
-            id = await LocalDocker.FindAsync(build.Image, build.Platform, cancellationToken);
+            return await PushAsync(_builds, build, local: null, isDryRun, cancellationToken);
         }
 
-        var mustBuild = build.MustBuild(id is not null, Rebuilds)
-            || (!NeverBuilds && !isPulled && await leftovers.IsLeftoverAsync(build, id!, cancellationToken));
-        var commit = mustBuild ? "" : await _commits.CheckAsync(build, id!, cancellationToken);
-        if (isDryRun)
+        var platform = _builds.PlatformOf(build);
+        var checkout = await _builds.Inputs.ReadAsync(build, cancellationToken);
+        var selection = new BuildSelection(globals, new ImagePusher(globals, result), _builds, build, checkout)
         {
-            return (await PlanAsync(build.Image, mustBuild ? null : id, build.Target, cancellationToken), commit);
-        }
-
-        _builder ??= await ImageBuilder.CreateAsync(
-            globals.Error, await NodesAsync(cancellationToken), cancellationToken);
-        if (mustBuild)
+            Users = users,
+            Deployed = await running.FindAsync(users, platform, cancellationToken),
+        };
+        switch (await selection.SelectAsync(NeverBuilds, isDryRun, cancellationToken))
         {
-            await globals.Error.WriteLineAsync($"Building {build.Service}");
-            (id, commit) = await _commits.BuildAsync(_builder, build, cancellationToken);
+            case ImageSource.Deployed:
+                // Edits that were deployed may have been committed since.
+                var kept = selection.Deployed!;
+                var isCommitted = kept.Inputs?.Files == checkout.Files
+                    && checkout is { IsEdited: false, CommittedFiles.Length: > 0 };
+                return new ProvidedImage(kept.Reference, "", isCommitted ? checkout : kept.Inputs);
+            case ImageSource.Local:
+                return await PushAsync(_builds, build, selection.Local, isDryRun, cancellationToken);
+            case ImageSource.Build when !NeverBuilds:
+                return await PushAsync(_builds, build, local: null, isDryRun, cancellationToken);
+            case ImageSource.Build when build.IsNamed:
+                return null;
+            default:
+                var wanted = platform is null ? build.Service : $"{build.Service} for {platform}";
+                throw new CommandException($"--no-build: the local engine lacks the image of service {wanted}");
         }
-        else
-        {
-            await globals.Error.WriteLineAsync($"Using the local image {build.Image}; --build rebuilds it");
-        }
-
-        var pusher = new ImagePusher(globals, result) { Expires = true };
-        var pushed = await pusher.PushLocalAsync(build.Image, id!, build.Target, cancellationToken);
-        await _builder.ReleaseNamesAsync(build, id!, cancellationToken);
-        return (pushed.Reference, commit);
     }
 
-    private async Task<bool> TryPullAsync(ImageBuild build, CancellationToken cancellationToken)
+    // Without a local image, it builds one.
+    private async Task<ProvidedImage> PushAsync(
+        LocalBuilds builds, ImageBuild build, BuildRecord? local, bool isDryRun, CancellationToken cancellationToken)
     {
-        await globals.Error.WriteLineAsync($"Pulling {build.Image}");
-        var error = await LocalDocker.TryPullAsync(build.Image, build.Platform, cancellationToken);
-        if (error is not null)
+        if (isDryRun)
         {
-            await globals.Error.WriteLineAsync($"Cannot pull {build.Image}: {error}");
+            var planned = await PlanAsync(build.Image, local?.Id, build.Target, cancellationToken);
+            return new ProvidedImage(planned, local?.Commit ?? "", local?.Inputs);
         }
 
-        return error is null;
+        if (local is null)
+        {
+            await globals.Error.WriteLineAsync($"Building {build.Service}");
+            local = await builds.BuildAsync(build, flags: null, cancellationToken);
+        }
+
+        // By its ID, since another job on this engine may move the tag.
+        var pusher = new ImagePusher(globals, result) { Expires = true };
+        var pushed = await pusher.PushLocalAsync(local.Id, local.Id, build.Target, cancellationToken);
+        await builds.ReleaseAsync(build, local.Id, cancellationToken);
+        if (local.IsRequested)
+        {
+            _requested.Add((build.Image, local, pushed.Reference));
+        }
+
+        return new ProvidedImage(pushed.Reference, local.Commit, local.Inputs);
     }
 
     // The id is null for an image that would be built.
@@ -229,4 +236,6 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         await globals.Error.WriteLineAsync($"Would {verb} image {image}; the plan assumes that it changes");
         return $"{image}@{UnknownDigest}";
     }
+
+    private sealed record ProvidedImage(string Reference, string Commit, BuildInputs? Inputs);
 }

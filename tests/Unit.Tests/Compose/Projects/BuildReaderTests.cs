@@ -40,6 +40,8 @@ public sealed class BuildReaderTests : IDisposable
     [InlineData("build: {contxt: .}", "did you mean \"context\"")]
     [InlineData("build: {dockerfile: a, dockerfile_inline: b}", "exclude each other")]
     [InlineData("build: {secrets: [none]}", "must be declared")]
+    [InlineData("build: {additional_contexts: [a=service:web]}", "depends on itself")]
+    [InlineData("build: {additional_contexts: [a=service:db]}", "must name an enabled service")]
     [InlineData("image: A, build: .", "cannot name a built image")]
     public void InvalidBuild_IsRefused(string service, string message) =>
         Assert.Contains(message, Assert.Throws<StackFileException>(() => Read($"services: {{web: {{{service}}}}}")).Message, StringComparison.Ordinal);
@@ -54,8 +56,10 @@ public sealed class BuildReaderTests : IDisposable
     public void PullAndBuild_AreDecidedAsInCompose(string service, bool isLocal, bool isForced, string expected)
     {
         var build = Read($"services: {{web: {{{service}}}}}");
+        var choice = new ImageChoice(Deployed: null, isLocal ? InputMatch.Equal : null);
+        var builds = build.MustBuild(isForced) || choice.Decide() == ImageSource.Build;
 
-        Assert.Equal(expected, $"{(build.TriesPull(isLocal, isForced) ? "pull " : "")}{(build.MustBuild(isLocal, isForced) ? "build" : "")}".Trim());
+        Assert.Equal(expected, $"{(build.TriesPull(isLocal, isForced) ? "pull " : "")}{(builds ? "build" : "")}".Trim());
     }
 
     private ImageBuild Read(string compose) => Assert.Single(_directory.Read(compose).Builds);

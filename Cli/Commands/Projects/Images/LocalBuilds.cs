@@ -1,0 +1,67 @@
+using SwarmOrleans.Cli.Commands.Releases;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Images;
+using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>Builds a project's images for a swarm's nodes, and records what each was built from.</summary>
+internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nodes)
+{
+    private readonly BuildRecords _records = BuildRecords.OfUser();
+    private ImageBuilder? _builder;
+
+    public InputReader Inputs { get; private set; } = new();
+
+    /// <summary>Null for the local engine's.</summary>
+    public string? PlatformOf(ImageBuild build)
+    {
+        var chosen = Environment.GetEnvironmentVariable("DOCKER_DEFAULT_PLATFORM");
+        return build.Platform ?? (string.IsNullOrEmpty(chosen) ? BuildPlatform.Of(nodes) : chosen);
+    }
+
+    public BuildRecord? Find(string image, string id) => _records.Find(image, id);
+
+    public void Save(string image, BuildRecord record)
+    {
+        if (_records.TryAdd(image, record) is { } error)
+        {
+            var effect = record.IsRequested ? ", so \"up\" deploys it only with --no-build" : "";
+            StackReport.Warn(globals, [$"cannot record the build of image {image}{effect}: {error}"]);
+        }
+    }
+
+    /// <param name="build">As the files have it.</param>
+    /// <param name="flags">Those of <c>compose build</c>; null for the build of a deployment.</param>
+    /// <param name="cancellationToken">Stops the build.</param>
+    public async Task<BuildRecord> BuildAsync(
+        ImageBuild build, IReadOnlyList<string>? flags, CancellationToken cancellationToken)
+    {
+        var commit = await GitCommit.FindAsync(build.Context, cancellationToken);
+        var before = await Inputs.ReadAsync(build, cancellationToken);
+        _builder ??= await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);
+        var complete = BuildPlatform.WithDefault(build, PlatformOf(build)).With(flags ?? []);
+        var id = await _builder.BuildAsync(complete, cancellationToken);
+
+        // Of a file that has changed meanwhile, the builder may have read either version.
+        Inputs = new InputReader();
+        var after = await Inputs.ReadAsync(build, cancellationToken);
+        if (after.Files != before.Files)
+        {
+            before.Files = "";
+            before.IsEdited |= after.IsEdited || after.CommittedFiles != before.CommittedFiles;
+        }
+
+        var record = new BuildRecord(id, commit, before) { IsRequested = flags is not null };
+        Save(build.Image, record);
+        return record;
+    }
+
+    /// <summary>Lets a node's clean-up have an image that has reached the image store.</summary>
+    public async Task ReleaseAsync(ImageBuild build, string id, CancellationToken cancellationToken)
+    {
+        _builder ??= await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);
+        await _builder.ReleaseNamesAsync(build, id, cancellationToken);
+    }
+}

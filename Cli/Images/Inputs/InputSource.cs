@@ -1,0 +1,112 @@
+using System.Security.Cryptography;
+using System.Text;
+using SwarmOrleans.Cli.Commands.Releases;
+using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Images;
+
+/// <summary>A context or a Dockerfile.</summary>
+/// <param name="Directory">The context, or where the Dockerfile is.</param>
+/// <param name="OnlyFile">The Dockerfile's name; null for a context.</param>
+/// <param name="IgnoreFile">The path of a context's patterns, which need not exist.</param>
+internal sealed record InputSource(string Directory, string? OnlyFile, string? IgnoreFile)
+{
+    private const string IgnoreName = ".dockerignore";
+
+    public bool Exists => Path.Exists(Path.Combine(Directory, OnlyFile ?? ""));
+
+    /// <summary>The local sources of one build, in an order that is the same on every machine.</summary>
+    public static IEnumerable<InputSource> Of(ImageBuild build)
+    {
+        if (!BuildReader.IsRemote(build.Context))
+        {
+            var ignoreFile = Path.Combine(build.Context, IgnoreName);
+            if (build.Input is null)
+            {
+                var path = build.ValuesOf("--file").LastOrDefault() ?? DefaultDockerfileOf(build.Context);
+                var real = File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName : null;
+                var file = new FileInfo(real ?? path);
+                yield return new InputSource(file.DirectoryName!, file.Name, null);
+                ignoreFile = File.Exists(path + IgnoreName) ? path + IgnoreName : ignoreFile;
+            }
+
+            yield return new InputSource(build.Context, null, ignoreFile);
+        }
+
+        foreach (var context in build.PairsOf("--build-context").Values.Where(path => !BuildReader.IsRemote(path)))
+        {
+            yield return new InputSource(context, null, Path.Combine(context, IgnoreName));
+        }
+    }
+
+    /// <summary>Empty if all texts are.</summary>
+    public static string Digest(IEnumerable<string> texts)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var isEmpty = true;
+        foreach (var text in texts)
+        {
+            hash.AppendData(Encoding.UTF8.GetBytes($"{text}\0"));
+            isEmpty &= text.Length == 0;
+        }
+
+        return isEmpty ? "" : Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    public static string Digest(IEnumerable<(string Path, string Hash)> files) =>
+        Digest(files.Select(file => $"{file.Path}\0{file.Hash}"));
+
+    public async Task<BuildInputs> ReadAsync(CancellationToken cancellationToken)
+    {
+        var listing = ListCommittedAsync("HEAD", cancellationToken);
+        var edits = GitAsync(["diff", "--name-only", "--no-renames", "--relative", "-z", "HEAD"], cancellationToken);
+        var files = OnlyFile is null
+            ? ContextFiles.Hash(Directory, new DockerIgnore(ReadPatterns()), cancellationToken)
+            : [(OnlyFile, ContextFiles.Hash(new FileInfo(Path.Combine(Directory, OnlyFile))))];
+        var committed = await listing;
+        var tracked = committed.Select(file => file.Path).ToHashSet();
+        return new BuildInputs
+        {
+            Files = Digest(files),
+            CommittedFiles = Digest(committed),
+            UntrackedFiles = Digest(files.Where(file => !tracked.Contains(file.Path))),
+            IsEdited = tracked.Overlaps(await edits),
+        };
+    }
+
+    /// <summary>Its files in a commit, with Git's modes and hashes; none if Git does not have that commit.</summary>
+    public async Task<List<(string Path, string Hash)>> ListCommittedAsync(
+        string commit, CancellationToken cancellationToken)
+    {
+        var lines = await GitAsync(["ls-tree", "-r", "-z", commit], cancellationToken);
+        var patterns = "";
+        if (IgnoreFile is not null && lines.Length > 0)
+        {
+            string[] show = ["cat-file", "blob", $"{commit}:./{Path.GetFileName(IgnoreFile)}"];
+            patterns = await GitCommit.RunAsync(Path.GetDirectoryName(IgnoreFile)!, show, cancellationToken);
+        }
+
+        var ignore = new DockerIgnore(patterns);
+        var files = lines.Select(line => line.Split('\t', 2)).Select(fields => (Path: fields[1], Hash: fields[0]));
+        return [.. files.Where(file => !ignore.Excludes(file.Path))];
+    }
+
+    private static string DefaultDockerfileOf(string context)
+    {
+        var usual = Path.Combine(context, "Dockerfile");
+        return File.Exists(usual) ? usual : Path.Combine(context, "dockerfile");
+    }
+
+    // Docker reads UTF-8, whatever a byte order mark says.
+    private string ReadPatterns() =>
+        File.Exists(IgnoreFile) ? Encoding.UTF8.GetString(File.ReadAllBytes(IgnoreFile)) : "";
+
+    private async Task<string[]> GitAsync(string[] command, CancellationToken cancellationToken)
+    {
+        string[] options = ["--no-optional-locks", "--literal-pathspecs", "-c", "core.fsmonitor=false"];
+        string[] arguments = [.. options, .. command, "--", OnlyFile ?? "."];
+        var output = await GitCommit.RunAsync(Directory, arguments, cancellationToken);
+        return output.Split('\0', StringSplitOptions.RemoveEmptyEntries);
+    }
+}

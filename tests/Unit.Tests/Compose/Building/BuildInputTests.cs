@@ -1,0 +1,84 @@
+using System.Diagnostics;
+using SwarmOrleans.Cli.Images;
+using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.Compose;
+
+public sealed class BuildInputTests : IDisposable
+{
+    private const string Commit = "git add -A; git -c user.name=a -c user.email=a@example.test commit -qm a";
+
+    private const string Project = """
+        services:
+          web: {build: {context: web, dockerfile: ../Web, args: {A: one}, additional_contexts: {b: "service:base"}}}
+          base: {build: {context: base, additional_contexts: {lib: lib}}}
+        """;
+
+    private readonly ProjectDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("", "touch -d 2001-01-01 web/a; chmod 600 web/a; mkdir -p web/empty web/x/.git/y", "Equal")]
+    [InlineData("", "echo 2 > web/a.log; echo 2 > README; COMMIT", "Equal")]
+    [InlineData("", "echo 2 > web/a", "Uncommitted")]
+    [InlineData("", "mkfifo web/pipe; ln -s . web/loop", "Uncommitted")]
+    [InlineData("", "echo a >> web/.dockerignore", "Uncommitted")]
+    [InlineData("", "echo 2 > README; COMMIT; echo 2 > web/notes", "Uncommitted")]
+    [InlineData("", "chmod +x web/a; COMMIT", "OtherFiles")]
+    [InlineData("", "mv web/a web/ä; COMMIT", "OtherFiles")]
+    [InlineData("", "echo 2 > Web; COMMIT", "OtherFiles")]
+    [InlineData("", "echo 2 > lib/a; COMMIT", "OtherFiles")]
+    [InlineData("", "sed -i s/one/two/ compose.yml", "OtherSettings")]
+    [InlineData("", "sed -i 's/args/target: t, args/' compose.yml", "OtherSettings")]
+    [InlineData("echo 2 > web/a", "git checkout -q .", "OtherFiles")]
+    [InlineData("echo 2 > web/a", "COMMIT", "Equal")]
+    [InlineData("echo a > Web.dockerignore", "echo 2 > web/a; COMMIT", "Equal")]
+    [InlineData("echo 1 > web/dist", "echo 2 > README; COMMIT; echo 2 > web/dist", "OtherFiles")]
+    [InlineData("", "rm -rf .git", "Equal")]
+    [InlineData("", "rm -rf .git; echo 2 > web/a", "Unknown")]
+    public async Task Checkout_IsComparedWithTheBuild(string before, string after, string match)
+    {
+        await CreateAsync();
+        var built = await ReadAfterAsync(before);
+
+        Assert.Equal(match, InputComparison.Of(built, await ReadAfterAsync(after)).ToString());
+    }
+
+    [Theory]
+    [InlineData("echo 2 > README; COMMIT", true)]
+    [InlineData("echo 2 > web/a", true)]
+    [InlineData("echo 2 > web/a; COMMIT", false)]
+    [InlineData("rm -rf .git; git init -q; echo 2 > README; COMMIT", false)]
+    public async Task ReleaseWithoutHashes_IsJudgedByItsCommit(string change, bool fits)
+    {
+        var first = await CreateAsync();
+        var checkout = await ReadAfterAsync(change);
+
+        var built = await InputReader.InferAsync(Web(), first.Commit, checkout, TestContext.Current.CancellationToken);
+
+        Assert.Equal(fits, InputComparison.Of(built, checkout).Fits());
+    }
+
+    private ImageBuild Web() => _directory.Read(File.ReadAllText($"{_directory.Root}/compose.yml")).Builds
+        .Single(build => build.Service == "web");
+
+    private Task<BuildInputs> CreateAsync()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/git"), "not installed: git");
+        _directory.Write("compose.yml", Project);
+        _directory.Write("web/.dockerignore", "*.log");
+        _directory.Write(".gitignore", "dist");
+        return ReadAfterAsync("mkdir base lib; echo 1 | tee Web web/a base/Dockerfile > lib/a; git init -q; COMMIT");
+    }
+
+    private async Task<BuildInputs> ReadAfterAsync(string script)
+    {
+        string[] arguments = ["-ec", script.Replace("COMMIT", Commit, StringComparison.Ordinal)];
+        using var shell = Process.Start(new ProcessStartInfo("sh", arguments) { WorkingDirectory = _directory.Root })!;
+        await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(0, shell.ExitCode);
+        return await new InputReader().ReadAsync(Web(), TestContext.Current.CancellationToken);
+    }
+}
