@@ -25,7 +25,7 @@ internal static class ArgumentOrder
                 break;
             }
 
-            if (word == Commands.StartFlags.Schedule && next is ['@', ..])
+            if (word is Commands.StartFlags.Schedule or "--check-schedule" && next is ['@', ..])
             {
                 // On its own, @daily would be read as a response file.
                 arranged.Add($"{word}={words[++at]}");

@@ -27,7 +27,7 @@ public sealed class BackupTrialTests : BackupWorldTest
     public async Task Trial_IsRepeatedAfterAWeek_AndNotAfterEachBackup()
     {
         await CreateAsync("db", "=postgres");
-        await EnableAsync("/target --check-schedule=@yearly");
+        await EnableAsync("/target --check-schedule @yearly");
         var first = RecordOf("db").RestoredAt;
 
         await RunAsync("db");
