@@ -31,6 +31,11 @@ internal sealed class BackupVerifier(
         var target = BackupWrites.TargetIn(view);
         var unit = BackupUnits.Of(view).Find(unit => unit.Id == request.Id)
             ?? throw UseCaseException.NotFound("backup", request.Id);
+        if (unit.Exclusion.Length > 0)
+        {
+            throw UseCaseException.Precondition($"{unit.Title} is not backed up: {unit.Exclusion}");
+        }
+
         var snapshot = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot
             ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
         var error = await RunAsync(new Attempt(target, unit, snapshot, request, IsTrial: false), cancellationToken);

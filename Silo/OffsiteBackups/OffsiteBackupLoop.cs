@@ -36,13 +36,23 @@ internal sealed partial class OffsiteBackupLoop(
     private static List<StoreTransaction> UpkeepOf(StoreView view, List<BackupUnit> units, HashSet<string> runningIds)
     {
         var writes = units
-            .Where(unit => view.Find<BackupRecord>(unit.Id) is null)
+            .Where(unit => unit.Gap == BackupGap.None && view.Find<BackupRecord>(unit.Id) is null)
             .Select(unit => new StoreTransaction().Create(new BackupRecord { Id = unit.Id }))
             .ToList();
-        var ids = units.Select(unit => unit.Id).ToHashSet();
+        var ids = units.Where(unit => unit.Gap == BackupGap.None).Select(unit => unit.Id).ToHashSet();
+        var unmounted = units.Where(unit => unit.Gap == BackupGap.Unmounted).Select(unit => unit.Id).ToHashSet();
         foreach (var record in view.All<BackupRecord>().Where(record => !runningIds.Contains(record.Id)))
         {
-            if (!ids.Contains(record.Id))
+            if (!ids.Contains(record.Id) && unmounted.Contains(record.Id) && record.LastGood is not null)
+            {
+                // Its last backup stays listed, but nothing would carry out a request.
+                var idle = new BackupRecord(record) { IsRunning = false, IsRequested = false, CheckRequest = null };
+                if (!idle.Equals(record))
+                {
+                    writes.Add(new StoreTransaction().Update(idle));
+                }
+            }
+            else if (!ids.Contains(record.Id))
             {
                 writes.Add(new StoreTransaction().Remove(record));
             }
@@ -86,9 +96,10 @@ internal sealed partial class OffsiteBackupLoop(
         BackupTarget target, RunningJobs<Job> running, long term, CancellationToken cancellationToken)
     {
         var view = store.Current;
-        var units = BackupUnits.Of(view).FindAll(unit => unit.Exclusion.Length == 0);
+        var all = BackupUnits.Of(view);
+        var units = all.FindAll(unit => unit.Exclusion.Length == 0);
         var busy = running.Jobs.ConvertAll(job => job.Units);
-        var upkeep = UpkeepOf(view, units, [.. busy.SelectMany(job => job).Select(unit => unit.Id)]);
+        var upkeep = UpkeepOf(view, all, [.. busy.SelectMany(job => job).Select(unit => unit.Id)]);
         if (upkeep.Count > 0)
         {
             await store.CommitAllAsync(

@@ -28,14 +28,17 @@ public static class BackupListing
         {
             var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord { Id = unit.Id };
             var isScheduled = target is not null && unit.Exclusion.Length == 0 && !response.IsRehearsal;
+
+            // Without a task, the mode only says how the files would be copied.
+            var last = unit.IsVolume && unit.Services.All(MountUser.IsAtRest) ? status.LastGood : null;
             response.Backups.Add(new BackupInfo
             {
                 Id = unit.Id,
                 Repository = unit.Repository,
                 Volume = unit.Volume,
                 NodeName = NameOf(view, recovery, unit.NodeId),
-                Mode = unit.Mode,
-                Preset = unit.Preset,
+                Mode = last?.Snapshot?.Mode ?? unit.Mode,
+                Preset = last?.Dump?.Preset ?? unit.Preset,
                 Status = BackupTrials.IsWanted(unit) ? status : new BackupRecord(status) { Trial = null },
                 NextDue = isScheduled ? BackupTimes.DueAt(unit, status, target!.Settings, now)?.ToTimestamp() : null,
                 Exclusion = unit.Exclusion,

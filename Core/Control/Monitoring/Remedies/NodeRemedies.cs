@@ -29,6 +29,7 @@ internal static class NodeRemedies
         const string Purpose = "restore its last backups on another node";
         var units = view.LocalVolumes.ClaimsOn(nodeId)
             .Where(claim => claim.Role != VolumeClaim.Types.Role.Unpinned && view.Count<BackupTarget>() > 0)
+            .Where(claim => !LocalMounts.IsBind(claim.Volume) || OperationPlans.IsMounted(view, claim))
             .GroupBy(
                 claim => claim.Volume,
                 claim => $"{BackupNames.RepositoryOf(claim.Volume)}/{BackupUnits.OwnerOf(claim)}")

@@ -31,12 +31,14 @@ internal sealed record MountUser(VolumeClaim Claim, Service? Service, Mount? Mou
         var mode = mount is null || isGuest ? BackupMode.Pause : BackupLabels.ModeOf(spec, mount);
 
         // Without a task nothing can run the command, and nothing writes to the files.
-        var isAtRest = service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
+        var isAtRest = IsAtRest(service);
         return new MountUser(claim, service, mount, isAtRest && mode == BackupMode.Command ? BackupMode.Pause : mode)
         {
             IsGuest = isGuest,
         };
     }
+
+    public static bool IsAtRest(Service service) => service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
 
     /// <summary>Whether a deployer's service mounts a volume by a grant, even by one that has been removed.</summary>
     public static bool IsGuestOf(StoreView view, Service service, string source)
