@@ -35,7 +35,7 @@ adapt_dump() {
   printf '%s\n' "set global max_allowed_packet = $packet_limit; set max_statement_time = 0;" \
     "create temporary table mysql.kept_accounts select * from mysql.global_priv where user = 'healthcheck';"
   sed "s|^/\\*! FLUSH PRIVILEGES \\*/;\$|$keep|" &&
-    printf '%s\n' "$keep" "flush engine logs; select 'loaded';"
+    printf '%s\n' "$keep" "set global read_only = $read_only; flush engine logs; select 'loaded';"
 }
 
 await_server
@@ -49,6 +49,8 @@ case $action in
     as_root mariadb-dump --max-allowed-packet=1G --default-character-set=utf8mb4 "$@"
     ;;
   load)
+    # Other clients would write between the dump's rows. This holds back all but administrators, and is not stored.
+    read_only=$(query 'select @@global.read_only; set global read_only = 1')
     empty_server
     # A blob has twice its size in the dump. A session keeps the limit that it has begun with.
     packet_limit=$(query 'select @@global.max_allowed_packet; set global max_allowed_packet = 1073741824')

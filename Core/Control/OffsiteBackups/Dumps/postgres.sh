@@ -32,20 +32,36 @@ empty_server() {
     "$disown" '\connect postgres' "$disown" "select format('drop role %I', rolname) $roles" | run_psql -d template1
 }
 
+# Other clients would write between the dump's rows. They may still read, as health checks do. The setting is in the
+# volume, which is discarded unless the load ends. A server that forbids ALTER SYSTEM is loaded without it.
+refuse_writes() {
+  allow_writes=
+  if query 'alter system set default_transaction_read_only = on' 2> /dev/null; then
+    allow_writes='alter system reset default_transaction_read_only; select pg_reload_conf();'
+    query 'select pg_reload_conf()' > /dev/null
+  fi
+}
+
 # The role that loads cannot be dropped, and needs its present password to the end. Clients of the database postgres
-# must not keep that from being replaced.
+# must not keep that from being replaced. From version 16 on, a superuser's grants are valid only in the name of the
+# role that has initialized the server, which may be another one now.
 adapt_dump() {
   own_settings=
+  superusers=
   while IFS= read -r line; do
     case $line in
       "DROP ROLE IF EXISTS $self;" | "DROP ROLE $self;" | "CREATE ROLE $self;") continue ;;
       "ALTER ROLE $self WITH "*) own_settings=$line && continue ;;
+      "ALTER ROLE "*" WITH SUPERUSER "*) superusers="$superusers${line%% WITH SUPERUSER *};" ;;
+      "GRANT "*" GRANTED BY "*)
+        case $superusers in *"ALTER ROLE ${line##* GRANTED BY }"*) line="${line% GRANTED BY *};" ;; esac
+        ;;
     esac
     printf '%s\n' "$line"
     case $line in '\connect '*) break ;; esac
   done
   sed '/^COPY .* FROM stdin;$/,/^\\\.$/!s/^\(DROP DATABASE postgres\);$/\1'"$force;/" &&
-    printf '%s\n' "$own_settings" 'checkpoint;' '\echo loaded'
+    printf '%s\n' "$allow_writes" "$own_settings" 'checkpoint;' '\echo loaded'
 }
 
 await_server
@@ -63,6 +79,7 @@ case $action in
   load)
     self=$(query 'select quote_ident(current_user)')
     force=$(query "select ' with (force)' where current_setting('server_version_num')::int >= 130000")
+    refuse_writes
     empty_server
     # The shell may lack pipefail.
     result=$(adapt_dump | run_psql -d postgres -o /dev/null)
