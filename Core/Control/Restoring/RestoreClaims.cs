@@ -102,7 +102,7 @@ internal static class RestoreClaims
     {
         if (draft.Rows[0].Progress.HasSwitched)
         {
-            RestorePins.Move(draft, RestorePins.Reversed(draft.Plan.Pins));
+            RestorePins.Move(draft, RestorePins.Reversed(draft.Plan.Pins.Except(RestorePins.KeptAfterFailure(draft))));
         }
 
         foreach (var row in draft.Rows)

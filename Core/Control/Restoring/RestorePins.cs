@@ -39,6 +39,39 @@ internal static class RestorePins
     public static IEnumerable<MovedPin> Reversed(IEnumerable<MovedPin> pins) =>
         pins.Select(pin => new MovedPin(pin) { Former = pin.Next, Next = pin.Former });
 
+    /// <summary>The pins of other projects, which have no data, and so move although the restore has failed.</summary>
+    public static List<MovedPin> KeptAfterFailure(RestoreDraft draft)
+    {
+        var hasFailed = draft.Outcome == RestoreProgress.Types.Outcome.Failed;
+        var isUndo = draft.Rows[0].Progress.UndoesId.Length > 0;
+        if (!hasFailed || isUndo || draft.Rows.Exists(row => !draft.View.IsConnected(row.TargetNodeId)))
+        {
+            return [];
+        }
+
+        var projects = draft.Rows.SelectMany(row => row.Progress.Projects).ToHashSet();
+        var pins =
+            from pin in draft.Plan.Pins
+            let service = draft.View.Find<Service>(pin.ServiceId)
+            where service is not null && service.Spec.Task.Container?.Mounts.Count is null or 0
+            where !projects.Contains(ProblemObjects.StackOf(service))
+            select pin;
+        return [.. pins];
+    }
+
+    /// <summary>Moves those for good, and names them in the restore's error.</summary>
+    public static void MoveAfterFailure(RestoreDraft draft)
+    {
+        var pins = KeptAfterFailure(draft);
+        Move(draft, pins);
+        Keep(draft, pins);
+        foreach (var pin in pins)
+        {
+            var name = draft.View.Find<Service>(pin.ServiceId)!.Spec.Annotations.Name;
+            draft.Rows[0].Error += $"; {name} has no data, so its constraint {pin.Former} is now {pin.Next}";
+        }
+    }
+
     public static void Replace(TaskSpec? spec, MovedPin pin)
     {
         var constraints = spec?.Placement?.Constraints;
@@ -118,13 +151,13 @@ internal static class RestorePins
     }
 
     /// <summary>Keeps the next deployment, and any rollback, from returning to the former node.</summary>
-    public static void Keep(RestoreDraft draft)
+    public static void Keep(RestoreDraft draft, IReadOnlyList<MovedPin> pins)
     {
         var view = draft.View;
-        KeepInHistory(draft.Writes, view, draft.Plan.Pins);
+        KeepInHistory(draft.Writes, view, pins);
         var prefix = $"{IdKey}==";
         var moves =
-            from pin in draft.Plan.Pins
+            from pin in pins
             where pin.Former.StartsWith(prefix, StringComparison.Ordinal)
             let project = ProblemObjects.StackOf(view.Find<Service>(pin.ServiceId))
             select (Project: project, From: pin.Former[prefix.Length..], To: pin.Next[prefix.Length..]);

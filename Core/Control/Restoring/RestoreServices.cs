@@ -39,6 +39,14 @@ internal static class RestoreServices
 
     public static void Start(RestoreDraft draft)
     {
+        // A restore whose download has failed has not listed its services yet.
+        var moved = RestorePins.KeptAfterFailure(draft).Select(pin => pin.ServiceId).ToHashSet();
+        if (moved.Count > 0 && draft.Plan.Services.Count == 0)
+        {
+            draft.Plan.Services.AddRange(
+                RestoreScope.Of(draft.View, draft.Rows, draft.Now).Where(entry => moved.Contains(entry.Id)));
+        }
+
         var starting = new List<Service>();
         foreach (var (entry, service) in ServicesOf(draft))
         {
@@ -60,23 +68,23 @@ internal static class RestoreServices
             }
         }
 
-        StartInOrder(draft, starting);
+        StartInOrder(draft, starting, moved);
     }
 
     /// <summary>False after a failure that leaves the data on a dead node.</summary>
     public static bool HaveData(RestoreDraft draft) =>
         draft.HasSucceeded || draft.Rows.TrueForAll(row => draft.View.IsConnected(row.HomeNodeId()));
 
-    private static void StartInOrder(RestoreDraft draft, List<Service> starting)
+    private static void StartInOrder(RestoreDraft draft, List<Service> starting, HashSet<string> moved)
     {
         // Migrations connect the others, but nothing waits for them.
         var migrations = ServicesOf(draft).Where(pair => pair.Entry.IsMigration).Select(pair => pair.Service).ToList();
         var names = migrations.Select(s => s.Spec.Annotations.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var order = new StartOrder(starting.Concat(migrations));
         var hasMoved = draft.HasSucceeded && draft.Rows.Exists(RestoreFacts.ChangesNode);
-        foreach (var service in starting.Where(service => service.IsStopped() || hasMoved))
+        foreach (var service in starting.Where(s => s.IsStopped() || hasMoved || moved.Contains(s.Id)))
         {
-            if (hasMoved)
+            if (hasMoved || moved.Contains(service.Id))
             {
                 GiveUpLostTasks(draft, service);
             }
@@ -90,7 +98,7 @@ internal static class RestoreServices
             var awaited = start.Dependencies.Where(dependency => !names.Contains(dependency.Service)).ToList();
             start.Dependencies.Clear();
             start.Dependencies.AddRange(awaited);
-            if (service.DependencyWait is not null || !HaveData(draft))
+            if (service.DependencyWait is not null || (!HaveData(draft) && !moved.Contains(service.Id)))
             {
                 StartOrder.StartNow(service);
             }

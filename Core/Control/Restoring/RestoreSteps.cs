@@ -190,7 +190,7 @@ public static class RestoreSteps
             }
         }
 
-        RestorePins.Keep(draft);
+        RestorePins.Keep(draft, draft.Plan.Pins);
         UndoneMigrations.Mark(draft);
         Start(draft);
     }
@@ -241,6 +241,7 @@ public static class RestoreSteps
     private static void Start(RestoreDraft draft)
     {
         RestoreClaims.Unlock(draft, Phase.Starting);
+        RestorePins.MoveAfterFailure(draft);
         RestoreServices.Start(draft);
         draft.Enter(Step.Starting);
     }
