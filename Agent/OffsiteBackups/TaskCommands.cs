@@ -12,6 +12,19 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
     private static readonly TimeSpan ExitWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromHours(1);
+    private static readonly string[] ConflictWords = ["unique", "duplicate", "already exists", "foreign key"];
+
+    /// <summary>Refuses a downloaded dump that lacks the closing line of the command's preset.</summary>
+    public static async Task RequireOfPresetAsync(
+        BackupCommand command, Stream file, CancellationToken cancellationToken)
+    {
+        var bytes = new byte[Math.Min(file.Length, OutputTail.MaxBytes)];
+        var end = new OutputTail();
+        file.Position = file.Length - bytes.Length;
+        await file.ReadExactlyAsync(bytes, cancellationToken);
+        await end.WriteAsync(bytes, cancellationToken);
+        RequireOfPreset(command, end);
+    }
 
     /// <summary>What the task listens on, for the dump's snapshot; empty if it does not tell.</summary>
     public async Task<string> ListenersAsync(BackupCommand command, CancellationToken cancellationToken)
@@ -86,12 +99,7 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
     /// <summary>Loads a downloaded dump into the command's task.</summary>
     public async Task LoadAsync(BackupCommand command, Stream file, CancellationToken cancellationToken)
     {
-        var bytes = new byte[Math.Min(file.Length, OutputTail.MaxBytes)];
-        var end = new OutputTail();
-        file.Position = file.Length - bytes.Length;
-        await file.ReadExactlyAsync(bytes, cancellationToken);
-        await end.WriteAsync(bytes, cancellationToken);
-        RequireOfPreset(command, end);
+        await RequireOfPresetAsync(command, file, cancellationToken);
         file.Position = 0;
         await LoadAsync(command, (read, stop) => read(file, stop), cancellationToken);
     }
@@ -101,7 +109,15 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
     {
         var container = ShellOf(command);
         var isHealthy = await containers.HasHealthCheckAsync(command.TaskId, cancellationToken);
-        await LoadAsync(container, isHealthy, command, readDump, cancellationToken);
+        try
+        {
+            await LoadAsync(container, isHealthy, command, readDump, cancellationToken);
+        }
+        catch (BackupException e) when (IsConflict(e))
+        {
+            throw new BackupException(
+                $"{e.Message}; a client may have written during the load: stop all clients, and restore again");
+        }
     }
 
     /// <summary>Waits for the server, and runs the restore command. Its input ends only after the whole dump.</summary>
@@ -125,6 +141,9 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
                 $"{e.Message}; no server was listening yet, so give the service a health check that waits for it");
         }
     }
+
+    private static bool IsConflict(BackupException error) =>
+        ConflictWords.Any(word => error.Message.Contains(word, StringComparison.OrdinalIgnoreCase));
 
     private static void RequireOfPreset(BackupCommand command, OutputTail end)
     {

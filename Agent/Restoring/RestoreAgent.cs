@@ -175,6 +175,8 @@ internal sealed class RestoreAgent(
 
         if (command.LoadsDump)
         {
+            await using var dump = File.OpenRead(Path.Combine(directory, BackupNames.DumpFile));
+            await TaskCommands.RequireOfPresetAsync(command.Backup, dump, cancellationToken);
             await RequireRoomAsync();
             staged = place.CreateEmptyLike(Path.Combine(directory, "empty"), item.Snapshot);
             if (command.Bind is not null)

@@ -104,6 +104,7 @@ internal static partial class ResticOutput
             Run = ValueOf(SnapshotTags.Run),
             Ownership = ValueOf(SnapshotTags.Ownership),
             Listeners = ValueOf(SnapshotTags.Listeners),
+            NestedVolumes = { SnapshotTags.NestedVolumesIn(tags) },
             Lineage = ValueOf(SnapshotTags.Lineage),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,

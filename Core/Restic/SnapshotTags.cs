@@ -15,13 +15,31 @@ internal static class SnapshotTags
     public const string Listeners = "listeners=";
     public const string SeriesMark = "swarmorleans-series";
 
+    // Followed by VOLUME:PATH. The path is percent-encoded, because it may have commas.
+    private const string Lacks = "lacks=";
+
     public static string OfUpload(BackupSnapshot snapshot)
     {
         var mode = snapshot.Mode == BackupMode.Unspecified ? "" : $",{Mode}{BackupNames.WordOf(snapshot.Mode)}";
         var run = snapshot.Run.Length == 0 ? "" : $",{Run}{snapshot.Run}";
         var ownership = snapshot.Ownership.Length == 0 ? "" : $",{Ownership}{snapshot.Ownership}";
         var listeners = snapshot.Listeners.Length == 0 ? "" : $",{Listeners}{snapshot.Listeners}";
-        return Ours + mode + LineageOf(snapshot) + run + ownership + listeners;
+        var nested = snapshot.NestedVolumes.Select(pair => $",{Lacks}{pair.Value}:{Uri.EscapeDataString(pair.Key)}");
+        return Ours + mode + LineageOf(snapshot) + run + ownership + listeners + string.Concat(nested);
+    }
+
+    public static Dictionary<string, string> NestedVolumesIn(IEnumerable<string> tags)
+    {
+        var volumes = new Dictionary<string, string>();
+        foreach (var tag in tags.Where(tag => tag.StartsWith(Lacks, StringComparison.Ordinal)))
+        {
+            if (tag[Lacks.Length..].Split(':') is [var volume, var path])
+            {
+                volumes[Uri.UnescapeDataString(path)] = LocalMounts.IsVolumeName(volume) ? volume : "";
+            }
+        }
+
+        return volumes;
     }
 
     public static string OfCompletion(Upload upload) => $"{Complete},{Size}{upload.SizeBytes}";

@@ -140,7 +140,6 @@ internal sealed class BackupRunner(
             {
                 Snapshot = item.Snapshot,
                 SkippedMounts = { answer.SkippedMounts },
-                NestedVolumes = { NestedVolumes.MissingFrom(view, unit) },
                 AddedBytes = answer.AddedBytes,
                 Duration = duration,
                 Pause = reply.Pause,

@@ -147,6 +147,8 @@ internal static class BackupListing
     {
         { IsDamaged: true } => "damaged",
         { IsForeign: true } => "by another swarm",
+        { NestedVolumes.Count: > 0, KeptUntil: { } until } => $"incomplete, kept until {Text.Time(until)}",
+        { NestedVolumes.Count: > 0 } => "incomplete",
         { HasShrunk: true, KeptUntil: { } until } => $"shrunk, kept until {Text.Time(until)}",
         { HasShrunk: true } => "shrunk",
         { KeptUntil: { } until } => $"kept until {Text.Time(until)}",
@@ -175,7 +177,7 @@ internal static class BackupListing
             when health.DamagedIds.Contains(id) || health.UnreadableIds.Contains(id) => "damaged",
         { Status.LastGood.Drop: not null } => "shrunk",
         { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
-        { Status.LastGood.NestedVolumes.Count: > 0 } => "incomplete",
+        { Status.LastGood.Snapshot.NestedVolumes.Count: > 0 } => "incomplete",
         _ => "ok",
     };
 
@@ -194,7 +196,7 @@ internal static class BackupListing
             yield return $"{title}: includes, in its own mode: {string.Join(", ", backup.NestedPaths)}";
         }
 
-        foreach (var path in status.LastGood?.NestedVolumes ?? [])
+        foreach (var path in status.LastGood?.Snapshot?.NestedVolumes.Keys ?? [])
         {
             yield return $"{title}: lacks {path}, which the image declares as a volume of its own";
         }

@@ -28,6 +28,7 @@ public static class BackupCommands
                 Owner = unit.Owner,
                 Lineage = CopyIdentities.LineageOf(view.LocalVolumes.Copy(unit.NodeId, unit.Volume)?.Identity),
                 Mode = unit.Mode,
+                NestedVolumes = { NestedVolumes.MissingFrom(view, unit) },
             };
             var bind = BindUnits.SourceFor(view, unit, unit.NodeId);
             command.Items.Add(new BackupItem { Volume = unit.Volume, Snapshot = snapshot, Bind = bind });

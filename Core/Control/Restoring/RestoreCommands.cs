@@ -53,7 +53,7 @@ public static class RestoreCommands
             Labels = { mounts.FirstOrDefault(mount => mount.Source == row.Volume)?.VolumeOptions?.Labels ?? [] },
             Identity = row.Progress.Identity,
             LoadsDump = row.Progress.LoadsDump,
-            Backup = verb == Verb.Load ? VolumeRestores.LoadOf(view, row) : null,
+            Backup = BackupCommandOf(view, row, verb),
             KeepsOnly = KeptBy(view, row),
             KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
         };
@@ -87,6 +87,15 @@ public static class RestoreCommands
 
         return next;
     }
+
+    // A recovery has no server to keep running, and would repeat a refused download without end.
+    private static BackupCommand? BackupCommandOf(StoreView view, VolumeRestore row, Verb verb) => verb switch
+    {
+        Verb.Download when row.IsRecovery => new BackupCommand(),
+        Verb.Download => new BackupCommand { ClosingLine = RestoreFacts.PresetOf(view, row)?.ClosingLine ?? "" },
+        Verb.Load => VolumeRestores.LoadOf(view, row),
+        _ => null,
+    };
 
     // Only its node knows the disk of a bind mount, and checks the room once the downloads before it have taken theirs.
     private static bool IsNextDownload(StoreView view, VolumeRestore row) => RestoreFacts.GroupOf(view, row)

@@ -93,4 +93,8 @@ public static class RestoreFacts
     /// <summary>The service that loads its dump; null if it has none.</summary>
     internal static Service? LoaderOf(StoreView view, VolumeRestore row) =>
         row.Progress.LoadsDump ? view.FindByName<Service>(VolumeRestores.LoaderOf(view, row)?.Service ?? "") : null;
+
+    /// <summary>The preset that loads its dump; null if none does.</summary>
+    internal static DumpPreset? PresetOf(StoreView view, VolumeRestore row) =>
+        BackupLabels.PresetOf(LoaderOf(view, row)?.ActiveSpec());
 }

@@ -126,6 +126,13 @@ public static class RestoreRows
             throw UseCaseException.Precondition(
                 $"service {idle.Spec.Annotations.Name} has no replica to load the dump of {row.Title()}; scale it up");
         }
+
+        if (RestoreFacts.PresetOf(view, row) is not null && !row.IsRecovery)
+        {
+            plan.Warnings.Add(
+                $"the database in {row.Title()} gets the users and passwords of its backup; "
+                + "set again any password that has changed since, or clients and backups cannot log in");
+        }
     }
 
     /// <summary>Makes prepared rows one restore, and adds to the plan what the user should know first.</summary>
@@ -138,6 +145,7 @@ public static class RestoreRows
             row.Progress.IsStepDone = row.Progress.Source == Source.None;
         }
 
+        var services = RestoreScope.Of(view, rows, now);
         if (!rows[0].IsRecovery)
         {
             AddLeftBehind(view, rows, plan);
@@ -145,7 +153,7 @@ public static class RestoreRows
             AddUnused(view, rows[0], plan);
             ManualSteps.Announce(view, rows, plan);
             AddUnmounted(view, rows, plan);
-            plan.Warnings.AddRange(rows.SelectMany(row => NestedVolumes.WarningsOf(view, row)).Distinct());
+            NestedVolumeGuard.RequireKept(view, rows, services);
             foreach (var row in rows.Where(row => row.Swaps() && HasProjectDirectory(view, row)))
             {
                 plan.Warnings.Add($"{row.Volume} includes the project's own files, which are replaced too");
@@ -153,7 +161,7 @@ public static class RestoreRows
             }
         }
 
-        var services = RestoreScope.Of(view, rows, now);
+        NestedVolumeGuard.CheckBackups(view, rows, plan);
         foreach (var migration in services.Where(entry => entry.IsMigration))
         {
             if (migration.IsUndone && rows[0].Progress.Source != Source.Archive)

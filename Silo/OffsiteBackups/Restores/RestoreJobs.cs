@@ -100,7 +100,7 @@ internal sealed class RestoreJobs(
             var item = new BackupItem { Volume = row.Progress.BackupOf, Snapshot = row.Snapshot };
             item.Password = await repositories.PasswordAsync(
                 target, BackupNames.RepositoryOf(item.Volume), cancellationToken);
-            command.Backup = new BackupCommand { Access = target.Access, Items = { item } };
+            command.Backup = new BackupCommand(command.Backup) { Access = target.Access, Items = { item } };
         }
 
         long? firstFailure = null;

@@ -91,13 +91,52 @@ public sealed class DumpPresetTests : BackupLabTest
             """);
         const string Summary = """
             select count(*), sum(crc32(t)) from orders; select md5(b) from books.scans; show databases;
-            select n from books.prices for system_time all order by 1; select @@max_allowed_packet;
+            select n from books.prices for system_time all order by 1; select @@max_allowed_packet, @@read_only;
             """;
 
         await MoveAsync(MariaDb, Summary, seed: 10, "mariadb-dump");
 
         Assert.Equal("2\n", await SqlAsync(Hosts[1], "mariadb -N -uada -psecret books", "select n from prices"));
         await Hosts[1].InsideAsync("shop_db", "healthcheck.sh");
+    }
+
+    [Fact]
+    public async Task Postgres_RefusesAnotherDumpWhileItRuns_AndLoadsAsAnotherUserBesideAWriter()
+    {
+        Assert.SkipUnless(Directory.Exists(DatabaseImages.CondaDirectory), "needs PostgreSQL 18");
+        const string Variables = "POSTGRES_USER: first, POSTGRES_PASSWORD: secret, POSTGRES_DB: app";
+        const string First = "psql -qAt -v ON_ERROR_STOP=1 -U first app";
+        await StartAsync(DatabaseImages.Postgres18, "/var/lib/postgresql", Variables, "first", "select 1");
+        await SqlAsync(Hosts[0], First, """
+            create table a (id serial primary key); insert into a default values;
+            create table orders as select generate_series(1, 1000000);
+            create role clerks; create user ada in role clerks;
+            """);
+        await CtlAsync(
+            "service update shop_db --label-add swarmorleans.backup=command "
+            + "--label-add 'swarmorleans.backup-command=pg_dump -U first app' "
+            + "--label-add swarmorleans.backup-restore-command=psql");
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await EnableAsync();
+        await CtlAsync(
+            "service update shop_db --label-add swarmorleans.backup=postgres "
+            + "--label-add swarmorleans.backup-trial=false "
+            + "--label-rm swarmorleans.backup-command --label-rm swarmorleans.backup-restore-command");
+        var started = await SqlAsync(Hosts[0], First, "select pg_postmaster_start_time()");
+        Assert.Contains("does not end with", await FailsAsync(Hosts[0], "swarmctl backup restore shop --force"));
+        Assert.Equal(started, await SqlAsync(Hosts[0], First, "select pg_postmaster_start_time()"));
+
+        await CtlAsync("backup run shop_db");
+        await CtlAsync("service update shop_db --env-add POSTGRES_USER=second --detach=false");
+        var answers = await SampleAsync(
+            "backup restore shop --force",
+            $"docker exec $(docker ps -qf name=shop_db) {First} -c 'insert into a default values' 2>&1 || true",
+            Hosts[0]);
+
+        Assert.Contains(answers, answer => answer.Contains("read-only transaction", StringComparison.Ordinal));
+        Assert.Equal("1000000|t\n", await SqlAsync(Hosts[0], "psql -qAt -v ON_ERROR_STOP=1 -U second app", """
+            insert into a default values; select count(*), pg_has_role('ada', 'clerks', 'member') from orders;
+            """));
     }
 
     private static Task<string> SqlAsync(Host host, string client, string sql) =>

@@ -116,8 +116,9 @@ public sealed class RestoreCompanyTests : BackupLabTest
         await Hosts[0].UntilPrintsAsync("swarmctl status || true", "declares /db/data as a volume");
         await CtlAsync("backup run late");
         Assert.Matches("(?s)incomplete.*late on h1: lacks /db/data", await CtlAsync("backup ls"));
-        Assert.Contains("/db/data is a volume", await CtlAsync("volume restore late --from-backup latest --force"));
         await Hosts[1].InsideAsync("late", "echo kept > /db/data/late");
+        var refusal = await FailsAsync(Hosts[0], "swarmctl volume restore late --from-backup latest --force");
+        Assert.Contains("loses its data in /db/data", refusal);
 
         await Hosts[0].Swarmd.Process.StopAsync();
         await Hosts[0].Swarmd.DeleteStateAsync();

@@ -32,6 +32,17 @@ public sealed class ResticOutputTests
         Assert.Equal("70:70:700", list.Complete[1].Ownership);
     }
 
+    [Fact]
+    public void Snapshot_KeepsWhatItLacks()
+    {
+        var snapshot = new BackupSnapshot { NestedVolumes = { ["/db/a, b:\"ü%"] = "db.1.a", ["/db/data"] = "" } };
+        var tags = System.Text.Json.JsonSerializer.Serialize($"{SnapshotTags.OfUpload(snapshot)},complete".Split(','));
+
+        var list = ResticOutput.SnapshotsOf($$"""[{"time":"2026-12-26T08:46:27Z","id":"a","tags":{{tags}}}]""");
+
+        Assert.Equal(snapshot.NestedVolumes, Assert.Single(list.Complete).NestedVolumes);
+    }
+
     [Theory]
     [InlineData("restic 0.14.0 compiled with go1.19.8 on linux/amd64", false)]
     [InlineData("restic 0.18.1 compiled with go1.25.1 on linux/amd64", true)]

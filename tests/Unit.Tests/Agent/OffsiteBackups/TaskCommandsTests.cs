@@ -112,6 +112,21 @@ public sealed class TaskCommandsTests
         }
     }
 
+    [Theory]
+    [InlineData("ERROR:  could not create unique index \"a_pkey\"", true)]
+    [InlineData("ERROR 1062 (23000) at line 9: Duplicate entry '1' for key 'PRIMARY'", true)]
+    [InlineData("ERROR:  No space left on device", false)]
+    public async Task LoadThatMeetsOtherRows_SaysToStopTheClients(string message, bool isConflict)
+    {
+        _command.Listeners = "none";
+        _containers.Exec = _ => new Process("", status: 3, message);
+
+        var error = await Assert.ThrowsAsync<BackupException>(() => LoadAsync(Dump));
+
+        Assert.Contains(message, error.Message);
+        Assert.Equal(isConflict, error.Message.Contains("stop all clients", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Trial_LeavesATenthOfTheMemory()
     {
@@ -144,7 +159,7 @@ public sealed class TaskCommandsTests
     }
 
     /// <summary>Prints one byte at a time.</summary>
-    private sealed class Process(string output, int status = 0) : IExecChannel
+    private sealed class Process(string output, int status = 0, string error = "") : IExecChannel
     {
         public async Task<int> RunAsync(ByteSink stdout, ByteSink stderr, CancellationToken cancellationToken)
         {
@@ -153,6 +168,7 @@ public sealed class TaskCommandsTests
                 await stdout(chunk, cancellationToken);
             }
 
+            await stderr(Encoding.UTF8.GetBytes(error), cancellationToken);
             return status;
         }
 

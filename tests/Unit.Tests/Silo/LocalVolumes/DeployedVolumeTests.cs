@@ -96,7 +96,7 @@ public sealed class DeployedVolumeTests
         _world.Commit(new StoreTransaction().Update(task));
 
         var unit = BackupUnits.Of(_world.View).Single(unit => unit.IsVolume);
-        Assert.Equal(isMissing ? [declared] : [], NestedVolumes.MissingFrom(_world.View, unit));
+        Assert.Equal(isMissing ? [declared] : [], NestedVolumes.MissingFrom(_world.View, unit).Keys.ToList());
         Assert.Empty(NestedVolumes.MissingFrom(_world.View, unit with { Mode = BackupMode.Command }));
     }
 

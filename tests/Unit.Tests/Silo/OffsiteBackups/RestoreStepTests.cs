@@ -1,4 +1,6 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
@@ -28,6 +30,51 @@ public sealed class RestoreStepTests
     }
 
     [Theory]
+    [InlineData("mariadb", "-- Dump completed")]
+    [InlineData("command", "")]
+    public async Task Preset_WarnsOfPasswords_AndChecksTheDumpAtItsDownload(string mode, string closingLine)
+    {
+        var world = new ClaimWorld();
+        await world.DeployAsync(BoundProject.Spec("db", "data", mode));
+        var row = RestoreRows.Of(world.View, BackupUnits.Of(world.View)[^1], "a", new RandomIdSource(new Random(2)));
+        var plan = new RestorePlan();
+
+        RestoreRows.SetSnapshot(world.View, row, new BackupSnapshot { Mode = BackupMode.Command }, plan);
+
+        Assert.Equal(closingLine, RestoreCommands.DueFor(world.View, row)!.Backup.ClosingLine);
+        Assert.Matches(closingLine.Length > 0 ? "passwords of its backup" : "^$", string.Concat(plan.Warnings));
+    }
+
+    [Theory]
+    [InlineData(Step.Downloading)]
+    [InlineData(Step.Loading)]
+    public async Task PinnedProjectWithoutData_LeavesALostNode_AlthoughTheRestoreFails(Step failing)
+    {
+        var world = new ClaimWorld();
+        var site = BoundProject.Spec("site", "");
+        site.Annotations.Labels["com.docker.stack.namespace"] = "site";
+        site.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        await world.DeployAsync(BoundProject.Spec("db", "data", "command"), BoundProject.Spec("web", ""), site);
+        await world.SetNodeAsync("a", NodeStatus.Types.State.Down);
+        var request = new StartRestoreRequest { LostNodeId = "a", NodeId = "b", SeparatesProjects = true };
+        var parts = new ProjectRestores(world.View, request, new RandomIdSource(new Random(2))).Split();
+        var row = Assert.Single(parts[0].FindRows([], parts));
+        RestoreRows.SetSnapshot(world.View, row, new BackupSnapshot { Mode = BackupMode.Command }, parts[0].Plan);
+        RestoreRows.Group(world.View, [row], parts[0].Plan, world.Now);
+        world.Commit(new StoreTransaction().Create(row));
+
+        while (NextWrite(world, world.View.Find<VolumeRestore>(row.Id)!, failing) is { } write)
+        {
+            world.Commit(write);
+            await world.SettleAsync();
+        }
+
+        Assert.Matches("^broken; site .* is now node.id==b$", world.View.Find<VolumeRestore>(row.Id)!.Error);
+        Assert.Equal("b", world.NodesOf("site"));
+        Assert.Equal(["node.id==a"], world.Service("web").Spec.Task.Placement.Constraints);
+    }
+
+    [Theory]
     [InlineData(RestoreContent.Former, false)]
     [InlineData(RestoreContent.Restored, true)]
     public async Task ReaderOfABindMount_IsRestartedOnlyIfItsSourceWasMissing(RestoreContent content, bool restarts)
@@ -49,5 +96,17 @@ public sealed class RestoreStepTests
 
         Assert.Equal(Step.Finishing, world.View.Find<VolumeRestore>(row.Id)!.Progress.Step);
         Assert.Equal(restarts, Assert.Single(world.Tasks("web")).Id != task.Id);
+    }
+
+    private static StoreTransaction? NextWrite(ClaimWorld world, VolumeRestore row, Step failing)
+    {
+        if (row.Progress.Step == failing)
+        {
+            return RestoreSteps.Failed(world.View, row, "broken", world.Now);
+        }
+
+        return row.Progress.IsStepDone
+            ? RestoreSteps.Next(world.View, row, TimeSpan.Zero, world.Now)
+            : new StoreTransaction().Update(RestoreCommands.Answered(row, new() { Content = RestoreContent.Former }));
     }
 }
