@@ -110,7 +110,18 @@ public sealed partial class ConditionMonitor
             await Task.Delay(Interval, _time, cancellationToken);
             SampleContainers(tasks);
             var ofEngine = _engine is null ? [] : await _engine.FindDirectoriesAsync(cancellationToken);
-            Track(Sampler.Sample([.. ofEngine, .. _directories]));
+            var readings = Sampler.Sample([.. ofEngine, .. _directories]);
+
+            // BuildKit's cache is beside the images, whose directory comes last.
+            var disk = readings.FindLastIndex(
+                reading => reading.Type == Type.DiskPressure && ofEngine.Any(own => own.Subject == reading.Subject));
+            if (disk >= 0 && readings[disk].Judge(Pressure.Low) != Pressure.None)
+            {
+                var bytes = await _engine!.MeasureBuildCacheAsync(cancellationToken);
+                readings[disk] = readings[disk] with { BuildCache = bytes };
+            }
+
+            Track(readings);
         }
     }
 

@@ -42,6 +42,12 @@ public sealed partial class DockerExecutor : IEngineHealth
     }
 
     /// <inheritdoc />
+    public Task<long> MeasureBuildCacheAsync(CancellationToken cancellationToken) =>
+        Connection.Api >= BuildCacheUsage.FirstApi
+            ? Connection.BuildCache.MeasureAsync(cancellationToken)
+            : Task.FromResult(0L);
+
+    /// <inheritdoc />
     public bool HaveStopped(IReadOnlyCollection<string> containerIds)
     {
         ArgumentNullException.ThrowIfNull(containerIds);

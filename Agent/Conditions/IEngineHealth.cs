@@ -9,6 +9,9 @@ public interface IEngineHealth
     /// <summary>The engine's directories on this machine, as far as they are known.</summary>
     Task<IReadOnlyList<WatchedDirectory>> FindDirectoriesAsync(CancellationToken cancellationToken);
 
+    /// <summary>The bytes that emptying BuildKit's cache would free; 0 if the engine does not say.</summary>
+    Task<long> MeasureBuildCacheAsync(CancellationToken cancellationToken) => Task.FromResult(0L);
+
     /// <summary>True if the kernel shows that none of these containers has a process. It needs no engine.</summary>
     bool HaveStopped(IReadOnlyCollection<string> containerIds);
 }

@@ -60,7 +60,8 @@ internal sealed class PressureTracker
             var seen = reading?.Judge(Level) ?? Pressure.None;
             _worseSamples = seen > Level ? _worseSamples + 1 : 0;
             _betterSamples = seen < Level ? _betterSamples + 1 : 0;
-            if (_worseSamples == SamplesToRise || _betterSamples == SamplesToFall)
+            var hasOtherCause = seen == Level && Condition?.IsBuildCache == !reading?.IsBuildCache;
+            if (_worseSamples == SamplesToRise || _betterSamples == SamplesToFall || hasOtherCause)
             {
                 Condition = seen == Pressure.None ? null : reading!.ToCondition(seen);
                 _worseSamples = 0;

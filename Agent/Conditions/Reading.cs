@@ -23,6 +23,11 @@ internal sealed record Reading(Type Type, string Subject, string Name, long Free
     private const long MiB = 1 << 20;
     private const long GiB = 1 << 30;
 
+    /// <summary>What emptying BuildKit's cache would free on a disk.</summary>
+    public long BuildCache { get; init; }
+
+    public bool IsBuildCache => BuildCache > LowMark / 2 && Free + BuildCache >= LowMark;
+
     // A share suits small resources. The upper bounds keep large ones from counting as full with plenty left.
     private long LowMark => Type switch
     {
@@ -59,12 +64,14 @@ internal sealed record Reading(Type Type, string Subject, string Name, long Free
             Type.MemoryPressure => isExhausted ? "is used up" : "is nearly used up",
             _ => isExhausted ? "is full" : "is nearly full",
         };
+        var cause = IsBuildCache ? $"; BuildKit's cache takes {Amount(BuildCache)}" : "";
         return new NodeCondition
         {
             Type = Type,
             Subject = Subject,
             IsExhausted = isExhausted,
-            Message = $"{Name} {state}: {Amount(Free)} of {Amount(Total)} free",
+            Message = $"{Name} {state}: {Amount(Free)} of {Amount(Total)} free{cause}",
+            IsBuildCache = IsBuildCache,
         };
     }
 

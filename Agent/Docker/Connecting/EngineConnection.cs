@@ -4,6 +4,7 @@ using System.Text.Json;
 using Docker.DotNet;
 using Docker.DotNet.Handler.Abstractions;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Agent.Conditions;
 
 namespace SwarmOrleans.Agent.Docker.Connecting;
 
@@ -24,10 +25,14 @@ internal sealed class EngineConnection : IEngineState, IDisposable
         _time = time;
         _probes = Builder().Build();
         Monitor = new EngineMonitor(ProbeAsync, time, logger);
-        Client = Builder().WithAuthProvider(new HandlerHook(new EngineHandler(this, time))).Build();
+        var handler = new EngineHandler(this, time);
+        Client = Builder().WithAuthProvider(new HandlerHook(handler)).Build();
+        BuildCache = new BuildCacheUsage(handler, time);
     }
 
     public DockerClient Client { get; }
+
+    public BuildCacheUsage BuildCache { get; }
 
     public EngineMonitor Monitor { get; }
 

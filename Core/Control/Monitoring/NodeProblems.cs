@@ -89,6 +89,8 @@ public static class NodeProblems
 
     private static string RemedyOf(NodeCondition condition) => condition.Type switch
     {
+        ConditionType.DiskPressure when condition.IsBuildCache =>
+            "empty BuildKit's cache with \"docker builder prune --all\" on the node",
         ConditionType.DiskPressure or ConditionType.InodePressure => condition.Subject switch
         {
             "engine" => "delete files or enlarge the disk; \"docker system df\" on the node shows what uses it",

@@ -19,7 +19,7 @@ internal static class ConditionChanges
         foreach (var condition in Clean(reported))
         {
             var known = stored.FirstOrDefault(c => c.Type == condition.Type && c.Subject == condition.Subject);
-            if (known is not null && known.IsExhausted == condition.IsExhausted)
+            if (known?.IsExhausted == condition.IsExhausted && known.IsBuildCache == condition.IsBuildCache)
             {
                 next.Add(known);
             }
@@ -65,6 +65,7 @@ internal static class ConditionChanges
             Subject = Printable(condition.Subject, MaxSubjectLength),
             Message = Printable(condition.Message, MaxMessageLength),
             IsExhausted = condition.IsExhausted,
+            IsBuildCache = condition.IsBuildCache,
         })
         .DistinctBy(condition => (condition.Type, condition.Subject))
         .OrderBy(condition => condition.Type)

@@ -113,6 +113,24 @@ public sealed class TeamBuildTests : LabTest
         await StepAsync(Client, server, "up", "1 blue");
     }
 
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
+    public async Task BuildCacheThatFillsADisk_IsNamedInTheRemedy()
+    {
+        await StartAsync(new LabOptions { Hosts = 1, DiskMegabytes = 1024 }, Buildx.Program);
+        var server = Hosts[0];
+        await Buildx.InstallAsync(server);
+        await server.WriteAsync($"{Origin}/Dockerfile", "FROM scratch\nCOPY large /");
+        await server.ShellAsync($"cd {Origin}; head -c 150M /dev/zero > large");
+        await server.ShellAsync($"docker buildx build -o type=cacheonly {Origin}");
+        await server.ShellAsync("fallocate -l $(($(df -m --output=avail . | tail -n 1) - 40))M filler");
+
+        await server.UntilPrintsAsync("swarmctl status || true", "docker builder prune --all");
+        await server.ShellAsync("docker builder prune --all --force");
+
+        await server.UntilPrintsAsync("swarmctl status || true", "No problems found");
+    }
+
     private async Task CreateAsync(Host[] swarms, Host[] machines)
     {
         await Client.WriteAsync($"{Origin}/compose.yaml", Project);
