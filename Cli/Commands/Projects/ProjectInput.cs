@@ -61,7 +61,9 @@ internal sealed class ProjectInput(GlobalOptions globals)
         // The .env of the working directory can name the files, and takes precedence over that of their directory.
         var start = DirectoryOf(directory, files);
         var variables = await ReadVariablesAsync(Environment.GetEnvironmentVariable, given.Length > 0 ? given : DotEnvIn(start));
-        files = files.Length > 0 ? files : Split(variables.ValueOf("COMPOSE_FILE"), variables.ValueOf("COMPOSE_PATH_SEPARATOR") ?? ":") is { Length: > 0 } listed ? listed
+        var separator = variables.ValueOf("COMPOSE_PATH_SEPARATOR") ?? Path.PathSeparator.ToString();
+        files = files.Length > 0 ? files : Split(variables.ValueOf("COMPOSE_FILE"), separator);
+        files = files.Length > 0 ? files
             : Discover(start) ?? throw new CommandException($"cannot find {string.Join(", ", FileNames)} in {start} or its parents; name a file with -f");
         directory = DirectoryOf(directory, files);
         variables = await ReadVariablesAsync(variables.ValueOf, given.Length > 0 || directory == start ? [] : DotEnvIn(directory));

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using SwarmOrleans.Compose.Shipping;
 using SwarmOrleans.Compose.Stacks;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
@@ -20,7 +21,7 @@ internal sealed partial class StackFiles : IStackFiles
 
     public string PathOf(string stackFile, string path)
     {
-        if (path == "~" || path.StartsWith("~/", StringComparison.Ordinal))
+        if (path == "~" || ProjectPaths.WithSlashes(path).StartsWith("~/", StringComparison.Ordinal))
         {
             path = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..];
         }

@@ -19,6 +19,15 @@ internal static class LongMounts
         }
 
         mount = mount.Rewrite("target", t => t.AsText() is ['/', ..] target ? t.NewText(ProjectPaths.CleanTarget(target)) : t);
+
+        // No node has the paths of a Windows client, so they belong to the project as relative ones do.
+        var written = mount["type"].AsText() == "bind" ? mount["source"].AsText() : null;
+        if (OperatingSystem.IsWindows() && written is ['\\' or '~', ..] or [_, ':', ..])
+        {
+            var full = mount.NewText(directory.PathOf(written));
+            return mount.With("source", full).With(RelativeKey, LongSyntax.True(mount));
+        }
+
         return mount["type"].AsText() == "bind" && mount["source"].AsText() is { Length: > 0 } source && !MountReader.IsAbsolute(source)
             ? mount.With("source", mount.NewText(directory.PathOf(source))).With(RelativeKey, source[0] == '~' ? null : LongSyntax.True(mount))
             : mount;
@@ -39,13 +48,13 @@ internal static class LongMounts
 
     private static StackMap FromShort(StackScalar value, Warnings warnings)
     {
-        var parts = value.Text.Split(':');
+        var parts = ProjectPaths.SplitMount(value.Text, OperatingSystem.IsWindows());
         if (parts.Length > 3 || parts.Contains(""))
         {
             throw new StackFileException(value.Location, $"volumes: \"{value.Text}\" is not of the form [SOURCE:]TARGET[:MODE]");
         }
 
-        var isBind = parts is [['.' or '/' or '~', ..], _, ..];
+        var isBind = parts is [['.' or '/' or '~' or '\\', ..] or [_, ':', ..], _, ..];
         var mount = value.NewMap(
             ("type", value.NewText(isBind ? "bind" : "volume")),
             ("source", parts.Length > 1 ? value.NewText(parts[0]) : null),

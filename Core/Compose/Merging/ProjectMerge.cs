@@ -37,7 +37,8 @@ internal static class ProjectMerge
             "ports" => $"{Field("host_ip") ?? "0.0.0.0"}:{Field("published")}:{Field("target")}/{Field("protocol") ?? "tcp"}",
             "volumes" => Field("target"),
             "devices" => Field("target") ?? item.AsText()?.Split(':').Take(2).Last(),
-            "secrets" or "configs" => Path.Combine(key == "secrets" ? "/run/secrets" : "/", Field("target") ?? Field("source") ?? item.AsText() ?? ""),
+            "secrets" or "configs" => Path.Combine(
+                key == "secrets" ? "/run/secrets/" : "/", Field("target") ?? Field("source") ?? item.AsText() ?? ""),
             "env_file" => Field("path"),
             "tmpfs" => item.AsText()?.Split(':')[0],
             _ => item.AsText(),

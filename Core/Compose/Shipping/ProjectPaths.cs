@@ -8,6 +8,18 @@ internal static class ProjectPaths
     /// <summary>On Linux and macOS a backslash is part of a name, and stays.</summary>
     public static string WithSlashes(string path) => path.Replace(Path.DirectorySeparatorChar, '/');
 
+    /// <summary>Splits SOURCE:TARGET:MODE. With drives, <c>C:\data:/data</c> has two parts.</summary>
+    public static string[] SplitMount(string text, bool hasDrives)
+    {
+        var parts = text.Split(':');
+        if (hasDrives && parts is [[var drive], ['\\' or '/', ..], ['/', ..], ..] && char.IsAsciiLetter(drive))
+        {
+            return [$"{drive}:{parts[1]}", .. parts[2..]];
+        }
+
+        return parts;
+    }
+
     /// <summary>The name of a source: <c>.</c>, <c>./data/db</c> or <c>../shared</c>.</summary>
     /// <param name="relative">Its path relative to the project directory.</param>
     /// <param name="separator">The directory separator in that path.</param>
