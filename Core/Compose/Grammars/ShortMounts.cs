@@ -35,18 +35,22 @@ internal static class ShortMounts
                 case "ro" or "rw":
                     mount.Readonly = key == "ro";
                     break;
-                case "exec" or "noexec":
-                    others.Add(key);
+                case "exec" or "noexec" or "nosuid" or "nodev":
+                    others.Add($"[\"{key}\"]");
+                    break;
+                case "uid" or "gid":
+                    others.Add($"[\"{key}\",\"{Quantities.Whole($"{field} {key}", value)}\"]");
                     break;
                 default:
-                    throw new InvalidValueException(field, word, "must be size=, mode=, ro, rw, exec or noexec");
+                    throw new InvalidValueException(
+                        field, word, "must be size=, mode=, uid=, gid=, ro, rw, exec, noexec, nosuid or nodev");
             }
         }
 
         if (others.Count > 0)
         {
             // Agents and Docker engines read this field as JSON.
-            Options(mount).Options = $"[{string.Join(',', others.Select(o => $"[\"{o}\"]"))}]";
+            Options(mount).Options = $"[{string.Join(',', others)}]";
         }
 
         return mount;

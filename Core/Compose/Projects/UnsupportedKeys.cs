@@ -14,6 +14,7 @@ internal static class UnsupportedKeys
         ["build.platforms"] = "an image is built for one platform",
         ["pull_policy"] = "only always, missing, never and, for a service with a build, build are supported",
         ["network_mode"] = "only host, none and bridge are supported",
+        ["runtime"] = "only runc is supported; in the place of nvidia, use \"gpus: all\"",
         ["pid"] = "only host is supported",
         ["ipc"] = "only host, private and shareable are supported",
         ["volumes_from"] = "not supported; mount a named volume in each service",
@@ -49,7 +50,8 @@ internal static class UnsupportedKeys
             }
             else
             {
-                errors.Add($"{location}: {key}: {Reasons.GetValueOrDefault(key, "not supported on a cluster")} (--ignore {key} deploys without it)");
+                var reason = Reasons.GetValueOrDefault(key, "not supported on a cluster");
+                errors.Add($"{location}: {key}: {reason} (--ignore {key} deploys without it: {KeyLosses.Of(key)})");
             }
         }
 

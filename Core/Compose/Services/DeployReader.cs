@@ -68,7 +68,7 @@ internal static class DeployReader
         {
             var policy = new RestartPolicy
             {
-                Condition = map.Word("condition", ("any", Condition.Any), ("none", Condition.None), ("on-failure", Condition.OnFailure)) ?? Condition.Any,
+                Condition = ConditionOf(map),
                 Delay = map.Duration("delay"),
                 MaxAttempts = map.Whole("max_attempts") ?? 0,
                 Window = map.Duration("window"),
@@ -119,5 +119,17 @@ internal static class DeployReader
         };
         map.End();
         return update;
+    }
+
+    private static Condition ConditionOf(MapReader policy)
+    {
+        List<(string, Condition)> words =
+            [("any", Condition.Any), ("none", Condition.None), ("on-failure", Condition.OnFailure)];
+        if (policy.IsProject)
+        {
+            words.AddRange([("always", Condition.Any), ("unless-stopped", Condition.Any), ("no", Condition.None)]);
+        }
+
+        return policy.Word("condition", words.ToArray()) ?? Condition.Any;
     }
 }

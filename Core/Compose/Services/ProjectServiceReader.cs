@@ -39,6 +39,11 @@ internal sealed class ProjectServiceReader(string project, StackDirectory files)
         container.ShmSize = service.Parse("shm_size", Sizes.Parse);
         spec.DependsOn.AddRange(service.Named("depends_on").Select(d => ReadDependency(d.Name, service.MapOf($"depends_on.{d.Name}", d.Value))));
         service.Has("links");
+        if (service.Text("runtime") is not (null or "" or "runc"))
+        {
+            service.Unsupported("runtime");
+        }
+
         ReadImageOptions(spec.Task, service);
         ReadSecurityOptions(container, service);
         SetDefaults(spec);

@@ -60,8 +60,29 @@ internal static class NetworkReader
         RemoveIpv6(spec, map);
         foreach (var option in spec.DriverConfig.Options.Keys.Where(k => k.StartsWith("com.docker.network.bridge.", StringComparison.Ordinal)).ToList())
         {
-            map.Unsupported("driver_opts", "networks.");
+            CheckBridgeOption(map, option, spec.DriverConfig.Options[option]);
             spec.DriverConfig.Options.Remove(option);
+        }
+    }
+
+    private static void CheckBridgeOption(MapReader map, string option, string value)
+    {
+        switch (option.Split('.')[^1], value.ToLowerInvariant())
+        {
+            case ("enable_icc" or "enable_ip_masquerade", "true" or "t" or "1"):
+            case ("default_bridge" or "inhibit_ipv4", "false" or "f" or "0"):
+            case ("gateway_mode_ipv4" or "gateway_mode_ipv6", "nat"):
+            case ("host_binding_ipv4", "0.0.0.0"):
+                // These are the defaults, and an overlay behaves like that.
+                break;
+            case ("name", _):
+                map.Warnings.Note(
+                    map.Value("driver_opts")!.Location,
+                    $"driver_opts: {option} is ignored, so firewall rules for the interface {value} do not apply");
+                break;
+            default:
+                map.Unsupported("driver_opts", "networks.");
+                break;
         }
     }
 

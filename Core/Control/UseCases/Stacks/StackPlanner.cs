@@ -263,7 +263,15 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     }
 
     private static UseCaseException Missing(string kind, string name, string arguments = "") =>
-        new(UseCaseError.NotFound, $"external {kind} {name} not found; create it with \"swarmctl {kind} create {name}{arguments}\"");
+        new(
+            UseCaseError.NotFound,
+            $"external {kind} {name} not found; create it with \"swarmctl {kind} create {name}{arguments}\""
+            + (kind == "network" ? BridgeAdvice(name) : ""));
+
+    private static string BridgeAdvice(string name) =>
+        $". If an engine has a bridge of that name, run \"swarmctl network create --attachable {name}-swarm\" instead, "
+        + $"set \"name: {name}-swarm\" on the network, deploy, and attach existing containers with "
+        + $"\"docker network connect {name}-swarm CONTAINER\"";
 
     private List<Service> PlanRemovals(StoreView view)
     {
