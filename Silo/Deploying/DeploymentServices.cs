@@ -16,5 +16,7 @@ internal static class DeploymentServices
         services.AddRpc<StackService>();
         services.AddRpc<ProjectDirectoryService>();
         services.AddRpc<SeededVolumeService>();
+        services.AddBackground((s, stop) =>
+            new StackExpiryLoop(s.Serving(), s.Time(), s.Logger<StackExpiryLoop>()).RunAsync(stop));
     }
 }

@@ -28,7 +28,8 @@ internal static class GrantCommands
     };
 
     /// <summary>The option of the commands that create credentials.</summary>
-    public static Option<string[]> StackOption() => new("--stack") { Description = "give the deployer role, limited to this stack (repeatable)" };
+    public static Option<string[]> StackOption() =>
+        new("--stack") { Description = "give the deployer role, limited to this stack or to a pattern such as pr-*" };
 
     public static string RoleOf(IEnumerable<string> stacks) => $"deployer:{string.Join(',', stacks)}";
 
@@ -38,7 +39,7 @@ internal static class GrantCommands
 
     private static Command Change(GlobalOptions globals, Command command, Func<Grants.GrantsClient, Func<GrantsRequest, CallOptions, AsyncUnaryCall<StackGrants>>> method)
     {
-        var stack = new Argument<string>("STACK") { Description = "stack name" };
+        var stack = new Argument<string>("STACK") { Description = "stack name, or a pattern such as pr-*" };
         var flags = Kinds.Select(k => (k.Kind, Option: new Option<string[]>($"--{Word(k.Kind)}") { Description = k.Description })).ToList();
         command.Add(stack);
         flags.ForEach(f => command.Add(f.Option));

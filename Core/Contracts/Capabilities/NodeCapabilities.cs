@@ -21,6 +21,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Task?.Placement?.Constraints.Any(c => c.TrimStart().StartsWith("node.executor", StringComparison.OrdinalIgnoreCase)) == true,
     };
 
+    /// <summary>Managers match the stacks of credentials and grants against patterns, such as <c>pr-*</c>.</summary>
+    public static NodeCapability StackPatterns { get; } = new("stack-patterns", "stack patterns");
+
     /// <summary>The agent accepts streams, and the manager relays them.</summary>
     public static NodeCapability Streams { get; } = new("node-streams", "streams to agents");
 
@@ -187,6 +190,7 @@ public static class NodeCapabilities
         SettingLabels,
         Routes,
         Deployers,
+        StackPatterns,
         LocalVolumes,
         Streams,
         Exec,

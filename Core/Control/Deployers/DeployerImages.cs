@@ -5,9 +5,11 @@ namespace SwarmOrleans.Control;
 /// <summary>A stack owns the images whose names begin with <c>STACK/</c>.</summary>
 internal static class DeployerImages
 {
-    public static bool MayUse(IReadOnlyList<string> stacks, string name) => SwarmImage.StackOf(name) is not { } stack || stacks.Contains(stack);
+    public static bool MayUse(IReadOnlyList<string> stacks, string name) =>
+        SwarmImage.StackOf(name) is not { } stack || StackPatterns.Cover(stacks, stack);
 
-    public static UseCaseException? WriteDenial(IReadOnlyList<string> stacks, string name) => SwarmImage.StackOf(name) is { } stack && stacks.Contains(stack) ? null : NotOwned(stacks, name);
+    public static UseCaseException? WriteDenial(IReadOnlyList<string> stacks, string name) =>
+        SwarmImage.StackOf(name) is { } stack && StackPatterns.Cover(stacks, stack) ? null : NotOwned(stacks, name);
 
     public static void RequireOwned(IReadOnlyList<string> stacks, string name)
     {

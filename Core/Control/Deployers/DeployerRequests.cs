@@ -96,7 +96,7 @@ public static class DeployerRequests
         .FirstOrDefault(denial => denial is not null);
 
     private static UseCaseException? ReadStack(this DeployerScope scope, string stack) =>
-        scope.Stacks.Contains(stack) ? null : scope.NotOwned($"stack {stack}");
+        scope.Covers(stack) ? null : scope.NotOwned($"stack {stack}");
 
     // A deployment compares its secrets and configs with those of the same name, and reads no other.
     private static bool IsAffected(DeployerScope scope, DeployStackRequest request, IStoreObject item) => item switch
@@ -111,7 +111,7 @@ public static class DeployerRequests
     // Even a plan shows the specs of the objects with the stack's label.
     private static UseCaseException? WriteStack(
         this DeployerScope scope, string stack, Predicate<IStoreObject> isAffected) =>
-        !scope.Stacks.Contains(stack) ? scope.NotOwned($"stack {stack}")
+        !scope.Covers(stack) ? scope.NotOwned($"stack {stack}")
         : scope.View.LabelledWith(stack).FirstOrDefault(item => !scope.Owns(item) && isAffected(item)) is { } foreign
             ? UseCaseException.Denied($"stack {stack} does not own {foreign.KindAndName()}; an administrator can run \"swarmctl grant adopt {stack}\"")
             : null;

@@ -28,7 +28,7 @@ public static class DeployerResponses
             ListConfigsResponse r => new ListConfigsResponse { Configs = { r.Configs.Where(scope.MayRead) } },
             ListVolumesResponse r => new ListVolumesResponse { Volumes = { r.Volumes.Where(scope.MayRead) } },
             ListLocalVolumesResponse r => new ListLocalVolumesResponse { Volumes = { r.Volumes.Where(v => scope.MayMount(v.Name)) }, Warnings = { r.Warnings } },
-            ListGrantsResponse r => new ListGrantsResponse { Stacks = { r.Stacks.Where(g => scope.Stacks.Contains(g.Stack)) } },
+            ListGrantsResponse r => new ListGrantsResponse { Stacks = { r.Stacks.Where(scope.Concerns) } },
             ListRoutesResponse r => new ListRoutesResponse { Routes = { r.Routes.Where(s => scope.MayRead(scope.View.Find<Service>(s.ServiceId))) }, IngressEnabled = r.IngressEnabled },
             ListImagesResponse r => new ListImagesResponse
             {
@@ -59,7 +59,7 @@ public static class DeployerResponses
     {
         ProblemObject.Types.Type.Service => scope.MayRead(scope.View.Find<Service>(item.Id)),
         ProblemObject.Types.Type.Route => scope.MayRead(scope.View.Find<Service>(item.ServiceId)),
-        ProblemObject.Types.Type.Stack => scope.Stacks.Contains(item.Id),
+        ProblemObject.Types.Type.Stack => scope.Covers(item.Id),
         ProblemObject.Types.Type.Volume => scope.MayMount(item.Id),
         ProblemObject.Types.Type.Image => DeployerImages.MayUse(scope.Stacks, item.Name),
         _ => false,

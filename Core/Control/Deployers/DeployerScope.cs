@@ -6,7 +6,8 @@ namespace SwarmOrleans.Control;
 /// <summary>What a deployer of some stacks owns and may read, in one view.</summary>
 public sealed class DeployerScope(StoreView view, IReadOnlyList<string> stacks)
 {
-    private readonly List<StackGrants> _grants = [.. stacks.Select(view.GrantsOf)];
+    private readonly List<StackGrants> _grants =
+        [.. view.Cluster?.StackGrants.Where(entry => Concerns(stacks, entry)) ?? []];
 
     internal StoreView View => view;
 
@@ -17,7 +18,7 @@ public sealed class DeployerScope(StoreView view, IReadOnlyList<string> stacks)
     {
         VolumeCopy copy => OwnsVolume(copy.Volume),
         VolumeClaim claim => OwnsVolume(claim.Volume),
-        _ => view.OwnerOf(item) is { Length: > 0 } owner && stacks.Contains(owner),
+        _ => view.OwnerOf(item) is { Length: > 0 } owner && Covers(owner),
     };
 
     /// <summary>Whether the object is owned or granted.</summary>
@@ -46,6 +47,11 @@ public sealed class DeployerScope(StoreView view, IReadOnlyList<string> stacks)
 
     internal static bool IsNoneNetwork(Network network) => network.IsPredefined() && network.Spec.Annotations.Name == "none";
 
+    internal bool Covers(string stack) => StackPatterns.Cover(stacks, stack);
+
+    /// <summary>Whether the entry applies to one of the stacks.</summary>
+    internal bool Concerns(StackGrants entry) => Concerns(stacks, entry);
+
     internal bool OwnsVolume(string name) => _grants.Exists(g => g.OwnedVolumes.Contains(name));
 
     internal bool MayMount(string volume) => OwnsVolume(volume) || _grants.Exists(g => g.Cover(GrantKind.Volume, volume));
@@ -54,6 +60,9 @@ public sealed class DeployerScope(StoreView view, IReadOnlyList<string> stacks)
     internal string RequireOwned(IStoreObject item) => Owns(item) ? view.OwnerOf(item) : throw NotOwned(item.KindAndName());
 
     internal UseCaseException NotOwned(string what) => UseCaseException.Denied($"{what} is outside this deployer's stacks ({string.Join(", ", stacks)})");
+
+    private static bool Concerns(IReadOnlyList<string> own, StackGrants entry) =>
+        own.Any(stack => StackPatterns.Overlap(stack, entry.Stack));
 
     private bool IsGranted(GrantKind kind, IStoreObject item) => _grants.Exists(g => g.Cover(kind, DisplayNames.Of(item)));
 }

@@ -12,18 +12,27 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
 
     private readonly StackGrants _grants = view.GrantsOf(stack);
 
-    /// <summary>Constrains a deployer's tasks to containers, because any spec runs as a host process on a node without an engine.</summary>
-    public static void KeepOffProcessNodes(Caller? deployer, TaskSpec task)
+    /// <summary>Adds the limits that a deployer need not spell out.</summary>
+    public static void Confine(Caller? deployer, TaskSpec task)
     {
-        if (deployer is not null && !(task.Placement ??= new Placement()).Constraints.Contains(ContainersOnly))
+        if (deployer is null)
+        {
+            return;
+        }
+
+        TimeZoneMounts.NeverCreate(task);
+
+        // Any spec runs as a host process on a node without an engine.
+        if (!(task.Placement ??= new Placement()).Constraints.Contains(ContainersOnly))
         {
             task.Placement.Constraints.Add(ContainersOnly);
         }
     }
 
-    /// <summary>An administrator's deployment keeps it, or the deployer could no longer start the service.</summary>
-    public static void KeepConstraint(Service stored, TaskSpec task)
+    /// <summary>An administrator's deployment keeps them, or the deployer could no longer start the service.</summary>
+    public static void KeepConfined(Service stored, TaskSpec task)
     {
+        TimeZoneMounts.Keep(stored, task);
         var hasIt = stored.Owner.Length > 0 && stored.Spec.Task.Placement?.Constraints.Contains(ContainersOnly) == true;
         if (hasIt && task.Placement?.Constraints.Contains(ContainersOnly) != true)
         {
@@ -48,7 +57,7 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
         DeployerFields.Require(spec);
         Require(spec.Task.Placement?.Constraints.Contains(ContainersOnly) == true, $"use a spec without the constraint {ContainersOnly}, which its next update adds");
         Require(view.All<Node>().Any(n => n.Description is not null && !n.Description.RunsProcesses()), "run process tasks, and no node has a Docker engine");
-        spec.Routes.ToList().ForEach(route => _grants.Require(GrantKind.Host, route.Host));
+        spec.Routes.ToList().ForEach(route => DeployerHosts.Require(view, _grants, route.Host));
         foreach (var port in spec.Endpoint?.Ports ?? [])
         {
             _grants.Require(GrantKind.Port, port.PublishedPort == 0 ? GrantRules.DynamicPort : $"{port.PublishedPort}");
@@ -99,7 +108,10 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
 
     private void Check(Mount mount)
     {
-        Require(mount.Type is Mount.Types.Type.Volume or Mount.Types.Type.Tmpfs or Mount.Types.Type.Cluster, "use bind mounts");
+        var isManaged = mount.Type is Mount.Types.Type.Volume or Mount.Types.Type.Tmpfs or Mount.Types.Type.Cluster;
+        Require(
+            isManaged || TimeZoneMounts.IsAllowed(mount),
+            "use bind mounts, except read-only ones of /etc/localtime and /etc/timezone");
         Require(mount.VolumeOptions?.DriverConfig is null or { Name: "" or "local", Options.Count: 0 }, "set a volume's driver or driver options");
         Require(mount is not { Type: Mount.Types.Type.Tmpfs, Source.Length: > 0 }, "give a tmpfs mount a source");
         Require(PlainTmpfsOptions().IsMatch(mount.TmpfsOptions?.Options ?? ""), "set tmpfs options other than exec, noexec, nosuid, nodev, uid, gid, mode and size");

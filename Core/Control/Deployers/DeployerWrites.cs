@@ -36,7 +36,7 @@ internal static class DeployerWrites
             // Specs are written only with their release, and a rollback checks them like any other.
             if (kind is ObjectKind.Release or ObjectKind.ReleaseSpecs)
             {
-                if ((stored ?? item) is Release release && !scope.Stacks.Contains(release.Stack))
+                if ((stored ?? item) is Release release && !scope.Covers(release.Stack))
                 {
                     throw scope.NotOwned($"stack {release.Stack}");
                 }
@@ -70,7 +70,7 @@ internal static class DeployerWrites
     private static string AssignOwner(DeployerScope scope, IStoreObject item)
     {
         var annotations = Ownership.AnnotationsOf(item) ?? throw scope.NotOwned(item.KindAndName());
-        var owner = scope.Stacks.Where(stack => annotations.Name.StartsWith(StackNames.Scoped(stack, ""), StringComparison.Ordinal))
+        var owner = StackPatterns.StacksOfName(scope.Stacks, annotations.Name)
             .MaxBy(stack => (StackLabels.IsManagedBy(stack, annotations), stack.Length))
             ?? throw UseCaseException.Denied($"the name of {item.KindAndName()} must begin with {string.Join(" or ", scope.Stacks.Select(s => StackNames.Scoped(s, "")))}");
         Ownership.Assign(item, owner);

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -42,13 +41,18 @@ public sealed class GrantCatalog(ISwarmStore store)
     /// <returns>The objects that have a new owner.</returns>
     public async Task<IReadOnlyList<string>> AdoptAsync(string stack, CancellationToken cancellationToken)
     {
+        if (StackPatterns.IsPattern(stack))
+        {
+            throw UseCaseException.Invalid("stack: a pattern owns nothing; name one stack");
+        }
+
         var view = await store.ViewAsync(cancellationToken);
         var labelled = view.LabelledWith(stack).ToList() is { Count: > 0 } found ? found : throw UseCaseException.NotFound("stack", stack);
         var declared = labelled.OfType<Service>().SelectMany(s => s.Spec.Task.Container?.Mounts ?? []).Where(m => IsPlainVolumeOf(stack, m)).Select(m => m.Source);
         List<string> volumes = [];
         await ChangeAsync(
             stack,
-            (now, grants) => grants.OwnedVolumes.AddRange(volumes = [.. declared.Where(v => VolumeOwnership.OwnerOf(now, v) is null && !grants.Cover(GrantKind.Volume, v)).Distinct()]),
+            (now, grants) => grants.OwnedVolumes.AddRange(volumes = [.. declared.Where(v => VolumeOwnership.OwnerOf(now, v) is null && !now.GrantsOf(stack).Cover(GrantKind.Volume, v)).Distinct()]),
             cancellationToken);
 
         // One at a time, because a stack's secrets can exceed the size of a transaction.
@@ -64,12 +68,18 @@ public sealed class GrantCatalog(ISwarmStore store)
     /// <summary>Checks the stacks of a new credential or grant.</summary>
     internal static void ValidateStacks(StoreView view, params IReadOnlyList<string> stacks)
     {
-        if (stacks.Count is 0 or > MaxStacksPerCredential || !stacks.All(Names.IsFileName))
+        if (stacks.Count is 0 or > MaxStacksPerCredential || !stacks.All(StackPatterns.IsValid))
         {
-            throw UseCaseException.Invalid($"stacks: must be 1 to {MaxStacksPerCredential} names of up to 64 letters, digits, '-', '_' and '.'");
+            throw UseCaseException.Invalid(
+                $"stacks: must be 1 to {MaxStacksPerCredential} names of up to 64 letters, digits, '-', '_' and '.', "
+                + "or patterns that end in '-*'");
         }
 
         ManagerCapabilities.Require(view, NodeCapabilities.Deployers);
+        if (stacks.Any(StackPatterns.IsPattern))
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.StackPatterns);
+        }
     }
 
     internal async Task<StackGrants> ChangeAsync(string stack, Action<StoreView, StackGrants> change, CancellationToken cancellationToken)
@@ -79,7 +89,7 @@ public sealed class GrantCatalog(ISwarmStore store)
             view =>
             {
                 ValidateStacks(view, stack);
-                var (cluster, grants) = (view.Cluster?.Clone() ?? throw UseCaseException.NotFound("cluster", "default"), view.GrantsOf(stack).Clone());
+                var (cluster, grants) = (view.Cluster?.Clone() ?? throw UseCaseException.NotFound("cluster", "default"), view.EntryOf(stack).Clone());
                 cluster.StackGrants.Remove(grants);
                 change(view, grants);
                 cluster.StackGrants.AddRange((grants.Grants.Count + grants.OwnedVolumes.Count) switch
@@ -91,7 +101,7 @@ public sealed class GrantCatalog(ISwarmStore store)
                 return new StoreTransaction().Update(cluster);
             },
             cancellationToken);
-        return store.Current.GrantsOf(stack);
+        return store.Current.EntryOf(stack);
     }
 
     private static bool IsPlainVolumeOf(string stack, Mount mount) => mount is { Type: Mount.Types.Type.Volume, VolumeOptions: { DriverConfig: null or { Name: "" or "local", Options.Count: 0 } } options }

@@ -12,15 +12,33 @@ internal static class GrantRules
 
     public static string Word(this GrantKind kind) => kind.ToString().ToLowerInvariant();
 
-    public static StackGrants GrantsOf(this StoreView view, string stack) => view.Cluster?.StackGrants.FirstOrDefault(g => g.Stack == stack) ?? new() { Stack = stack };
+    /// <summary>What is stored under exactly that name or pattern.</summary>
+    public static StackGrants EntryOf(this StoreView view, string stack) =>
+        view.Cluster?.StackGrants.FirstOrDefault(g => g.Stack == stack) ?? new() { Stack = stack };
 
-    public static bool Cover(this StackGrants grants, GrantKind kind, string value) => grants.Grants.Any(grant => grant.Kind == kind && kind switch
+    /// <summary>A stack's own entry, together with those of the patterns that match it.</summary>
+    public static StackGrants GrantsOf(this StoreView view, string stack)
+    {
+        var all = new StackGrants { Stack = stack };
+        foreach (var entry in view.Cluster?.StackGrants.Where(g => StackPatterns.Matches(g.Stack, stack)) ?? [])
+        {
+            all.Grants.AddRange(entry.Grants);
+            all.OwnedVolumes.AddRange(entry.OwnedVolumes);
+        }
+
+        return all;
+    }
+
+    public static bool Cover(this StackGrants grants, GrantKind kind, string value) =>
+        grants.Grants.Any(grant => grant.Covers(kind, value));
+
+    public static bool Covers(this Grant grant, GrantKind kind, string value) => grant.Kind == kind && kind switch
     {
         GrantKind.Port when (RangeOf(grant.Value), RangeOf(value)) is ({ } range, { } port) => range.First <= port.First && port.Last <= range.Last,
         GrantKind.Host when grant.Value is ['*', .. var suffix] => value.EndsWith(suffix, StringComparison.OrdinalIgnoreCase),
         GrantKind.Volume => grant.Value == value,
         _ => grant.Value.Equals(value, StringComparison.OrdinalIgnoreCase),
-    });
+    };
 
     /// <exception cref="UseCaseException">It is not granted.</exception>
     public static void Require(this StackGrants grants, GrantKind kind, string value)

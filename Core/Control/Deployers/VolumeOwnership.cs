@@ -19,7 +19,7 @@ internal static class VolumeOwnership
     /// <exception cref="UseCaseException">One is outside the stack's namespace, or may hold somebody else's data.</exception>
     public static void Take(StoreView view, StackGrants grants, TaskSpec task)
     {
-        foreach (var name in Missing(grants, task).ToList())
+        foreach (var name in Missing(view.GrantsOf(grants.Stack), task))
         {
             if (!LocalMounts.IsVolumeName(name) || !name.StartsWith(StackNames.Scoped(grants.Stack, ""), StringComparison.Ordinal) || IsKnown(view, name))
             {

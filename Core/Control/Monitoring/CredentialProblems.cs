@@ -67,17 +67,20 @@ public static class CredentialProblems
 
     private static string ArgumentsOf(Login login)
     {
-        var stacks = login.Stacks.Order(StringComparer.Ordinal).Select(stack => $" --stack {stack}");
+        var stacks = login.Stacks.Order(StringComparer.Ordinal).Select(StackFlag);
         return login.Name + (login.IsReadOnly ? " --read-only" : string.Concat(stacks));
     }
 
     private static string ArgumentsOf(AccessToken token)
     {
         var role = token.Role == AccessRole.Operator ? " --role operator" : "";
-        var stacks = string.Concat(token.Stacks.Select(stack => $" --stack {stack}"));
+        var stacks = string.Concat(token.Stacks.Select(StackFlag));
         var hours = (long)LifetimeOf(token.CreatedAt, token.ExpiresAt).TotalHours;
         return $"{token.Name}{role}{stacks}{(token.AllowsExec ? " --exec" : "")} --expires {hours}h";
     }
+
+    private static string StackFlag(string stack) =>
+        StackPatterns.IsPattern(stack) ? $" --stack '{stack}'" : $" --stack {stack}";
 
     private static string Expiry(Timestamp end, DateTimeOffset now) =>
         $"{(end.ToDateTimeOffset() > now ? "expires" : "expired")} at {end.ToDateTimeOffset():u}";

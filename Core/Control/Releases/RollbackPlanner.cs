@@ -195,7 +195,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             spec = KeepingStateOf(stored, spec);
         }
 
-        DeployerSpecs.KeepOffProcessNodes(UserCall.Deployer, spec.Task);
+        DeployerSpecs.Confine(UserCall.Deployer, spec.Task);
         return spec;
     }
 

@@ -58,6 +58,8 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.AccessLog && view.IngressConfig is { Spec.DisableAccessLog: true }
             ? "the swarm"
         : capability == NodeCapabilities.Deployers && view.Cluster?.Logins?.Logins.FirstOrDefault(l => l is { Stacks.Count: > 0, RevokedAt: null }) is { } login ? $"login {login.Name}"
+        : capability == NodeCapabilities.StackPatterns && StackPatterns.InUse(view) is [var pattern, ..]
+            ? $"a credential or grant for {pattern}"
         : capability == NodeCapabilities.ClusterVolumes && view.All<Volume>().FirstOrDefault() is { } volume ? $"volume {volume.Spec.Annotations.Name}"
         : capability == NodeCapabilities.Lifecycle && view.All<Service>().Any(s => s.IsStopped()) ? "a stopped service"
         : capability == NodeCapabilities.OrderedStarts && view.All<Service>().Any(s => s.PendingStart is not null)

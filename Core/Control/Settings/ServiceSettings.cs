@@ -36,7 +36,7 @@ internal static class ServiceSettings
             ApplyLabels(spec, stored, keepSettings);
             SettingValues.RemoveEmpty(spec);
             ImagePins.Apply(view, spec, stored);
-            DeployerSpecs.KeepOffProcessNodes(UserCall.Deployer, spec.Task);
+            DeployerSpecs.Confine(UserCall.Deployer, spec.Task);
             if (spec.Schedule is not null)
             {
                 // With the usual default, one failing run would restart forever.

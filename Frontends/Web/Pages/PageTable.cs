@@ -82,7 +82,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         StoreView view, string name, PageRequest request, CancellationToken cancellationToken)
     {
         // A deployer's view has no releases.
-        var isDeployerOfStack = request.Stacks?.Split(' ').Contains(name) == true;
+        var isDeployerOfStack = StackPatterns.Cover(request.Stacks?.Split(' ') ?? [], name);
         var isOwn = request.Stacks is null || isDeployerOfStack;
         if (StackView.Of(view, name, isOwn ? store.Current.ReleasesOf(name) : []) is not { } stack)
         {

@@ -88,7 +88,7 @@ internal sealed class RollbackEndpoints(
         var view = store.Current;
 
         // Another deployer learns nothing about the stack here: the manager denies the call, and records that.
-        var isOwn = user.Stacks is null || user.Token.Stacks.Contains(request.Name);
+        var isOwn = user.Stacks is null || StackPatterns.Cover(user.Token.Stacks, request.Name);
         if (isOwn && context.Request.Form["version"] != VersionOf(view, request.Name))
         {
             const string Outdated =

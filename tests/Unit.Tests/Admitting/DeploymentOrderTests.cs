@@ -59,9 +59,23 @@ public sealed class DeploymentOrderTests
 
         _world.Time.Advance(TimeSpan.FromDays(8));
         await _world.Deployments.BeginAsync("preview", Stop);
+        await _world.Store.CommitAsync(OrderExpiry.Of(_world.View, _world.Time.GetUtcNow()), Stop);
+        Assert.NotNull(_world.View.Find<StackOrder>("preview"));
         Assert.Null(_world.View.Find<StackOrder>("shop"));
         await BeginAsync("web", "good:2");
         await Assert.ThrowsAsync<UseCaseException>(() => SendAsync(slow));
+    }
+
+    [Fact]
+    public async Task RecordsOfStacksWithoutARelease_AreLimited_TheOldestGoingFirst()
+    {
+        await SendAsync(await BeginAsync("web", "good:1"));
+        for (var number = 0; number <= OrderExpiry.MaxUnused; number++)
+        {
+            await _world.Deployments.BeginAsync($"pr-{number}", Stop);
+        }
+
+        Assert.Equal("pr-0", Assert.Single(OrderExpiry.Of(_world.View, _world.Time.GetUtcNow()).Objects).Id);
     }
 
     private async Task<DeployStackRequest> BeginAsync(string service, string image) => new()

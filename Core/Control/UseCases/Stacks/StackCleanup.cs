@@ -14,7 +14,8 @@ internal static class StackCleanup
         var former = request.Secrets.SelectMany(s => FormerOf(view, request.Name, new Secret { Spec = s }, StackPayloads.ContentOf))
             .Concat(request.Configs.SelectMany(c => FormerOf(view, request.Name, new Config { Spec = c }, StackPayloads.ContentOf)))
             .UnionBy(ShippedBefore(view, request), item => item.Id).ToList();
-        former.RemoveAll(item => UserCall.Deployer?.Stacks.Contains(view.OwnerOf(item)) == false);
+        former.RemoveAll(
+            item => UserCall.Deployer is { } deployer && !StackPatterns.Cover(deployer.Stacks, view.OwnerOf(item)));
         if (former.Count == 0)
         {
             return [];

@@ -56,7 +56,7 @@ public sealed class StackDeployments(
 
     /// <summary>Gives a deployment of the stack its beginning; 0 until every manager is upgraded.</summary>
     public Task<ulong> BeginAsync(string stack, CancellationToken cancellationToken) =>
-        DeploymentBeginnings.BeginAsync(store, stack, time.GetUtcNow(), cancellationToken);
+        DeploymentBeginnings.BeginAsync(store, stack, cancellationToken);
 
     /// <summary>Waits until nothing that the request needs is being removed.</summary>
     /// <returns>The state then.</returns>

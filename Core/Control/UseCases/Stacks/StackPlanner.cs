@@ -171,7 +171,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             // A deployment also finds an image that was pushed under the name that the service already has.
             ImagePins.Apply(view, spec, stored: null);
             Keep(stored.Spec, spec);
-            DeployerSpecs.KeepConstraint(stored, spec.Task);
+            DeployerSpecs.KeepConfined(stored, spec.Task);
 
             var hasNeverCompleted = stored.SkippedRun is { IsDue: true } && SkippedRuns.CountsAsCompleted(stored);
             if (request.OneOffService is null && (hasNeverCompleted || UndoneMigrations.IsDue(view, stored)))

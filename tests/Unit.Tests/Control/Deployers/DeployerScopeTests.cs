@@ -81,6 +81,33 @@ public sealed class DeployerScopeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TimeZoneFiles_AreMountedReadOnly_AndNeverCreated()
+    {
+        var file = Path.Combine(_world.StateDirectory, "compose.yaml");
+        var up = $"compose -f {file} -p shop up --no-wait";
+        await WriteAsync("/etc/localtime:/etc/localtime:ro, /etc/timezone:/etc/timezone:ro");
+        await RunAsync(_world.Grpc, up);
+        Assert.Matches("Nothing has changed", await RunAsync(_world.Admin, up));
+        Assert.Matches("Nothing has changed", await RunAsync(_world.Grpc, up));
+        await RunAsync(_world.Admin, $"compose -f {file} -p blog up --no-wait");
+
+        Assert.Equal([false, false], Creates("shop_web"));
+        Assert.Equal([true, true], Creates("blog_web"));
+        string[] others = ["/etc/localtime:/t", "/etc/localtime/x:/t:ro", "/etc/localtime:/t:ro,shared", "/proc:/t:ro"];
+        foreach (var mount in others)
+        {
+            await WriteAsync($"'{mount}'");
+            Assert.Matches("a deployer cannot .*bind", await RunAsync(_world.Grpc, up, succeeds: false));
+        }
+
+        IEnumerable<bool> Creates(string name) => _world.View.FindByName<Service>(name)!.Spec.Task.Container.Mounts
+            .Select(mount => mount.BindOptions?.Createmountpoint == true);
+
+        Task WriteAsync(string mounts) => File.WriteAllTextAsync(
+            file, $$"""services: { web: { image: web, restart: always, volumes: [{{mounts}}] } }""", Stop);
+    }
+
+    [Fact]
     public async Task NameAndLabel_GiveNoOwnership_UntilAnAdministratorAdopts()
     {
         await RunAsync(_world.Admin, "service create --detach --name shop_web --image web --label com.docker.stack.namespace=shop");

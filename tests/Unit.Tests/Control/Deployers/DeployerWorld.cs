@@ -40,6 +40,8 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
 
     public SwarmOrleans.Contracts.Control.ControlClient Control => new(Grpc);
 
+    public ISwarmStore Store => _api.Store;
+
     public StoreView View => _api.Store.Current;
 
     public ProblemList Problems => _api.Services.GetRequiredService<ProblemList>();
@@ -95,6 +97,13 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
     public Task WaitForManagerAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public CallInvoker ConnectWorker(string nodeId) => _api.Connect(nodeId, NodeRole.Worker).CreateCallInvoker();
+
+    public async Task<CallInvoker> ConnectDeployerAsync(string name, string stack)
+    {
+        var directory = Path.Combine(StateDirectory, name);
+        await RunAsync(Admin, $"login create {name} --stack {stack} --directory {directory}");
+        return Connect(new LoginConnector([_api.Address], directory).CreateHandler(), "https://localhost");
+    }
 
     public async Task CommitAsync(StoreTransaction transaction) => Assert.True((await _api.Store.CommitAsync(transaction, Stop)).IsCommitted);
 
