@@ -14,6 +14,9 @@ public sealed class StackPatternTests : IAsyncLifetime
 {
     private const string Create = "service create --detach --image web --name";
 
+    // These nodes have no overlay, so a route needs a host port.
+    private const string Routed = "service create --detach --image web --publish mode=host,target=80 --name";
+
     private readonly DeployerWorld _world = new();
     private CallInvoker _previews = null!;
 
@@ -35,7 +38,7 @@ public sealed class StackPatternTests : IAsyncLifetime
             Assert.Matches("stacks: must", await RunAsync(_world.Admin, $"grant add {pattern} --port 80", false));
         }
 
-        string[] stacks = ["pr-1", "pr-a-b", "pr", "pr-", "pr-*", "pr-1_db", "PR-1", "prod", "xpr-1", "pr-1/x", ""];
+        string[] stacks = ["pr-1", "pr-a-b", "pr", "pr-", "pr-*", "pr-1_db", "Pr-1", "prod", "xpr-1", "pr-1/x", ""];
         Assert.Equal(["pr-1", "pr-a-b"], stacks.Where(stack => StackPatterns.Cover(["pr-*"], stack)));
         Assert.Matches("owns nothing", await RunAsync(_world.Admin, "grant adopt pr-*", succeeds: false));
     }
@@ -89,22 +92,22 @@ public sealed class StackPatternTests : IAsyncLifetime
     [Fact]
     public async Task HostGrantOfAPattern_LeavesOutTheHostsOfOthers()
     {
-        await RunAsync(_world.Admin, "grant add pr-* --host *.internal");
+        await RunAsync(_world.Admin, "grant add pr-* --host *.internal --port dynamic");
         await RunAsync(_world.Admin, "grant add shop --host shop.internal");
-        await RunAsync(_world.Admin, $"{Create} tenants --route *.app.internal:80");
-        await RunAsync(_previews, $"{Create} pr-1_web --route pr-1.internal:80");
-        await RunAsync(_previews, $"{Create} pr-1_api --route pr-1.internal/api:80");
+        await RunAsync(_world.Admin, $"{Routed} tenants --route *.app.internal:80");
+        await RunAsync(_previews, $"{Routed} pr-1_web --route pr-1.internal:80");
+        await RunAsync(_previews, $"{Routed} pr-1_api --route pr-1.internal/api:80");
 
-        await DeniedAsync("not granted", $"{Create} pr-2_web --route pr-2.test:80");
-        await DeniedAsync("routed outside", $"{Create} pr-2_web --route bank.internal/login:80");
-        await DeniedAsync("routed outside", $"{Create} pr-2_web --route pr-1.internal/login:80");
-        await DeniedAsync("routed outside", $"{Create} pr-2_web --route one.app.internal:80");
-        await DeniedAsync("granted to another", $"{Create} pr-2_web --route shop.internal:80");
+        await DeniedAsync("not granted", $"{Routed} pr-2_web --route pr-2.test:80");
+        await DeniedAsync("routed outside", $"{Routed} pr-2_web --route bank.internal/login:80");
+        await DeniedAsync("routed outside", $"{Routed} pr-2_web --route pr-1.internal/login:80");
+        await DeniedAsync("routed outside", $"{Routed} pr-2_web --route one.app.internal:80");
+        await DeniedAsync("granted to another", $"{Routed} pr-2_web --route shop.internal:80");
         await RunAsync(_world.Admin, "grant add pr-* --host *.preview.test");
-        await DeniedAsync("whole domain", $"{Create} pr-2_web --route *.preview.test:80");
+        await DeniedAsync("whole domain", $"{Routed} pr-2_web --route *.preview.test:80");
 
         await RunAsync(_world.Admin, "grant add pr-2 --host bank.internal");
-        await RunAsync(_previews, $"{Create} pr-2_web --route bank.internal/login:80");
+        await RunAsync(_previews, $"{Routed} pr-2_web --route bank.internal/login:80");
     }
 
     [Fact]
