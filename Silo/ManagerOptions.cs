@@ -53,7 +53,7 @@ public sealed class ManagerOptions
     public DiskBudget Disks { get; init; } = new(TimeProvider.System);
 
     /// <summary>Asks registries for images; null when this manager asks none.</summary>
-    public ImageResolver? ResolveImage { get; init; }
+    public RegistryConnector? Registries { get; init; }
 
     /// <summary>Asks the node's own agent how many tasks it runs. The answer is null if that is unknown.</summary>
     public Func<CancellationToken, Task<int?>> CountLocalTasks { get; init; } = _ => Task.FromResult<int?>(null);

@@ -27,7 +27,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
     // The engine completes a request even if the caller cancels, so the next step must wait for it.
     private Task _request = Task.CompletedTask;
-    private bool _isPulled;
+    private string? _image;
     private bool _keepsVolumes;
 
     // These requests have timed out, and the engine may still carry them out.
@@ -78,13 +78,14 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         }
 
         // A later step may fail and be retried many times.
-        await (_isPulled ? Task.CompletedTask : engine.Images.RunAsync(_spec, cancellationToken));
-        _isPulled = true;
-        await ImageVolumeCheck.RequireAsync(engine.Client, task, cancellationToken);
-        await engine.Seeder.SeedAsync(_spec, files, cancellationToken);
+        _image ??= await engine.Images.RunAsync(_spec, task.Id, cancellationToken);
+        var pulled = task.Clone();
+        pulled.Spec.Container.Image = _image;
+        await ImageVolumeCheck.RequireAsync(engine.Client, pulled, cancellationToken);
+        await engine.Seeder.SeedAsync(pulled.Spec.Container, files, cancellationToken);
         _warnings = await Errors.TranslateAsync(
             () => InheritedVolumes.TakeAsync(engine.Client, task, cancellationToken));
-        await CreateVolumesAsync(cancellationToken);
+        await CreateVolumesAsync(pulled.Spec.Container, cancellationToken);
         var traits = await engine.TraitsAsync(cancellationToken);
         await files.WriteAsync(traits.Users, cancellationToken);
         await NetworksReadyAsync(cancellationToken);
@@ -92,7 +93,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         await RequestAsync(
             async () =>
             {
-                var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(task), files, traits);
+                var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(pulled), files, traits);
                 parameters.Env = [.. secrets, .. parameters.Env];
                 await engine.LogLimit.ApplyAsync(parameters, task.NodeId);
                 await engine.Networks.CreateAsync(task, parameters, CreateContainerAsync);
@@ -297,10 +298,10 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         }
     }
 
-    private async Task CreateVolumesAsync(CancellationToken cancellationToken)
+    private async Task CreateVolumesAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
-        await Errors.TranslateAsync(() => BoundVolumeCheck.RequireAsync(engine.Client, _spec, _name));
-        foreach (var mount in _spec.Mounts)
+        await Errors.TranslateAsync(() => BoundVolumeCheck.RequireAsync(engine.Client, spec, _name));
+        foreach (var mount in spec.Mounts)
         {
             if (mount is { Type: Contracts.Mount.Types.Type.Volume, Source.Length: > 0, VolumeOptions.DriverConfig: { } driver })
             {

@@ -36,8 +36,9 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     public async Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken)
     {
         _prefetched.TryRemove(spec.Image, out _);
-        await RunAsync(spec, cancellationToken);
-        if (_node is var (_, _, time) && spec.PullPolicy is PullPolicy.Default or PullPolicy.Always && !IsFixed(spec.Image))
+        var usesCopy = await RunAsync(spec, taskId: "", cancellationToken) != spec.Image;
+        var asksAgain = spec.PullPolicy is PullPolicy.Default or PullPolicy.Always && !IsFixed(spec.Image);
+        if (_node is var (_, _, time) && (usesCopy || asksAgain))
         {
             // A task that was placed elsewhere has not taken its entry.
             foreach (var expired in _prefetched.Where(entry => time.GetElapsedTime(entry.Value) >= PrefetchLifetime))
@@ -49,9 +50,40 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         }
     }
 
-    public Task RunAsync(ContainerSpec spec, CancellationToken cancellationToken) => SwarmImage.IsNamedBy(spec.Image)
-        ? _storePulls.RunAsync(spec.Image, () => EnsureAsync(spec, cancellationToken), cancellationToken)
-        : EnsureAsync(spec, cancellationToken);
+    /// <returns>The image to run: the spec's, or its copy in the image store if the registry fails.</returns>
+    public async Task<string> RunAsync(ContainerSpec spec, string taskId, CancellationToken cancellationToken)
+    {
+        if (SwarmImage.IsNamedBy(spec.Image))
+        {
+            await EnsureStoredAsync(spec, known: null, cancellationToken);
+            return spec.Image;
+        }
+
+        // A prefetch that has left no image under this name has just found the registry failing.
+        if (_prefetched.TryGetValue(spec.Image, out var at)
+            && _node?.Time.GetElapsedTime(at) < PrefetchLifetime
+            && await _images.InspectAsync(spec.Image, cancellationToken) is null
+            && await PullCopyAsync(spec, taskId, cancellationToken) is { } prefetched)
+        {
+            return prefetched;
+        }
+
+        try
+        {
+            await EnsureAsync(spec, known: null, cancellationToken);
+            return spec.Image;
+        }
+        catch (TaskException e) when (!e.IsTemporary || e.InnerException is DockerApiException)
+        {
+            if (await PullCopyAsync(spec, taskId, cancellationToken) is not { } copy)
+            {
+                throw;
+            }
+
+            LogStoredCopy(spec.Image, e.Message);
+            return copy;
+        }
+    }
 
     /// <summary>True for an image's id or digest: whatever is here under that name is the right one.</summary>
     public static bool IsFixed(string image) => ImageReference.TryParse(image)?.IsPinned == true;
@@ -79,11 +111,34 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
             // The classic store passes on a registry's rate limit. It lasts hours, and another node may have the image.
             return e.Message;
         }
+        catch (TaskException e) when (!e.IsTemporary)
+        {
+            return e.Message;
+        }
 
         return answer.Message;
     }
 
-    private async Task EnsureAsync(ContainerSpec spec, CancellationToken cancellationToken)
+    private async Task<string?> PullCopyAsync(ContainerSpec spec, string taskId, CancellationToken cancellationToken)
+    {
+        var isForbidden = spec.PullPolicy == PullPolicy.Never
+            || (spec.PullPolicy == PullPolicy.Always && !IsFixed(spec.Image));
+        if (isForbidden
+            || _node?.Store is not { } store
+            || await store.FindCopyAsync(spec.Image, taskId, cancellationToken) is not { } copy)
+        {
+            return null;
+        }
+
+        var stored = new ContainerSpec { Image = copy.PullReference.ToString() };
+        await EnsureStoredAsync(stored, copy, cancellationToken);
+        return stored.Image;
+    }
+
+    private Task EnsureStoredAsync(ContainerSpec spec, StoredImage? known, CancellationToken cancellationToken) =>
+        _storePulls.RunAsync(spec.Image, () => EnsureAsync(spec, known, cancellationToken), cancellationToken);
+
+    private async Task EnsureAsync(ContainerSpec spec, StoredImage? known, CancellationToken cancellationToken)
     {
         var name = SwarmImage.EngineNameOf(spec.Image);
         var before = await _images.InspectAsync(name, cancellationToken);
@@ -96,7 +151,7 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
             }
         }
 
-        await PullAsync(spec, hasCopy: before is not null, cancellationToken);
+        await PullAsync(spec, known, hasCopy: before is not null, cancellationToken);
         if (_node is var (_, pulled, _) && await _images.InspectAsync(name, cancellationToken) is { } after && after.Id != before?.Id)
         {
             await pulled.AddAsync(new PulledImage(after.Id, name));
@@ -107,11 +162,13 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         || (spec.PullPolicy == PullPolicy.Default && Environment.GetEnvironmentVariable(OfflineVariable) == "1")
         || (_prefetched.TryRemove(spec.Image, out var at) && _node?.Time.GetElapsedTime(at) < PrefetchLifetime);
 
-    private async Task PullAsync(ContainerSpec spec, bool hasCopy, CancellationToken cancellationToken)
+    private async Task PullAsync(
+        ContainerSpec spec, StoredImage? known, bool hasCopy, CancellationToken cancellationToken)
     {
         if (SwarmImage.Of(spec.Image) is { } stored)
         {
-            await (_node?.Store ?? throw new TaskException("this agent has no access to the swarm's image store")).RunAsync(stored, cancellationToken);
+            var store = _node?.Store ?? throw new TaskException("this agent has no access to the swarm's image store");
+            await store.RunAsync(stored, known, cancellationToken);
             return;
         }
 
@@ -141,6 +198,9 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 
     [LoggerMessage(6110, LogLevel.Warning, "cannot pull image {Image}, using the local copy: {Reason}")]
     private partial void LogOldImage(string image, string reason);
+
+    [LoggerMessage(6114, LogLevel.Warning, "cannot pull image {Image}, using its copy in the image store: {Reason}")]
+    private partial void LogStoredCopy(string image, string reason);
 
     // Progress<T> would report later, on another thread.
     private sealed class LastError : IProgress<JSONMessage>

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Agent.Images;
 public interface IImageSource
 {
     /// <summary>An image of one of this node's tasks.</summary>
-    Task<StoredImage> GetAsync(string imageId, CancellationToken cancellationToken);
+    Task<StoredImage> GetAsync(GetImageRequest request, CancellationToken cancellationToken);
 
     /// <summary>Passes a blob to <paramref name="write"/>, piece by piece.</summary>
     Task ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken);

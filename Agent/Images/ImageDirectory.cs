@@ -72,7 +72,6 @@ internal sealed partial class ImageDirectory(DockerClient client, string? given,
     private async Task<string?> AskContainerdAsync(string socket, string driver, CancellationToken cancellationToken)
     {
         var handler = UnixSocketHandler.To(socket);
-        handler.UseProxy = false;
         var options = new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true };
         using var channel = GrpcChannel.ForAddress("http://localhost", options);
         try

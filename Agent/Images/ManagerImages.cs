@@ -14,8 +14,9 @@ public sealed class ManagerImages(Func<IEnumerable<IManagerLink>> managers, Time
     private DateTime Deadline => time.GetUtcNow().UtcDateTime + CallTimeout;
 
     /// <inheritdoc />
-    public Task<StoredImage> GetAsync(string imageId, CancellationToken cancellationToken) =>
-        AskAsync(async client => await client.GetImageAsync(new GetImageRequest { ImageId = imageId }, deadline: Deadline, cancellationToken: cancellationToken), cancellationToken);
+    public Task<StoredImage> GetAsync(GetImageRequest request, CancellationToken cancellationToken) => AskAsync(
+        async client => await client.GetImageAsync(request, deadline: Deadline, cancellationToken: cancellationToken),
+        cancellationToken);
 
     /// <inheritdoc />
     public Task ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken)

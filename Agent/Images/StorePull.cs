@@ -9,11 +9,25 @@ namespace SwarmOrleans.Agent.Images;
 /// <summary>Pulls an image from the managers into the engine, which checks every digest, and names it as <see cref="SwarmImage.EngineNameOf"/> says.</summary>
 internal sealed class StorePull(DockerClient client, IImageSource source, PullBudget budget)
 {
-    public async Task RunAsync(SwarmImage reference, CancellationToken cancellationToken)
+    /// <summary>The copy of a registry's image; null if the task's stack has none, or no manager answers.</summary>
+    public async Task<StoredImage?> FindCopyAsync(string image, string taskId, CancellationToken cancellationToken)
     {
         try
         {
-            var image = await source.GetAsync(reference.Id, cancellationToken);
+            return await source.GetAsync(new GetImageRequest { CopyOf = image, TaskId = taskId }, cancellationToken);
+        }
+        catch (TaskException)
+        {
+            return null;
+        }
+    }
+
+    public async Task RunAsync(SwarmImage reference, StoredImage? known, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var image = known ?? await source.GetAsync(new() { ImageId = reference.Id }, cancellationToken);
+            image = new StoredImage(image) { Name = reference.Name };
             await budget.RunAsync(
                 PullBudget.EstimateOf(image), stop => PullAsync(reference, image, stop), cancellationToken);
         }

@@ -54,6 +54,13 @@ internal sealed partial class LocalDocker(TextWriter progress)
     /// <summary>When the image was created or last tagged; the earliest time if the engine does not say.</summary>
     public static async Task<DateTimeOffset> TaggedAtAsync(string image, CancellationToken cancellationToken)
     {
+        var (created, tagged) = await TimesOfAsync(image, cancellationToken);
+        return tagged > created ? tagged : created;
+    }
+
+    public static async Task<(DateTimeOffset Created, DateTimeOffset Tagged)> TimesOfAsync(
+        string image, CancellationToken cancellationToken)
+    {
         var (isOk, output, error) = await RunAsync(["image", "inspect", "--", image], ReadTextAsync, cancellationToken);
         if (!isOk)
         {
@@ -64,7 +71,7 @@ internal sealed partial class LocalDocker(TextWriter progress)
         var found = document.RootElement[0];
         var created = TimeOf(found, "Created");
         var tagged = found.TryGetProperty("Metadata", out var metadata) ? TimeOf(metadata, "LastTagTime") : default;
-        return tagged > created ? tagged : created;
+        return (created, tagged);
 
         static DateTimeOffset TimeOf(JsonElement parent, string name) =>
             parent.TryGetProperty(name, out var text) && text.TryGetDateTimeOffset(out var time) ? time : default;

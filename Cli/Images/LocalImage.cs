@@ -8,6 +8,9 @@ namespace SwarmOrleans.Cli.Images;
 internal sealed record LocalImage(string Id, IReadOnlyList<string> RepoDigests)
 {
     /// <summary>With the containerd image store, this is also true of an image built under that name.</summary>
-    public bool HasDigestIn(ImageReference reference) => RepoDigests.Select(ImageReference.TryParse)
-        .Any(known => known?.Registry == reference.Registry && known.Repository == reference.Repository);
+    public bool HasDigestIn(ImageReference reference) => DigestIn(reference) is not null;
+
+    public string? DigestIn(ImageReference reference) => RepoDigests.Select(ImageReference.TryParse)
+        .FirstOrDefault(known => known?.Registry == reference.Registry && known.Repository == reference.Repository)
+        ?.Digest;
 }

@@ -50,7 +50,6 @@ internal sealed class CsiConnection(CsiEndpoint endpoint, TimeProvider time) : I
     private static GrpcChannel Open(string socket)
     {
         var handler = UnixSocketHandler.To(socket);
-        handler.UseProxy = false;
         return GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
     }
 }

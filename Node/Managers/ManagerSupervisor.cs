@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Daemon.Consoles;
 using SwarmOrleans.Daemon.DockerApi;
@@ -162,21 +161,9 @@ internal sealed partial class ManagerSupervisor(
             Disks = disks,
             CountLocalTasks = CountLocalTasks,
             BeforeSilo = local.ContainersFirst.WaitAsync,
-            ResolveImage = ResolveImageAsync,
+            Registries = ImageRepositories.Connector(options.DockerApi.PlainRegistries, TimeProvider.System),
             LoggerFactory = loggers,
         };
-    }
-
-    private async Task<(string Digest, IReadOnlyList<Platform> Platforms)> ResolveImageAsync(string image, string login, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await ImageDigests.FindAsync(image, login, options.DockerApi.PlainRegistries, cancellationToken);
-        }
-        catch (IOException e)
-        {
-            throw UseCaseException.Precondition(e.Message);
-        }
     }
 
     [LoggerMessage(7010, LogLevel.Information, "demoted to worker: stopping the manager; tasks keep running")]

@@ -2,6 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Images;
+using SwarmOrleans.Silo.Planning;
 
 namespace SwarmOrleans.Silo.Deploying;
 
@@ -11,12 +13,21 @@ internal static class DeploymentServices
     public static void AddDeployments(this IServiceCollection services)
     {
         services.AddSingleton(s => new StackDeployments(
-            s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require, s.Get<ManagerOptions>().ResolveImage));
+            s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require, s.Get<ManagerOptions>().Registries));
         services.AddSingleton<StackRemovals>();
+        services.AddSingleton(StackServiceOf);
         services.AddRpc<StackService>();
         services.AddRpc<ProjectDirectoryService>();
         services.AddRpc<SeededVolumeService>();
         services.AddBackground((s, stop) =>
             new StackExpiryLoop(s.Serving(), s.Time(), s.Logger<StackExpiryLoop>()).RunAsync(stop));
     }
+
+    private static StackService StackServiceOf(IServiceProvider s) =>
+        new(s.Get<StackDeployments>(), s.Get<StackRemovals>(), s.Get<ServicePlanner>())
+        {
+            Copier = s.Get<ManagerOptions>().Registries is { } connect
+                ? new RegistryCopier(s.Store(), s.Get<ImagePushes>(), s.Get<BlobReplica>().Leases, connect, s.Time())
+                : null,
+        };
 }

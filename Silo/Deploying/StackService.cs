@@ -1,6 +1,7 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 
@@ -9,6 +10,9 @@ namespace SwarmOrleans.Silo.Deploying;
 /// <summary>Stacks over gRPC.</summary>
 public sealed class StackService(StackDeployments stacks, StackRemovals removals, ServicePlanner planner) : Stacks.StacksBase
 {
+    /// <summary>Null when this manager asks no registries.</summary>
+    internal RegistryCopier? Copier { get; init; }
+
     /// <inheritdoc />
     public override Task<BeginDeploymentResponse> BeginDeployment(
         BeginDeploymentRequest request, ServerCallContext context)
@@ -28,7 +32,13 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             request.Beginning = await stacks.BeginAsync(request.Name, context.CancellationToken);
         }
 
-        var warnings = await stacks.PinImagesAsync(request, context.CancellationToken);
+        var pinned = await stacks.PinImagesAsync(request, context.CancellationToken);
+        var warnings = pinned.Warnings.ToList();
+        if (request.StoreImages)
+        {
+            warnings.AddRange(await StoreImagesAsync(request, context.CancellationToken));
+        }
+
         var before = stacks.Current;
         var deployed = request.DryRun
             ? await planner.PlanAsync(stacks, request, context.CancellationToken)
@@ -41,6 +51,7 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             Release = deployed.Release,
             StartedServices = { deployed.Started },
             Warnings = { dangers, VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
+            ImageLookups = { pinned.Lookups },
             OneOffService = stacks.OneOffServiceOf(request),
         };
     });
@@ -48,4 +59,13 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
     /// <inheritdoc />
     public override Task<RemoveStackResponse> RemoveStack(RemoveStackRequest request, ServerCallContext context) =>
         UseCaseErrors.AnswerAsync(() => removals.RemoveAsync(request.Name, context.CancellationToken));
+
+    private async Task<IReadOnlyList<string>> StoreImagesAsync(
+        DeployStackRequest request, CancellationToken cancellationToken)
+    {
+        ManagerCapabilities.Require(stacks.Current, NodeCapabilities.RegistryCopies);
+        var copier = Copier ?? throw UseCaseException.Precondition("--store-images: this manager asks no registries");
+        var specs = await stacks.SpecsAfterAsync(request, cancellationToken);
+        return await copier.CopyAsync(request.Name, specs, request.DryRun, cancellationToken);
+    }
 }

@@ -25,8 +25,14 @@ internal sealed class ImagePushes(
     {
         var view = await store.ViewAsync(cancellationToken);
         ImageCatalog.Validate(view, request);
-        replica.Leases.Renew(request.Blobs.Select(blob => blob.Digest));
-        var lacking = request.Blobs.Where(blob => !_directory.Has(blob)).ToList();
+        return await ReserveAsync([.. request.Blobs], cancellationToken);
+    }
+
+    /// <summary>Makes room for valid blobs, and begins the upload of those that no manager has.</summary>
+    public async Task<PreparePushResponse> ReserveAsync(List<ImageBlob> blobs, CancellationToken cancellationToken)
+    {
+        replica.Leases.Renew(blobs.Select(blob => blob.Digest));
+        var lacking = blobs.Where(blob => !_directory.Has(blob)).ToList();
         var holders = lacking.Count == 0 ? [] : await replica.ListAllAsync(cancellationToken);
         var response = new PreparePushResponse { PartSize = BlobDirectory.PartSize };
         await replica.Gate.RunAsync(QuotaKey, async () =>
@@ -82,9 +88,7 @@ internal sealed class ImagePushes(
         var view = await store.ViewAsync(cancellationToken);
         ImageCatalog.Validate(view, request);
         var blobs = request.Blobs.ToList();
-        replica.Leases.Renew(blobs.Select(blob => blob.Digest));
-        await replica.FetchAsync(blobs, cancellationToken);
-        await replica.ReplicateAsync(blobs, lifetime, cancellationToken);
+        await ReplicateAsync(blobs, cancellationToken);
         var response = new PushImageResponse { Reference = (await catalog.RecordAsync(request, cancellationToken)).ToString() };
         replica.Leases.Release(blobs.Select(blob => blob.Digest));
         if (!view.All<Node>().Any(PlatformSet.Of([request.Platform]).Matches))
@@ -94,6 +98,14 @@ internal sealed class ImagePushes(
         }
 
         return response;
+    }
+
+    /// <summary>Returns when a majority of the managers has the blobs.</summary>
+    public async Task ReplicateAsync(List<ImageBlob> blobs, CancellationToken cancellationToken)
+    {
+        replica.Leases.Renew(blobs.Select(blob => blob.Digest));
+        await replica.FetchAsync(blobs, cancellationToken);
+        await replica.ReplicateAsync(blobs, lifetime, cancellationToken);
     }
 
     private Task OnBlobAsync(ImageBlob blob, Action action, CancellationToken cancellationToken) => replica.Gate.RunAsync(

@@ -18,7 +18,8 @@ internal sealed class ImageTransferService(ISwarmStore store, BlobReplica replic
 
     private Tuple<ImageUses, long>? _uses;
 
-    public override Task<StoredImage> GetImage(GetImageRequest request, ServerCallContext context) => AnswerAsync(() => FindAsync(request.ImageId, context));
+    public override Task<StoredImage> GetImage(GetImageRequest request, ServerCallContext context) =>
+        AnswerAsync(() => request.CopyOf is "" ? FindAsync(request.ImageId, context) : FindCopyAsync(request, context));
 
     public override Task ReadBlob(ReadBlobRequest request, IServerStreamWriter<BlobData> responseStream, ServerCallContext context) => AnswerAsync(async () =>
     {
@@ -74,6 +75,16 @@ internal sealed class ImageTransferService(ISwarmStore store, BlobReplica replic
     // A demoted manager still has its certificate.
     private bool IsManager(ServerCallContext context) =>
         CallerContext.Of(context, security) is { Role: NodeRole.Manager } caller && store.Current.Find<Node>(caller.NodeId)?.Role != NodeRole.Worker;
+
+    private async Task<StoredImage> FindCopyAsync(GetImageRequest request, ServerCallContext context)
+    {
+        var nodeId = CallerContext.NodeIdOf(context, security);
+        return Find(store.Current)
+            ?? Find(await store.ViewAsync(context.CancellationToken))
+            ?? throw UseCaseException.NotFound("copy of image", request.CopyOf);
+
+        StoredImage? Find(StoreView view) => RegistryCopies.AssignedTo(view, nodeId, request.CopyOf, request.TaskId);
+    }
 
     // The agent may have its assignment from a manager that is ahead of this one.
     private async Task<StoredImage> FindAsync(string imageId, ServerCallContext context)

@@ -25,6 +25,11 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         DefaultValueFactory = _ => resolveImage,
     };
 
+    private readonly Option<bool> _storeImages = new("--store-images")
+    {
+        Description = "copy the registries' images into the image store, so that failover needs no registry",
+    };
+
     /// <summary>The only one of the flags that <c>compose run</c> and <c>compose pull</c> have.</summary>
     public Option RegistryAuthFlag => _login;
 
@@ -38,7 +43,7 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
     public void AddTo(Command command)
     {
         _resolve.AcceptOnlyFromAmong("never", "changed", "always");
-        Array.ForEach<Option>([_dryRun, _showValues, _login, _resolve], command.Add);
+        Array.ForEach<Option>([_dryRun, _showValues, _login, _resolve, _storeImages], command.Add);
     }
 
     /// <summary>Takes the deployment's place in the managers' order; 0 for a dry run.</summary>
@@ -66,7 +71,14 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
             Services = { stack.Services },
             DryRun = result.GetValue(_dryRun),
             ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(resolve, ignoreCase: true),
+            StoreImages = result.GetValue(_storeImages),
         };
+        if (request.StoreImages)
+        {
+            await CapabilityCheck.RequireAsync(
+                globals.Client(result), [NodeCapabilities.RegistryCopies], cancellationToken);
+        }
+
         if (result.GetValue(_login))
         {
             await AddRegistryAuthAsync(request, cancellationToken);

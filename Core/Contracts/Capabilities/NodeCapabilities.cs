@@ -183,6 +183,9 @@ public static class NodeCapabilities
     /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
     public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
 
+    /// <summary>Managers keep copies of registries' images, and the agent uses them when a pull fails.</summary>
+    public static NodeCapability RegistryCopies { get; } = new("registry-copies", "--store-images");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -202,6 +205,7 @@ public static class NodeCapabilities
         ImageStore,
         ImagePrefetch,
         ImageExpiry,
+        RegistryCopies,
         VolumeGuard,
         MountGuard,
         Lifecycle,

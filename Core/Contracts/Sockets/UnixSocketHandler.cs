@@ -9,6 +9,7 @@ public static class UnixSocketHandler
     /// <param name="path">The socket. Errors name it.</param>
     public static SocketsHttpHandler To(string path) => new()
     {
+        UseProxy = false,
         EnableMultipleHttp2Connections = true,
         ConnectCallback = async (_, cancellationToken) =>
         {

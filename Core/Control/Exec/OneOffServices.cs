@@ -28,7 +28,7 @@ public static class OneOffServices
         var spec = ServiceSettings.Resolve(view, request.ServiceSpec, stored?.Spec, keepSettings: true);
         if (spec.Task.Container is { PullOptions: null } container)
         {
-            container.PullOptions = stored?.Spec.Task.Container?.PullOptions?.Clone();
+            container.PullOptions = CredentialScope.Inherited(stored?.Spec, container);
         }
 
         var service = Of(stored, spec);

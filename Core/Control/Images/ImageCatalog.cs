@@ -101,6 +101,7 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
             var uses = new ImageUses(view);
             var unused = view.All<StoredImage>()
                 .Where(image => (all || image.Tags.Count == 0) && uses.ServicesOf(image).Count == 0)
+                .Where(i => all || i.Origins.Count == 0 || !ImageRetention.AwaitsDeployment(i, time.GetUtcNow()))
                 .ToList();
             var removed = await RemoveUnusedAsync(unused, cancellationToken);
             response.Removed.AddRange(removed);

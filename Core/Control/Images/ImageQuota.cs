@@ -20,6 +20,25 @@ public static class ImageQuota
     public static long UsedIn(StoreView view) =>
         view.All<StoredImage>().SelectMany(image => image.Blobs).DistinctBy(blob => blob.Digest).Sum(blob => blob.Size);
 
+    /// <summary>Refuses distinct blobs that do not fit even without the images that may go.</summary>
+    public static void RequireRoom(StoreView view, IReadOnlyList<ImageBlob> blobs, DateTimeOffset now)
+    {
+        var used = UsedIn(view);
+        var added = blobs.Except(view.All<StoredImage>().SelectMany(image => image.Blobs)).Sum(blob => blob.Size);
+        var excess = used + added - Of(view.Cluster);
+        if (added == 0 || excess <= 0)
+        {
+            return;
+        }
+
+        var retention = new ImageRetention(view, now);
+        var freed = retention.ToFree(excess, blobs.Select(blob => blob.Digest).ToHashSet().Contains).Bytes;
+        if (freed < excess)
+        {
+            throw UseCaseException.Precondition(Refusal(view.Cluster, retention, used - freed, added));
+        }
+    }
+
     /// <summary>Why a push is refused.</summary>
     public static string Refusal(Cluster? cluster, ImageRetention retention, long kept, long added) =>
         $"the image quota is exceeded: the push needs {Size(added)}, and kept images and unfinished pushes use "

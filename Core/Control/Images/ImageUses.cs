@@ -7,22 +7,27 @@ namespace SwarmOrleans.Control;
 /// <summary>The images that specs, revisions and releases name, in one view. Building it reads all services.</summary>
 public sealed class ImageUses(StoreView view)
 {
-    private readonly ILookup<string, string> _services = view.All<Service>()
+    private readonly ILookup<string, (string Name, string? Stack)> _services = view.All<Service>()
         .SelectMany(service => SpecsOf(view, service))
         .Concat(ReleaseHistory.KeptSpecs(view))
         .Where(spec => spec.Task?.Container is not null)
-        .Select(spec => (Key: KeyOf(spec.Task.Container.Image), spec.Annotations.Name))
+        .Select(spec => (
+            Key: KeyOf(spec.Task.Container.Image),
+            User: (spec.Annotations.Name, RegistryCopies.StackOf(spec.Annotations))))
         .Distinct()
-        .ToLookup(use => use.Key, use => use.Name, StringComparer.Ordinal);
+        .ToLookup(use => use.Key, use => use.User, StringComparer.Ordinal);
 
     /// <summary>Whether a service names the image, in any spelling.</summary>
-    public bool Includes(string reference) => _services.Contains(KeyOf(reference));
+    public bool Includes(string reference) => _services.Contains(KeyOf(reference)) || IsUsedCopy(reference);
 
     /// <summary>The names of the services that use a stored image.</summary>
     public IReadOnlyList<string> ServicesOf(StoredImage image)
     {
         ArgumentNullException.ThrowIfNull(image);
-        return [.. _services[KeyOf(SwarmImage.Prefix + image.Id)].Order(StringComparer.Ordinal)];
+        var users = image.Origins.SelectMany(origin => _services[KeyOf(origin.Reference)])
+            .Where(user => user.Stack == SwarmImage.StackOf(image.Name))
+            .Concat(_services[KeyOf(SwarmImage.Prefix + image.Id)]);
+        return [.. users.Select(user => user.Name).Distinct().Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Whether a service's own specs name the image. It reads an index.</summary>
@@ -38,9 +43,20 @@ public sealed class ImageUses(StoreView view)
     public static bool IsAssigned(StoreView view, string nodeId, string imageId)
     {
         ArgumentNullException.ThrowIfNull(view);
-        return view.Tasks.OfNode(nodeId).Any(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running
-            && (SwarmImage.Of(task.Spec?.Container?.Image)?.Id == imageId || SwarmImage.Of(task.Prefetch?.Image)?.Id == imageId));
+        return LiveTasksOf(view, nodeId)
+            .Any(task => Means(task, task.Spec?.Container?.Image) || Means(task, task.Prefetch?.Image));
+
+        bool Means(SwarmTask task, string? image) =>
+            (SwarmImage.Of(image)?.Id ?? RegistryCopies.For(view, task, image)?.Id) == imageId;
     }
+
+    internal static IEnumerable<SwarmTask> LiveTasksOf(StoreView view, string nodeId) =>
+        view.Tasks.OfNode(nodeId).Where(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running);
+
+    // An engine has the digest as a tag.
+    private bool IsUsedCopy(string reference) => SwarmImage.Of(reference) is { Tag: { } tag } named
+        && view.FindImage(named with { Digest = tag.Replace('-', ':') }) is { } copy
+        && ServicesOf(copy).Count > 0;
 
     private static IEnumerable<ServiceSpec> SpecsOf(StoreView view, Service service)
     {

@@ -63,6 +63,11 @@ public static class ImageProblems
         var users = view.Services.HoldingKey(StoreKeys.UseOfImage(image.Id))
             .Where(service => SwarmImage.Of(service.Spec.Task.Container?.Image)?.Id == image.Id)
             .ToList();
+        if (image.Origins.Count > 0)
+        {
+            users = [.. new ImageUses(view).ServicesOf(image).Select(view.FindByName<Service>).OfType<Service>()];
+        }
+
         var subject = new ProblemObject
         {
             Type = ProblemObject.Types.Type.Image,
@@ -84,11 +89,18 @@ public static class ImageProblems
 
         var managers = holders.Count < view.Count<Manager>() ? "reachable manager" : "manager";
         var effect = users.Count > 0 ? "nodes without it cannot start its tasks" : "no service runs it";
+        if (users.Count > 0 && image.Origins.Count > 0)
+        {
+            effect = "nodes without it need its registry";
+        }
+
         var cause = $"no {managers} has all layers of {version}, and {effect}";
         var severity = users.Count > 0 ? Severity.Warning : Severity.Advice;
         var absent = view.All<Manager>().Where(m => holders.All(holder => holder.Name != view.NodeName(m.Id))).ToList();
         var start = Remedy.Manual($"start or reconnect {string.Join(", ", absent.Select(m => view.NodeName(m.Id)))}");
-        var push = Remedy.Manual("push it again with \"swarmctl image push\" or \"swarmctl compose up --build\"");
+        var push = image.Origins.Count > 0
+            ? Remedy.Manual("deploy the stack again with --store-images")
+            : Remedy.Manual("push it again with \"swarmctl image push\" or \"swarmctl compose up --build\"");
         var isIncomplete = holders.Count < view.Count<Manager>();
         return new Symptom(ProblemKinds.ImageLost, severity, subject, cause, start.If(isIncomplete), push)
         {

@@ -204,9 +204,9 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     {
         var spec = released.Autoscale is null ? released : RollbackTarget.AtScaleOf(stored.Spec, released);
         spec.Task.ForceUpdate = stored.ActiveSpec().Task.ForceUpdate;
-        if (spec.Task.Container is { } container && stored.Spec.Task.Container?.PullOptions is { } registryAuth)
+        if (spec.Task.Container is { } container && CredentialScope.Inherited(stored.Spec, container) is { } inherited)
         {
-            container.PullOptions = registryAuth.Clone();
+            container.PullOptions = inherited;
         }
 
         ProjectSpecs.Restore(view, spec, stored);

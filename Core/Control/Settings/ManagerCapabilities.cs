@@ -86,6 +86,8 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"
         : capability == NodeCapabilities.ImageExpiry && view.All<StoredImage>().Any(image => image.Expiry is not null)
             ? "the swarm"
+        : capability == NodeCapabilities.RegistryCopies && view.All<StoredImage>().Any(image => image.Origins.Count > 0)
+            ? "the swarm"
         : capability == NodeCapabilities.AutomaticBackups && view.Cluster?.Spec?.BackupPolicy is { IsEnabled: true } ? "the swarm"
         : null;
 

@@ -36,6 +36,7 @@ internal static class ServiceSettings
             ApplyLabels(spec, stored, keepSettings);
             SettingValues.RemoveEmpty(spec);
             ImagePins.Apply(view, spec, stored);
+            CredentialScope.DropForeign(stored, spec.Task.Container);
             DeployerSpecs.Confine(UserCall.Deployer, spec.Task);
             if (spec.Schedule is not null)
             {

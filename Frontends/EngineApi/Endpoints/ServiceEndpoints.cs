@@ -166,7 +166,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         }
     }
 
-    // An update that brings no login for the registry keeps the one that is stored.
+    // An update that brings no login for the registry keeps the one that is stored for it.
     private static void KeepRegistryAuth(HttpContext context, Service stored, ServiceSpec next)
     {
         var source = context.Request.Query["registryAuthFrom"].ToString() switch
@@ -175,7 +175,9 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
             "previous-spec" => stored.PreviousSpec,
             var other => throw ApiException.BadRequest($"invalid registryAuthFrom '{other}'"),
         };
-        var auth = context.RegistryAuth() is { Length: > 0 } given ? given : source?.Task?.Container?.PullOptions?.RegistryAuth ?? "";
+        var auth = context.RegistryAuth() is { Length: > 0 } given
+            ? given
+            : CredentialScope.Inherited(source, next.Task.Container)?.RegistryAuth ?? "";
         if (auth.Length > 0)
         {
             next.Task.Container.PullOptions = new ContainerSpec.Types.PullOptions { RegistryAuth = auth };

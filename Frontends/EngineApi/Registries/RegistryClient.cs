@@ -9,9 +9,9 @@ namespace SwarmOrleans.EngineApi.Registries;
 internal sealed class RegistryClient(RegistryTransport transport, TimeProvider time)
 {
     // For a whole lookup, bodies included: a client waits for it before it creates a service.
-    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(10);
 
-    private static readonly string[] ManifestTypes =
+    public static readonly string[] ManifestTypes =
     [
         "application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json",
         "application/vnd.oci.image.manifest.v1+json", "application/vnd.docker.distribution.manifest.v2+json",
@@ -22,47 +22,47 @@ internal sealed class RegistryClient(RegistryTransport transport, TimeProvider t
 
     /// <exception cref="ApiException">The registry has no such image, refuses, or does not answer.</exception>
     public Task<ImageFacts> InspectAsync(ImageReference image, RegistryLogin login, CancellationToken cancellationToken) =>
-        AskAsync(image.ApiHost, $"repository:{image.Repository}:pull", login, async session =>
+        AskAsync(image.ApiHost, $"repository:{image.Repository}:pull", login, async (session, stop) =>
         {
-            var (manifest, type) = await session.GetAsync($"{image.Repository}/manifests/{image.Manifest}", ManifestTypes);
+            var (manifest, type) =
+                await session.GetAsync($"{image.Repository}/manifests/{image.Manifest}", ManifestTypes, stop);
             using var json = JsonDocument.Parse(manifest);
             var digest = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(manifest));
-            return new ImageFacts(type, digest, manifest.Length, await PlatformsAsync(session, image.Repository, json.RootElement));
+            var platforms = await PlatformsAsync(session, image.Repository, json.RootElement, stop);
+            return new ImageFacts(type, digest, manifest.Length, platforms);
         }, cancellationToken);
 
     /// <summary>Returns when the registry lets the user in.</summary>
     /// <exception cref="ApiException">It does not, or does not answer.</exception>
     public Task CheckAsync(string host, RegistryLogin login, CancellationToken cancellationToken) =>
-        AskAsync(host, "", login, session => session.GetAsync(""), cancellationToken);
+        AskAsync(host, "", login, (session, stop) => session.GetAsync("", [], stop), cancellationToken);
 
-    private async Task<T> AskAsync<T>(string host, string scope, RegistryLogin login, Func<RegistrySession, Task<T>> ask, CancellationToken cancellationToken)
+    private Task<T> AskAsync<T>(
+        string host,
+        string scope,
+        RegistryLogin login,
+        Func<RegistrySession, CancellationToken, Task<T>> ask,
+        CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(LookupTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        try
+        return RegistryErrors.GuardAsync(host, ConnectAsync, LookupTimeout, time, cancellationToken);
+
+        async Task<T> ConnectAsync(CancellationToken stop)
         {
             using var http = transport.Connect(host);
-            return await ask(new RegistrySession(http, host, scope, login, transport.IsInsecure(host), either.Token));
-        }
-        catch (Exception e) when (e is HttpRequestException or IOException or JsonException or InvalidOperationException or KeyNotFoundException or FormatException
-            or UnauthorizedAccessException or NotSupportedException)
-        {
-            throw new ApiException(500, $"request to registry {host} failed: {e.GetBaseException().Message}");
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new ApiException(500, $"request to registry {host} timed out");
+            return await ask(new RegistrySession(http, host, scope, login, transport.IsInsecure(host)), stop);
         }
     }
 
-    private static async Task<IReadOnlyList<ImagePlatform>> PlatformsAsync(RegistrySession session, string repository, JsonElement manifest)
+    private static async Task<IReadOnlyList<ImagePlatform>> PlatformsAsync(
+        RegistrySession session, string repository, JsonElement manifest, CancellationToken cancellationToken)
     {
         if (manifest.TryGetProperty("manifests", out var images))
         {
             return [.. images.EnumerateArray().Where(i => i.TryGetProperty("platform", out _)).Select(i => ImagePlatform.Read(i.GetProperty("platform")))];
         }
 
-        var (configuration, _) = await session.GetAsync($"{repository}/blobs/{manifest.GetProperty("config").GetProperty("digest").GetString()}");
+        var path = $"{repository}/blobs/{manifest.GetProperty("config").GetProperty("digest").GetString()}";
+        var (configuration, _) = await session.GetAsync(path, [], cancellationToken);
         using var json = JsonDocument.Parse(configuration);
         return [ImagePlatform.Read(json.RootElement)];
     }

@@ -22,6 +22,31 @@ internal static class RegistryErrors
         return new ApiException(status is 401 or 403 or 404 or 429 ? status : 500, string.Concat(text.Take(MaxLength).Select(c => char.IsControl(c) ? ' ' : c)));
     }
 
+    /// <summary>Runs requests within a timeout. Every failure becomes an <see cref="ApiException"/>.</summary>
+    public static async Task<T> GuardAsync<T>(
+        string host,
+        Func<CancellationToken, Task<T>> ask,
+        TimeSpan timeout,
+        TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        try
+        {
+            return await ask(either.Token);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or JsonException or InvalidOperationException
+            or KeyNotFoundException or FormatException or UnauthorizedAccessException or NotSupportedException)
+        {
+            throw new ApiException(500, $"request to registry {host} failed: {e.GetBaseException().Message}");
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new ApiException(500, $"request to registry {host} timed out");
+        }
+    }
+
     private static string? TextOf(byte[] body, string code)
     {
         try

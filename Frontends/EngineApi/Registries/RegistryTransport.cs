@@ -30,7 +30,7 @@ internal sealed class RegistryTransport(IReadOnlyCollection<string> insecureRegi
     }
 
     /// <summary>A client for one lookup, so that new certificates need no restart.</summary>
-    public HttpClient Connect(string host)
+    public HttpClient Connect(string host, Action? onConnected = null)
     {
         var (isInsecure, directory) = (IsInsecure(host), Path.Join(certificates, host));
         var (authorities, identities) = (new X509Certificate2Collection(), new X509Certificate2Collection());
@@ -40,6 +40,16 @@ internal sealed class RegistryTransport(IReadOnlyCollection<string> insecureRegi
         }
 
         var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout };
+        handler.PlaintextStreamFilter = (context, _) =>
+        {
+            // A proxy may yet refuse the tunnel.
+            if (context.InitialRequestMessage.Method != HttpMethod.Connect)
+            {
+                onConnected?.Invoke();
+            }
+
+            return ValueTask.FromResult(context.PlaintextStream);
+        };
         handler.SslOptions.ClientCertificates = identities;
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             isInsecure || errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsIssuedBy(authorities, certificate!, chain!))

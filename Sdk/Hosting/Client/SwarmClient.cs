@@ -127,6 +127,7 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
         DisposeHttpClient = true,
         HttpHandler = new SocketsHttpHandler
         {
+            UseProxy = false,
             ConnectCallback = async (_, cancellationToken) =>
             {
                 var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

@@ -6,6 +6,7 @@ using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Deploying;
 using SwarmOrleans.Silo.Explaining;
+using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Releasing;
@@ -27,6 +28,10 @@ public abstract class CommandLineTest : IAsyncDisposable
 
     /// <summary>Answers for the ingress proxies.</summary>
     private protected IProxyStatuses? Proxies { get; set; }
+
+    private protected RegistryConnector? Registries { get; set; }
+
+    private protected RegistryCopier? Copier { get; set; }
 
     /// <summary>False for an older manager.</summary>
     private protected bool ServesAssessments { get; set; } = true;
@@ -69,8 +74,8 @@ public abstract class CommandLineTest : IAsyncDisposable
             World.Extensions, World.Resources);
         using var planner = new ServicePlanner(World.Store, new RandomIdSource(new Random(3)), World.Time);
         var explainer = new ExplainerService(World.Explanations, planner);
-        var deployments = new StackDeployments(World.Store, _stackIds, World.Time);
-        var stacks = new StackService(deployments, new StackRemovals(World.Store), planner);
+        var deployments = new StackDeployments(World.Store, _stackIds, World.Time, registries: Registries);
+        var stacks = new StackService(deployments, new StackRemovals(World.Store), planner) { Copier = Copier };
         var releases = new ReleaseService(new StackReleases(World.Store, _stackIds, World.Time), deployments, planner);
         var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), Proxies!);
         object[] newer = ServesAssessments ? [new AssessmentService(World.Explanations)] : [];

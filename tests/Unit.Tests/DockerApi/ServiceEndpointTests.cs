@@ -86,5 +86,11 @@ public sealed class ServiceEndpointTests : DockerApiTest
 
         Assert.DoesNotContain("bG9naW4=", service.ToJsonString(), StringComparison.Ordinal);
         Assert.Equal("bG9naW4=", World.Store.Current.Find<Service>(id)!.Spec.Task.Container.PullOptions.RegistryAuth);
+
+        service = (await GetAsync("/services/web"))!;
+        service["Spec"]!["TaskTemplate"]!["ContainerSpec"]!["Image"] = "other.example/web";
+        var version = service["Version"]!["Index"];
+        await PostAsync($"/services/{id}/update?version={version}", service["Spec"]!.ToJsonString());
+        Assert.Null(World.Store.Current.Find<Service>(id)!.Spec.Task.Container.PullOptions);
     }
 }

@@ -167,7 +167,8 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
         Assert.Equal(left, Left);
     }
 
-    Task<StoredImage> IImageSource.GetAsync(string imageId, CancellationToken cancellationToken) => throw new NotSupportedException();
+    Task<StoredImage> IImageSource.GetAsync(GetImageRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     Task IImageSource.ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken) => write(Content.AsMemory((int)request.Offset));
 

@@ -26,6 +26,9 @@ internal sealed class LocalOnlyImages(
     private bool _isEngineSilent;
     private HashSet<string>? _unchanged;
 
+    /// <summary>Takes the place of each service's <c>pull_policy</c>; null for none.</summary>
+    public PullPolicy? Pull { get; init; }
+
     /// <summary>Under the project's name, where a deployer may push and no build of a service does.</summary>
     public static SwarmImage TargetOf(string project, string image)
     {
@@ -55,8 +58,8 @@ internal sealed class LocalOnlyImages(
             {
                 found.AddRange(users.Select(spec => PushedEarlier(spec, target)).OfType<LocalOnlyImage>());
             }
-            else if (await IsLocalOnlyAsync(reference, local, [.. users], cancellationToken)
-                && await WithoutSettledAsync([.. users], cancellationToken) is { Count: > 0 } changing)
+            else if (await MayPushAsync(reference, local, cancellationToken)
+                && await ChooseAsync(reference, local, [.. users], cancellationToken) is { Count: > 0 } changing)
             {
                 found.Add(new LocalOnlyImage(users.Key, local.Id, target, changing));
             }
@@ -104,10 +107,11 @@ internal sealed class LocalOnlyImages(
         }
     }
 
-    private async Task<bool> IsLocalOnlyAsync(
-        ImageReference reference, LocalImage local, List<ServiceSpec> users, CancellationToken cancellationToken)
+    private async Task<bool> MayPushAsync(
+        ImageReference reference, LocalImage local, CancellationToken cancellationToken)
     {
-        if (local.HasDigestIn(reference) && !await MayBeBuiltAsync(users, cancellationToken))
+        // The containerd image store gives every image a digest, so only the registry can tell.
+        if (local.HasDigestIn(reference) && !await LocalDocker.HasContainerdStoreAsync(cancellationToken))
         {
             return false;
         }
@@ -123,19 +127,60 @@ internal sealed class LocalOnlyImages(
         return !await IsInStoreAsync(reference, cancellationToken);
     }
 
-    // The containerd image store gives every image a digest, so only the registry can tell.
-    private async Task<bool> MayBeBuiltAsync(List<ServiceSpec> users, CancellationToken cancellationToken)
+    // Returns the services that get the local image.
+    private async Task<List<ServiceSpec>> ChooseAsync(
+        ImageReference reference, LocalImage local, List<ServiceSpec> users, CancellationToken cancellationToken)
     {
-        var image = users[0].Task.Container.Image;
-        var wasResolved = users.Select(spec => DeployedSpecOf(spec)?.Task.Container?.Image)
-            .Any(former => former?.StartsWith($"{image}@", StringComparison.Ordinal) == true);
-        if (wasResolved || !await LocalDocker.HasContainerdStoreAsync(cancellationToken))
+        var digest = local.DigestIn(reference);
+        if (digest is null && users.TrueForAll(NeverPulls))
         {
-            return false;
+            return await WithoutSettledAsync(users, cancellationToken);
         }
 
-        var resolved = await new RegistryImages(globals, result, request.Name).ResolveAsync(users, cancellationToken);
-        return resolved[image].Pinned is null;
+        var image = reference.ToString();
+        var registry = new RegistryImages(globals, result, request.Name) { LocalImages = { [image] = digest ?? "" } };
+        var answer = (await registry.ResolveAsync(users, cancellationToken))[image];
+        var (builtAt, _) = await LocalDocker.TimesOfAsync(local.Id, cancellationToken);
+        var chosen = new List<ServiceSpec>();
+        foreach (var spec in users)
+        {
+            var former = DeployedSpecOf(spec)?.Task.Container?.Image;
+            var choice = NeverPulls(spec) && answer.Lookup is not { HasLocalImage: true }
+                ? new TagChoice(TagSource.LocalOnly, "")
+                : TagChoice.Of(reference, builtAt, answer, former);
+            if (choice.Reason.Length > 0)
+            {
+                var whose = choice.Source == TagSource.Registry ? "registry's" : "local";
+                await globals.Error.WriteLineAsync(
+                    $"Using the {whose} image {image} for {spec.Annotations.Name}: {choice.Reason}");
+            }
+
+            switch (choice.Source)
+            {
+                case TagSource.LocalOnly:
+                    chosen.AddRange(await WithoutSettledAsync([spec], cancellationToken));
+                    break;
+                case TagSource.NewerBuild:
+                case TagSource.Unknown when await IsPushedAsAsync(image, local, former, cancellationToken):
+                    chosen.Add(spec);
+                    break;
+                case TagSource.Unknown:
+                    throw new CommandException($"cannot compare the local image {image} with its registry's: "
+                        + $"{answer.Error}; --pull never takes the local one, and --no-push-local the registry's");
+            }
+        }
+
+        return chosen;
+    }
+
+    private bool NeverPulls(ServiceSpec spec) => (Pull ?? spec.Task.Container.PullPolicy) == PullPolicy.Never;
+
+    private async Task<bool> IsPushedAsAsync(
+        string image, LocalImage local, string? reference, CancellationToken cancellationToken)
+    {
+        var pusher = new ImagePusher(globals, result);
+        return SwarmImage.Of(reference) is { } stored
+            && stored == await pusher.FindAsync(image, local.Id, TargetOf(request.Name, image), cancellationToken);
     }
 
     // A short name that "swarmctl image push" has given means that image.
@@ -192,6 +237,7 @@ internal sealed class LocalOnlyImages(
         }
 
         var trial = new DeployStackRequest(request) { DryRun = true, ResolveImage = default, OneOffService = null };
+        trial.StoreImages = false;
         try
         {
             var response = await new StacksRpc.StacksClient(globals.Connect(result))

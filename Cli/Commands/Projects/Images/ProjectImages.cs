@@ -123,7 +123,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         IReadOnlyList<ServiceState> deployed,
         CancellationToken cancellationToken)
     {
-        var finder = new LocalOnlyImages(globals, result, request, deployed);
+        var finder = new LocalOnlyImages(globals, result, request, deployed) { Pull = Pull };
         foreach (var image in await finder.FindAsync(specs, cancellationToken))
         {
             if (image.Id is null)

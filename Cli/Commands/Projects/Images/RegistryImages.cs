@@ -15,11 +15,18 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <param name="Pinned">The image with its digest; null if its registry did not say.</param>
 /// <param name="Platforms">Those that it runs on.</param>
 /// <param name="Error">Why it is not pinned.</param>
-internal sealed record ResolvedImage(string? Pinned, IReadOnlyList<Contracts.Platform> Platforms, string Error);
+internal sealed record ResolvedImage(string? Pinned, IReadOnlyList<Contracts.Platform> Platforms, string Error)
+{
+    /// <summary>Only for a local image, and not from an older manager.</summary>
+    public ImageLookup? Lookup { get; init; }
+}
 
 /// <summary>Asks registries through a manager, which reaches them as the nodes do.</summary>
 internal sealed class RegistryImages(GlobalOptions globals, ParseResult result, string project)
 {
+    /// <summary>The tags that the local engine has too, with their digest there or an empty text.</summary>
+    public Dictionary<string, string> LocalImages { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Resolves each image once, in the dry run of a stack whose services have nothing else.</summary>
     public async Task<Dictionary<string, ResolvedImage>> ResolveAsync(
         IEnumerable<ServiceSpec> specs, CancellationToken cancellationToken)
@@ -35,6 +42,7 @@ internal sealed class RegistryImages(GlobalOptions globals, ParseResult result, 
         {
             Name = project,
             Services = { containers.Select(ProbeOf) },
+            LocalImages = { LocalImages },
             DryRun = true,
             ResolveImage = When.Always,
             ResolveTimeout = Duration.FromTimeSpan(ProjectDeployment.RegistryTimeout),
@@ -48,7 +56,10 @@ internal sealed class RegistryImages(GlobalOptions globals, ParseResult result, 
             var prefix = $"image {container.Image} ";
             var warning = response.Warnings.FirstOrDefault(text => text.StartsWith(prefix, StringComparison.Ordinal));
             var error = warning?.Split(": ", 2)[^1] ?? "its registry was not asked";
-            resolved[container.Image] = new ResolvedImage(pinned, task.Placement?.Platforms ?? [], error);
+            resolved[container.Image] = new ResolvedImage(pinned, task.Placement?.Platforms ?? [], error)
+            {
+                Lookup = response.ImageLookups.FirstOrDefault(lookup => lookup.Image == container.Image),
+            };
         }
 
         return resolved;

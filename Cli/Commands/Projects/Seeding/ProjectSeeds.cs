@@ -72,7 +72,7 @@ internal sealed class ProjectSeeds(GlobalOptions globals, ParseResult result, IR
         if (_reseeds.Count > 0 && !deployment.DryRun)
         {
             // A deployment that is refused must leave the files alone.
-            var trial = new DeployStackRequest(deployment) { DryRun = true, ResolveImage = default };
+            var trial = new DeployStackRequest(deployment) { DryRun = true };
             await new Contracts.Stacks.StacksClient(globals.Connect(result))
                 .DeployStackAsync(trial, cancellationToken: cancellationToken);
         }

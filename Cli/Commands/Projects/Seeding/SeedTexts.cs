@@ -13,7 +13,7 @@ internal static class SeedTexts
     private static readonly string[] KeptFlags =
     [
         "--ship", "--scale", "--no-deps", "--no-build", "--no-push-local", "--pull", "--resolve-image",
-        "--with-registry-auth", "--disposable-tasks", "--keep-exited",
+        "--with-registry-auth", "--store-images", "--disposable-tasks", "--keep-exited",
     ];
 
     public static string List(List<string> paths) =>

@@ -10,6 +10,9 @@ internal sealed record ServiceHelp(IReadOnlyList<string> CausedBy, params Remedy
 /// <summary>Chooses them by a service's holds and the obstacle of a slot. Pure.</summary>
 internal sealed class ServiceRemedies(StoreView view, Service service)
 {
+    private const string FixPull = "deploy again with a valid image and login (--with-registry-auth), "
+        + "adding --store-images so that nodes no longer need the registry";
+
     private readonly string _name = service.Spec.Annotations.Name;
 
     private string Explain => $"\"swarmctl service explain {_name}\"";
@@ -71,13 +74,14 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             causes.Add(ProblemIds.OfRelease(release.Stack));
         }
 
+        var fix = LacksRegistryImage() ? FixPull : Fix;
         if (service.IsJob())
         {
-            return new(causes, Remedy.Run($"{Fix}, and run it again", $"service update {_name} --force"));
+            return new(causes, Remedy.Run($"{fix}, and run it again", $"service update {_name} --force"));
         }
 
-        var start = Remedy.Run($"{Fix}, and start it", $"service start {_name}");
-        return new(causes, hasEnded ? start : Remedy.Manual(Fix));
+        var start = Remedy.Run($"{fix}, and start it", $"service start {_name}");
+        return new(causes, hasEnded ? start : Remedy.Manual(fix));
     }
 
     public Remedy[] OfPausedUpdate()
@@ -88,10 +92,23 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             : service.PreviousSpec is not null;
         var rollBack = Remedy.Run("go back", $"service rollback {_name}")
             .If(hasTarget && service.UpdateStatus.State == UpdateStatus.Types.UpdateState.Paused);
+        var fix = IsFailedPull(service.UpdateStatus.Message) ? FixPull : Fix;
         return StatusCauses.IsPausedByOperator(service)
             ? [Remedy.Run("continue", $"service resume {_name}"), rollBack]
-            : [rollBack, Remedy.Run($"{Fix}, and continue", $"service resume {_name}")];
+            : [rollBack, Remedy.Run($"{fix}, and continue", $"service resume {_name}")];
     }
+
+    private bool LacksRegistryImage()
+    {
+        var failed = view.Tasks.OfService(service.Id).Where(task => task.Status is { Err.Length: > 0 });
+        return IsFailedPull(failed.MaxBy(task => task.Status.Timestamp)?.Status.Err ?? "");
+    }
+
+    // Agents report only a text. A service outside a stack cannot have a copy.
+    private bool IsFailedPull(string error) => RegistryCopies.StackOf(service.Spec.Annotations) is not null
+        && service.Spec.Task.Container is { Image: var image }
+        && !SwarmImage.IsNamedBy(image)
+        && error.Contains($"cannot pull image {image}", StringComparison.Ordinal);
 
     private ServiceHelp? OfHold()
     {

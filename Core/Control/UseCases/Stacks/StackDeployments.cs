@@ -10,9 +10,13 @@ namespace SwarmOrleans.Control;
 /// <param name="ids">Ids for new objects.</param>
 /// <param name="time">Clock.</param>
 /// <param name="requireSupported">Refuses specs that ask for more than the swarm's agents can do; null when they can do everything.</param>
-/// <param name="resolveImage">Asks registries; null when this manager asks none.</param>
+/// <param name="registries">Asks registries; null when this manager asks none.</param>
 public sealed class StackDeployments(
-    ISwarmStore store, IIdSource ids, TimeProvider time, Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null, ImageResolver? resolveImage = null)
+    ISwarmStore store,
+    IIdSource ids,
+    TimeProvider time,
+    Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null,
+    RegistryConnector? registries = null)
 {
     /// <summary>The local replica, for warnings that compare a deployment with the state before it.</summary>
     public StoreView Current => store.Current;
@@ -64,11 +68,20 @@ public sealed class StackDeployments(
     public Task<StoreView> ReadyAsync(DeployStackRequest request, CancellationToken cancellationToken) => store.WaitForRemovalsAsync(request, time, cancellationToken);
 
     /// <summary>Pins the request's images to what their registries have, as far as it asks for that.</summary>
-    /// <returns>Why images were not pinned.</returns>
-    public Task<IReadOnlyList<string>> PinImagesAsync(DeployStackRequest request, CancellationToken cancellationToken)
+    public Task<PinnedImages> PinImagesAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return request.PinAsync(store.Current, resolveImage, time, cancellationToken);
+        return request.PinAsync(store.Current, registries, time, cancellationToken);
+    }
+
+    /// <summary>The specs that a deployment would store, with their registry credentials.</summary>
+    /// <exception cref="UseCaseException">It would be refused.</exception>
+    public async Task<IReadOnlyList<ServiceSpec>> SpecsAfterAsync(
+        DeployStackRequest request, CancellationToken cancellationToken)
+    {
+        var trial = new TrialStore(await ReadyAsync(request, cancellationToken), time);
+        await TryAsync(trial, request, cancellationToken);
+        return [.. request.Services.Select(spec => trial.Current.FindByName<Service>(spec.Annotations.Name)!.Spec)];
     }
 
     /// <summary>Warnings about the services that a deployment changes.</summary>

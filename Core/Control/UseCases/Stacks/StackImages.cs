@@ -1,18 +1,16 @@
 using System.Collections.Concurrent;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.ImageLookup.Types.Outcome;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 using When = SwarmOrleans.Contracts.DeployStackRequest.Types.ResolveImage;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Asks an image's registry what the image is now.</summary>
-/// <param name="image">Its name with a tag.</param>
-/// <param name="registryAuth">The service's registry credentials; empty for none.</param>
-/// <param name="cancellationToken">Cancels the operation.</param>
-/// <returns>Its digest, and the platforms that it runs on.</returns>
-/// <exception cref="UseCaseException">The registry does not say.</exception>
-public delegate Task<(string Digest, IReadOnlyList<Platform> Platforms)> ImageResolver(string image, string registryAuth, CancellationToken cancellationToken);
+/// <summary>What the registries have said about a deployment's tags.</summary>
+/// <param name="Warnings">Why images were not pinned.</param>
+/// <param name="Lookups">For the request's local images.</param>
+public sealed record PinnedImages(IReadOnlyList<string> Warnings, IReadOnlyList<ImageLookup> Lookups);
 
 /// <summary>Pins the images of a stack to what their registries have, so that all nodes run the same one.</summary>
 internal static class StackImages
@@ -20,38 +18,68 @@ internal static class StackImages
     private const int MaxConcurrency = 32;
 
     /// <summary>Pins them where the request asks for it. An image whose registry does not say keeps its tag, which each node resolves by itself.</summary>
-    /// <returns>Why images were not pinned.</returns>
-    public static async Task<IReadOnlyList<string>> PinAsync(this DeployStackRequest request, StoreView view, ImageResolver? resolve, TimeProvider time, CancellationToken cancellationToken)
+    /// <exception cref="UseCaseException">A tag has moved, and its new image cannot be read.</exception>
+    public static async Task<PinnedImages> PinAsync(
+        this DeployStackRequest request,
+        StoreView view,
+        RegistryConnector? connect,
+        TimeProvider time,
+        CancellationToken cancellationToken)
     {
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
         var images = specs.Where(s => s.Task?.Container is not null && MustAsk(request.ResolveImage, view, s)).ToLookup(s => s.Task.Container.Image);
         var timeout = request.ResolveTimeout is { Seconds: > 0 and < 3600 } given ? TimeSpan.FromSeconds(given.Seconds) : Timeout.InfiniteTimeSpan;
         var warnings = new ConcurrentBag<string>();
+        var lookups = new ConcurrentBag<ImageLookup>();
         await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken }, async (services, stop) =>
         {
             using var deadline = new CancellationTokenSource(timeout, time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
+            var login = services.First().Task.Container.PullOptions?.RegistryAuth ?? "";
+            using var repository = connect?.Invoke(ImageReference.TryParse(services.Key)!, login);
+            var tag = repository is null ? null : new TagLookup(view, request.Name, services.Key, repository);
             try
             {
-                var (digest, platforms) = await (resolve ?? throw UseCaseException.Precondition("image resolution is unavailable on this manager"))(
-                    services.Key, services.First().Task.Container.PullOptions?.RegistryAuth ?? "", either.Token).WaitAsync(either.Token);
-                foreach (var task in services.Select(s => s.Task))
+                if (tag is null)
                 {
-                    task.Container.Image = $"{services.Key}@{digest}";
-                    task.Placement ??= new Placement();
-                    task.Placement.Platforms.AddRange(task.Placement.Platforms.Count == 0 ? platforms : []);
+                    throw new RegistryException("image resolution is unavailable on this manager", isAbsent: true);
+                }
+
+                foreach (var spec in services)
+                {
+                    await tag.PinAsync(spec, either.Token);
+                }
+
+                if (request.LocalImages.TryGetValue(services.Key, out var localDigest))
+                {
+                    lookups.Add(await tag.DescribeAsync(services.First(), localDigest, either.Token));
                 }
             }
-            catch (Exception e) when (e is UseCaseException || (e is OperationCanceledException && deadline.IsCancellationRequested))
+            catch (Exception e)
+                when (e is RegistryException || (e is OperationCanceledException && deadline.IsCancellationRequested))
             {
-                var cause = e is UseCaseException ? e.Message : $"the registry did not answer within {timeout.TotalSeconds} s";
+                var failure = e as RegistryException ?? new RegistryException(
+                    $"the registry did not answer within {timeout.TotalSeconds} s", isAbsent: !repository!.WasReached);
+                var cause = failure.Message;
+                if (tag is not null && services.Any(tag.HasMovedFor))
+                {
+                    throw UseCaseException.Precondition($"the tag {services.Key} has moved, but its image cannot be "
+                        + $"read: {cause}; try again, or keep the deployed image with --resolve-image changed");
+                }
+
+                if (request.LocalImages.ContainsKey(services.Key))
+                {
+                    var outcome = failure.IsAbsent ? Outcome.Absent : Outcome.Failed;
+                    lookups.Add(new ImageLookup { Image = services.Key, Outcome = outcome });
+                }
+
                 foreach (var isPinned in services.Select(s => IsPinned(StoredContainer(view, s), services.Key)).Distinct())
                 {
                     warnings.Add($"image {services.Key} {(isPinned ? "keeps its digest, and was not checked for a new version" : "is not pinned to a digest, so nodes may run different versions")}: {cause}");
                 }
             }
         });
-        return [.. warnings.Order(StringComparer.Ordinal)];
+        return new PinnedImages([.. warnings.Order(StringComparer.Ordinal)], [.. lookups]);
     }
 
     /// <summary>Leaves a service the image that it has when that is the wanted one, pinned by an earlier deployment or by another client.</summary>

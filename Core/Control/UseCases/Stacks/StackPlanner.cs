@@ -225,9 +225,9 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     {
         next.Task.ForceUpdate = old.Task.ForceUpdate;
         StackImages.Keep(old, next);
-        if (next.Task.Container is { PullOptions: null } container && old.Task.Container?.PullOptions is { } registryAuth)
+        if (next.Task.Container is { PullOptions: null } container)
         {
-            container.PullOptions = registryAuth.Clone();
+            container.PullOptions = CredentialScope.Inherited(old, container);
         }
     }
 

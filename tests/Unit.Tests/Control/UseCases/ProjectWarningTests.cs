@@ -20,7 +20,7 @@ public sealed class ProjectWarningTests : IDisposable
     private char _version = '1';
 
     public ProjectWarningTests() =>
-        _deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(2)), _time, null, ResolveAsync);
+        _deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(2)), _time, null, Connect);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -102,13 +102,10 @@ public sealed class ProjectWarningTests : IDisposable
 
     private async Task<List<string>> DeployAsync(DeployStackRequest request)
     {
-        Assert.Empty(await _deployments.PinImagesAsync(request, Stop));
+        Assert.Empty((await _deployments.PinImagesAsync(request, Stop)).Warnings);
         return [.. _deployments.WarningsOf(await _deployments.DeployAsync(request, Stop))];
     }
 
-    private Task<(string Digest, IReadOnlyList<Platform> Platforms)> ResolveAsync(
-        string image, string registryAuth, CancellationToken cancellationToken)
-    {
-        return Task.FromResult<(string, IReadOnlyList<Platform>)>(($"sha256:{new string(_version, 64)}", []));
-    }
+    private TagRepository Connect(ImageReference image, string registryAuth) =>
+        new(() => Task.FromResult($"sha256:{new string(_version, 64)}"));
 }

@@ -131,16 +131,16 @@ public sealed class StackDeploymentTests : IAsyncDisposable
     {
         var (first, second) = ($"sha256:{new string('a', 64)}", $"sha256:{new string('b', 64)}");
         var registry = new Dictionary<string, string> { ["nginx:1"] = first };
-        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(5)), _world.Time, null, (image, _, _) =>
-            registry.TryGetValue(image, out var digest)
-                ? Task.FromResult<(string, IReadOnlyList<Platform>)>((digest, [new Platform { Os = "linux" }]))
-                : throw UseCaseException.Precondition("no answer"));
+        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(5)), _world.Time, null, (image, _) =>
+            registry.TryGetValue(image.ToString(), out var digest)
+                ? new TagRepository(() => Task.FromResult(digest)) { Images = [new(digest, "linux", "", "")] }
+                : new TagRepository(() => throw new RegistryException("no answer", isAbsent: true)));
         async Task<string> DeployAsync(DeployStackRequest.Types.ResolveImage when, string image = "nginx:1", string warning = "")
         {
             var request = Request("one");
             request.ResolveImage = when;
             request.Services[0].Task.Container.Image = image;
-            Assert.Equal(warning, string.Join(' ', await deployments.PinImagesAsync(request, Stop)));
+            Assert.Equal(warning, string.Join(' ', (await deployments.PinImagesAsync(request, Stop)).Warnings));
             await deployments.DeployAsync(request, Stop);
             return Find("s_web").Spec.Task.Container.Image;
         }
@@ -162,15 +162,16 @@ public sealed class StackDeploymentTests : IAsyncDisposable
     public async Task SilentRegistry_IsAWarningAfterTheTimeout()
     {
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
-        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(5)), time, null, (_, _, _) =>
+        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(5)), time, null, (_, _) =>
         {
             time.Advance(TimeSpan.FromSeconds(5));
-            return new TaskCompletionSource<(string, IReadOnlyList<Platform>)>().Task;
+            return new TagRepository(() => new TaskCompletionSource<string>().Task);
         });
         var request = Request("one");
         (request.ResolveImage, request.ResolveTimeout) = (DeployStackRequest.Types.ResolveImage.Always, new() { Seconds = 5 });
 
-        Assert.EndsWith("the registry did not answer within 5 s", Assert.Single(await deployments.PinImagesAsync(request, Stop)), StringComparison.Ordinal);
+        var warnings = (await deployments.PinImagesAsync(request, Stop)).Warnings;
+        Assert.EndsWith("the registry did not answer within 5 s", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]
