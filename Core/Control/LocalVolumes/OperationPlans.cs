@@ -273,6 +273,11 @@ internal static class OperationPlans
     private static void AddUsers(VolumeOperation operation, StoreView view)
     {
         var users = LocalVolumeQueries.UsersOf(view, operation).Where(t => t.IsWanted()).ToList();
+        if (operation.Type is Type.Backup or Type.Move)
+        {
+            Restoring.NestedVolumeGuard.RequireKept(view, users, $"the {operation.Type.ToString().ToLowerInvariant()}");
+        }
+
         foreach (var task in users)
         {
             if (task.JobIteration is not null && !task.Status.WaitsForVolume)

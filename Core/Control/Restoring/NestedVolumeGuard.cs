@@ -7,7 +7,7 @@ using AffectedService = SwarmOrleans.Contracts.RestorePlan.Types.AffectedService
 namespace SwarmOrleans.Control.Restoring;
 
 /// <summary>
-/// Keeps a restore from losing the data of an image's VOLUME below a mount (VOL-21). Refusals are
+/// Keeps a restore, backup or move from losing the data of an image's VOLUME below a mount (VOL-21). Refusals are
 /// <see cref="UseCaseException"/>s. Pure.
 /// </summary>
 internal static class NestedVolumeGuard
@@ -23,14 +23,19 @@ internal static class NestedVolumeGuard
             select task;
         var stopped = services.Where(entry => entry.IsHeld)
             .SelectMany(entry => view.Tasks.OfService(entry.Id))
-            .Concat(users)
-            .Where(task => task.IsOnNode() && !TaskFacts.IsDown(view.Find<Node>(task.NodeId)));
+            .Concat(users);
+        RequireKept(view, stopped, "the restore");
+    }
+
+    public static void RequireKept(StoreView view, IEnumerable<SwarmTask> tasks, string operation)
+    {
+        var stopped = tasks.Where(task => task.IsOnNode() && !TaskFacts.IsDown(view.Find<Node>(task.NodeId)));
         foreach (var task in stopped.Where(task => task.Spec.OneOff is null))
         {
             if (task.Status.NestedVolumes.FirstOrDefault(p => NestedVolumes.NameOf(task, p).Length == 0) is { } path)
             {
                 throw UseCaseException.Precondition(
-                    $"the restore would stop {LocalVolumeQueries.NameOf(task)}, which loses its data in {path}, "
+                    $"{operation} would stop {LocalVolumeQueries.NameOf(task)}, which loses its data in {path}, "
                     + "a volume of its image; copy that out with \"swarmctl cp\", then mount a volume there with "
                     + $"\"swarmctl service update --mount-add type=volume,src=NAME,dst={path} "
                     + $"{task.ServiceAnnotations.Name}\"");
@@ -43,6 +48,14 @@ internal static class NestedVolumeGuard
     {
         foreach (var row in rows.Where(row => row.Snapshot is not null && !row.IsReadOnly()))
         {
+            // Version 0.3.0 did not record what a backup lacks.
+            if (row.Snapshot is { SizeBytes: 0, NestedVolumes.Count: 0 })
+            {
+                plan.Warnings.Add(
+                    $"backup {BackupNames.ShortId(row.Snapshot)} is empty, so {row.Title()} will have no data; "
+                    + "\"swarmctl backup ls\" shows the backups of other volumes, such as an image's own");
+            }
+
             foreach (var (path, origin) in row.Snapshot.NestedVolumes)
             {
                 var holder = HolderOf(view, row, path);

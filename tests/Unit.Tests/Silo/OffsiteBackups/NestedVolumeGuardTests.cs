@@ -47,6 +47,28 @@ public sealed class NestedVolumeGuardTests
         Assert.Contains("had no backups", Assert.Single(Plan(backup).Warnings));
     }
 
+    [Theory]
+    [InlineData(VolumeOperation.Types.Type.Backup, "a")]
+    [InlineData(VolumeOperation.Types.Type.Move, "b")]
+    public async Task OutsideCompose_NoOperationStopsTheTask(VolumeOperation.Types.Type type, string node)
+    {
+        await BackUpAsync(isCompose: false);
+        var request = new LocalVolumeRequest { Volume = "data", NodeId = node };
+
+        var refusal = Assert.Throws<UseCaseException>(() => OperationPlans.Of(type, request, _world.View));
+
+        Assert.Contains($"loses its data in {Nested}", refusal.Message);
+    }
+
+    [Fact]
+    public async Task UnmarkedBackupWithoutData_IsNamedAsEmpty()
+    {
+        var backup = await BackUpAsync(isCompose: true);
+        backup.NestedVolumes.Clear();
+
+        Assert.Contains("will have no data", Assert.Single(Plan(backup).Warnings));
+    }
+
     [Fact]
     public async Task TaskOnADeadNode_HoldsUpNoRestore()
     {
