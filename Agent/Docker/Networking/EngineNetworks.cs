@@ -98,12 +98,10 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
         {
             await InTurnAsync(async () =>
             {
-                // The removal of a volume may still be removing the task's container, and nothing tries again.
                 if (!_ranges.ContainsKey(network.Id)
                     && await client.FindNetworkAsync(network.Spec.Annotations.Name) is { } found
                     && ContainerNetworks.IsCopy(found, network)
-                    && (await client.ListContainersOnAsync(found.Name)).TrueForAll(c => c.State == "removing")
-                    && await client.TryDeleteNetworkAsync(found.ID))
+                    && (await client.ListContainersOnAsync(found.Name)).Count == 0 && await client.TryDeleteNetworkAsync(found.ID))
                 {
                     _awaitedRanges.TryRemove(network.Id, out _);
                 }
