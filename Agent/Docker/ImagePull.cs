@@ -37,8 +37,9 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     {
         _prefetched.TryRemove(spec.Image, out _);
         var usesCopy = await RunAsync(spec, taskId: "", cancellationToken) != spec.Image;
+        var hasStaleTag = usesCopy && await _images.InspectAsync(spec.Image, cancellationToken) is not null;
         var asksAgain = spec.PullPolicy is PullPolicy.Default or PullPolicy.Always && !IsFixed(spec.Image);
-        if (_node is var (_, _, time) && (usesCopy || asksAgain))
+        if (_node is var (_, _, time) && (usesCopy || asksAgain) && !hasStaleTag)
         {
             // A task that was placed elsewhere has not taken its entry.
             foreach (var expired in _prefetched.Where(entry => time.GetElapsedTime(entry.Value) >= PrefetchLifetime))
@@ -70,8 +71,8 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
 
         try
         {
-            await EnsureAsync(spec, known: null, cancellationToken);
-            return spec.Image;
+            var isCurrent = await EnsureAsync(spec, known: null, cancellationToken);
+            return isCurrent ? spec.Image : await PullCopyAsync(spec, taskId, cancellationToken) ?? spec.Image;
         }
         catch (TaskException e) when (!e.IsTemporary || e.InnerException is DockerApiException)
         {
@@ -130,6 +131,14 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
             return null;
         }
 
+        // The engine's image of that tag stays only if it is the same, or was built after the copy was taken.
+        var own = await Errors.TranslateAsync(
+            () => client.Images.InspectImageAsync(spec.Image, cancellationToken).OrNullAsync());
+        if (own is not null && (own.ID == copy.Config.Digest || own.Created > copy.PushedAt.ToDateTime()))
+        {
+            return null;
+        }
+
         var stored = new ContainerSpec { Image = copy.PullReference.ToString() };
         await EnsureStoredAsync(stored, copy, cancellationToken);
         return stored.Image;
@@ -138,7 +147,8 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     private Task EnsureStoredAsync(ContainerSpec spec, StoredImage? known, CancellationToken cancellationToken) =>
         _storePulls.RunAsync(spec.Image, () => EnsureAsync(spec, known, cancellationToken), cancellationToken);
 
-    private async Task EnsureAsync(ContainerSpec spec, StoredImage? known, CancellationToken cancellationToken)
+    // False if the pull has failed, and the engine has an earlier image of that tag.
+    private async Task<bool> EnsureAsync(ContainerSpec spec, StoredImage? known, CancellationToken cancellationToken)
     {
         var name = SwarmImage.EngineNameOf(spec.Image);
         var before = await _images.InspectAsync(name, cancellationToken);
@@ -147,29 +157,31 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
             _node?.Pulled.Touch(new PulledImage(before.Id, name));
             if (IsFixed(spec.Image) || PrefersLocal(spec))
             {
-                return;
+                return true;
             }
         }
 
-        await PullAsync(spec, known, hasCopy: before is not null, cancellationToken);
+        var isPulled = await PullAsync(spec, known, hasCopy: before is not null, cancellationToken);
         if (_node is var (_, pulled, _) && await _images.InspectAsync(name, cancellationToken) is { } after && after.Id != before?.Id)
         {
             await pulled.AddAsync(new PulledImage(after.Id, name));
         }
+
+        return isPulled;
     }
 
     private bool PrefersLocal(ContainerSpec spec) => spec.PullPolicy is not (PullPolicy.Default or PullPolicy.Always)
         || (spec.PullPolicy == PullPolicy.Default && Environment.GetEnvironmentVariable(OfflineVariable) == "1")
         || (_prefetched.TryRemove(spec.Image, out var at) && _node?.Time.GetElapsedTime(at) < PrefetchLifetime);
 
-    private async Task PullAsync(
+    private async Task<bool> PullAsync(
         ContainerSpec spec, StoredImage? known, bool hasCopy, CancellationToken cancellationToken)
     {
         if (SwarmImage.Of(spec.Image) is { } stored)
         {
             var store = _node?.Store ?? throw new TaskException("this agent has no access to the swarm's image store");
             await store.RunAsync(stored, known, cancellationToken);
-            return;
+            return true;
         }
 
         if (spec.PullPolicy == PullPolicy.Never)
@@ -180,10 +192,12 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         try
         {
             await (_budget?.RunAsync(bytes: 0, PullOnceAsync, cancellationToken) ?? PullOnceAsync(cancellationToken));
+            return true;
         }
         catch (TaskException e) when (hasCopy && spec.PullPolicy != PullPolicy.Always)
         {
             LogOldImage(spec.Image, e.Message);
+            return false;
         }
 
         async Task PullOnceAsync(CancellationToken stop)

@@ -50,6 +50,10 @@ publish 1
 is "an older local build is passed over" "$(compose up)" "*Using the registry's image*not newer*"
 until_true 10 "the registry's image runs" has_version 1 shop_a 1
 is "the flag replaces no task" "$(compose up --store-images)" "*Nothing has changed.*"
+make_app "$user" newer
+is "a newer local build is taken" "$(compose up)" "*Using the local image*is newer*"
+publish 1
+is "and gives way to the registry's next one, on any machine" "$(user=0 compose up --store-images)" "*Using the registry's*"
 publish 2
 compose up --store-images
 is "nor does omitting it" "$(compose up)" "*Nothing has changed.*"
@@ -75,7 +79,7 @@ echo a-long-password-for-the-test > "$lab/password"
 mkdir "$lab/target"
 swarm backup enable "$lab/target" --password-file "$lab/password"
 for host in 0 2; do stop_host "$host"; done
-engine "$user" rmi "$app" > /dev/null
+# This engine still has its stale build under the tag.
 on "$user" "$programs/Node/$build/swarmd" recover "$lab/target" --password-file "$lab/password" --node-wait 0s \
   --state-dir "$lab/node$user" --advertise-remote-api "$(address "$user"):4242"
 # Its Unix sockets must ignore this.

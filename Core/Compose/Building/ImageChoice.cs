@@ -19,7 +19,7 @@ internal sealed record ImageChoice(InputMatch? Deployed, InputMatch? Local)
     /// <summary>Another tool has made the local image, after the checkout's commit and the deployed image.</summary>
     public bool IsRecentAndForeign { get; init; }
 
-    /// <summary>The local image is the deployed one, and no commit is newer.</summary>
+    /// <summary>The local image is the deployed one, and no input has been committed since.</summary>
     public bool IsDeployedFromHere { get; init; }
 
     public ImageSource Decide()

@@ -50,9 +50,17 @@ internal sealed partial class BuildSelection(
         return source;
     }
 
-    private bool IsOutdated(ImageChoice choice) => choice.Deployed?.Fits() == false
-        && Deployed?.Inputs is not null
-        && (BuildReader.IsRemote(build.Context) || InputSource.Of(build).All(source => source.Exists));
+    private bool HasSources() => InputSource.Of(build).All(source => source.Exists);
+
+    private bool IsOutdated(ImageChoice choice) =>
+        choice.Deployed?.Fits() == false && Deployed?.Inputs is not null && HasSources();
+
+    // Of an image that was pulled or built elsewhere, it is only known which checkout has deployed it.
+    private async Task<bool> HasCheckoutMovedAsync(bool isBeforeCommit, CancellationToken cancellationToken)
+    {
+        var then = await InputReader.InferAsync(build, Deployed!.Checkout, checkout, cancellationToken);
+        return HasSources() && (then is null ? isBeforeCommit : then.CommittedFiles != checkout.CommittedFiles);
+    }
 
     private bool IsRequested(BuildRecord? record) =>
         record is { IsRequested: true } && !Users.Any(user => record.DeployedTo.Contains(user.Id));
@@ -105,7 +113,7 @@ internal sealed partial class BuildSelection(
             // A second swarm gets the build only if it asks for the same arguments.
             IsRequested = IsRequested(Local) && (local != InputMatch.OtherSettings || Local.DeployedTo is []),
             IsRecentAndForeign = !_isRecorded && !isBeforeCommit && !isBeforeDeployed,
-            IsDeployedFromHere = isSame && (!isBeforeCommit || (build.IsNamed && !_isRecorded)),
+            IsDeployedFromHere = isSame && !await HasCheckoutMovedAsync(isBeforeCommit, cancellationToken),
         };
     }
 

@@ -7,7 +7,11 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Cli.Commands.Projects;
 
 /// <summary>A built image that services have, and what their releases say about it.</summary>
-internal sealed record DeployedBuild(string Reference, StoredImage Stored, string Commit, BuildInputs? Inputs);
+internal sealed record DeployedBuild(string Reference, StoredImage Stored, string Commit, BuildInputs? Inputs)
+{
+    /// <summary>The commit that the last release was deployed from, which need not be the image's.</summary>
+    public string Checkout { get; init; } = "";
+}
 
 /// <summary>Finds the builds that a project's services have.</summary>
 internal sealed class DeployedBuilds(
@@ -67,7 +71,10 @@ internal sealed class DeployedBuilds(
             commit = last.ImageCommits.GetValueOrDefault(user.Spec.Annotations.Name, "");
         }
 
-        return new DeployedBuild(reference, stored, commit, inputs);
+        return new DeployedBuild(reference, stored, commit, inputs)
+        {
+            Checkout = history.Count > 0 ? history[^1].GitCommit : "",
+        };
     }
 
     private async Task<IReadOnlyList<Release>> ListReleasesAsync(CancellationToken cancellationToken)

@@ -56,7 +56,13 @@ internal sealed class LocalOnlyImages(
             var target = TargetOf(request.Name, users.Key);
             if (await InspectAsync(users.Key, cancellationToken) is not { } local)
             {
-                found.AddRange(users.Select(spec => PushedEarlier(spec, target)).OfType<LocalOnlyImage>());
+                foreach (var spec in users)
+                {
+                    if (await PushedEarlierAsync(spec, target, cancellationToken) is { } earlier)
+                    {
+                        found.Add(earlier);
+                    }
+                }
             }
             else if (await MayPushAsync(reference, local, cancellationToken)
                 && await ChooseAsync(reference, local, [.. users], cancellationToken) is { Count: > 0 } changing)
@@ -72,7 +78,8 @@ internal sealed class LocalOnlyImages(
         deployed.FirstOrDefault(state => state.Name == spec.Annotations.Name)?.Service.Spec;
 
     // A deployment from a machine without the image must not take it away.
-    private LocalOnlyImage? PushedEarlier(ServiceSpec spec, SwarmImage target)
+    private async Task<LocalOnlyImage?> PushedEarlierAsync(
+        ServiceSpec spec, SwarmImage target, CancellationToken cancellationToken)
     {
         var image = spec.Task.Container.Image;
         var stored = SwarmImage.Of(DeployedSpecOf(spec)?.Task.Container?.Image);
@@ -82,8 +89,28 @@ internal sealed class LocalOnlyImages(
         }
 
         var name = spec.Annotations.Name;
-        globals.Error.WriteLine($"Using the pushed image {image} for {name}; --pull always replaces it");
+        if (!NeverPulls(spec) && await HasRegistryMovedOnAsync(spec, stored, cancellationToken))
+        {
+            await globals.Error.WriteLineAsync($"Using the registry's image {image} for {name}: it is newer");
+            return null;
+        }
+
+        await globals.Error.WriteLineAsync($"Using the pushed image {image} for {name}; --pull always replaces it");
         return new LocalOnlyImage(image, Id: null, stored, [spec]);
+    }
+
+    private async Task<bool> HasRegistryMovedOnAsync(
+        ServiceSpec spec, SwarmImage stored, CancellationToken cancellationToken)
+    {
+        var image = spec.Task.Container.Image;
+        var registry = new RegistryImages(globals, result, request.Name) { LocalImages = { [image] = "" } };
+        if ((await registry.ResolveAsync([spec], cancellationToken))[image].Lookup?.CreatedAt is not { } createdAt)
+        {
+            return false;
+        }
+
+        var pushed = await new ImagePusher(globals, result).ListAsync(stored, cancellationToken);
+        return pushed.Exists(own => own.Id == stored.Id && own.PushedAt < createdAt);
     }
 
     private async Task<LocalImage?> InspectAsync(string image, CancellationToken cancellationToken)
