@@ -56,7 +56,7 @@ internal sealed class InputReader
         var head = await GitCommit.RunAsync(build.Context, ["rev-parse", "--verify", "HEAD"], cancellationToken);
         return new BuildInputs
         {
-            Settings = InputSource.Digest(build.Bases.Append(build).SelectMany(SettingsOf)),
+            Settings = InputSource.Digest(PartsOf(build).SelectMany(SettingsOf)),
             Files = InputSource.Digest(parts.Select(part => part.Files).Prepend("files")),
             CommittedFiles = InputSource.Digest(parts.Select(part => part.CommittedFiles)),
             UntrackedFiles = InputSource.Digest(parts.Select(part => part.UntrackedFiles)),
@@ -65,8 +65,11 @@ internal sealed class InputReader
         };
     }
 
+    private static IEnumerable<ImageBuild> PartsOf(ImageBuild build) =>
+        build.Parents.Append(build).SelectMany(part => part.Bases.Append(part));
+
     private static IEnumerable<InputSource> SourcesOf(ImageBuild build) =>
-        build.Bases.Append(build).SelectMany(InputSource.Of);
+        PartsOf(build).SelectMany(InputSource.Of);
 
     // Local paths are left out, since every checkout has others.
     private static IEnumerable<string> SettingsOf(ImageBuild build)

@@ -71,7 +71,7 @@ internal sealed record InputSource(string Directory, string? OnlyFile, string? I
             Files = Digest(files),
             CommittedFiles = Digest(committed),
             UntrackedFiles = Digest(files.Where(file => !tracked.Contains(file.Path))),
-            IsEdited = tracked.Overlaps(await edits),
+            IsEdited = tracked.Overlaps(await edits) || committed.Exists(IsMissingSubmodule),
         };
     }
 
@@ -97,6 +97,11 @@ internal sealed record InputSource(string Directory, string? OnlyFile, string? I
         var usual = Path.Combine(context, "Dockerfile");
         return File.Exists(usual) ? usual : Path.Combine(context, "dockerfile");
     }
+
+    // Git does not call that a change.
+    private bool IsMissingSubmodule((string Path, string Hash) file) =>
+        file.Hash.StartsWith("160000 ", StringComparison.Ordinal)
+        && !Path.Exists(Path.Combine(Directory, file.Path, ".git"));
 
     // Docker reads UTF-8, whatever a byte order mark says.
     private string ReadPatterns() =>

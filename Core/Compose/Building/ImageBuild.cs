@@ -35,6 +35,9 @@ internal sealed record ImageBuild(string Service, string Image, SwarmImage Targe
     /// <summary>The builds that its <c>service:</c> contexts lead to, directly or not.</summary>
     public IReadOnlyList<ImageBuild> Bases { get; init; } = [];
 
+    /// <summary>The project's builds whose images it takes from the engine by name, in build order.</summary>
+    public IReadOnlyList<ImageBuild> Parents { get; init; } = [];
+
     public IEnumerable<string> ValuesOf(string flag) => Arguments
         .Where(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal))
         .Select(argument => argument[(flag.Length + 1)..]);

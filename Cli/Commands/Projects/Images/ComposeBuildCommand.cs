@@ -47,7 +47,7 @@ internal static class ComposeBuildCommand
                 .Concat((result.GetValue(variables) ?? []).Select(variable => $"--build-arg={WithValue(variable)}"))
                 .ToList();
             var local = new LocalBuilds(globals, await FindNodesAsync(globals, result, cancellationToken));
-            foreach (var build in builds)
+            foreach (var build in builds.Select(new ParentImages(project.Builds).Link).OrderBy(b => b.Parents.Count))
             {
                 await local.BuildAsync(build, flags, cancellationToken);
                 await globals.Output.WriteLineAsync($"Built image {build.Image}");

@@ -38,6 +38,28 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
     public async Task<BuildRecord> BuildAsync(
         ImageBuild build, IReadOnlyList<string>? flags, CancellationToken cancellationToken)
     {
+        foreach (var parent in build.Parents)
+        {
+            if (!await IsCurrentAsync(parent, cancellationToken))
+            {
+                await globals.Error.WriteLineAsync($"Building {parent.Service}, which {build.Service} starts from");
+                await BuildAloneAsync(parent, flags: null, cancellationToken);
+            }
+        }
+
+        return await BuildAloneAsync(build, flags, cancellationToken);
+    }
+
+    private async Task<bool> IsCurrentAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        var id = await LocalDocker.FindAsync(build.Image, PlatformOf(build), cancellationToken);
+        var built = id is null ? null : Find(build.Image, id)?.Inputs;
+        return InputComparison.Of(built, await Inputs.ReadAsync(build, cancellationToken)) == InputMatch.Equal;
+    }
+
+    private async Task<BuildRecord> BuildAloneAsync(
+        ImageBuild build, IReadOnlyList<string>? flags, CancellationToken cancellationToken)
+    {
         var commit = await GitCommit.FindAsync(build.Context, cancellationToken);
         var before = await Inputs.ReadAsync(build, cancellationToken);
         _builder ??= await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);

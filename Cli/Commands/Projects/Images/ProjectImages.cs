@@ -37,6 +37,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>().ToList();
         var users = specs.ToLookup(spec => spec.Task.Container.Image, StringComparer.Ordinal);
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
+        needed = [.. needed.Select(new ParentImages(builds).Link).OrderBy(build => build.Parents.Count)];
         await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
         var running = new DeployedBuilds(globals, result, request, [.. deployed.Select(state => state.Service)]);
         request.Note ??= new ReleaseNote();
@@ -180,6 +181,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
                 // Edits that were deployed may have been committed since.
                 var kept = selection.Deployed!;
                 var isCommitted = kept.Inputs?.Files == checkout.Files
+                    && kept.Inputs.CommittedFiles != checkout.CommittedFiles
                     && checkout is { IsEdited: false, CommittedFiles.Length: > 0 };
                 return new ProvidedImage(kept.Reference, "", isCommitted ? checkout : kept.Inputs);
             case ImageSource.Local:

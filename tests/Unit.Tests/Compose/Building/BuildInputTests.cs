@@ -61,6 +61,35 @@ public sealed class BuildInputTests : IDisposable
         Assert.Equal(fits, InputComparison.Of(built, checkout).Fits());
     }
 
+    [Fact]
+    public async Task SubmoduleThatIsFetchedLater_CausesABuild()
+    {
+        await CreateAsync();
+        var built = await ReadAfterAsync("git clone -q . web/sub; COMMIT 2> /dev/null; rm -rf web/sub; mkdir web/sub");
+
+        var checkout = await ReadAfterAsync("git clone -q . web/sub; git -C web/sub checkout -q HEAD~");
+
+        Assert.Equal(InputMatch.OtherFiles, InputComparison.Of(built, checkout));
+        Assert.Equal(InputMatch.Uncommitted, InputComparison.Of(checkout, built));
+    }
+
+    [Theory]
+    [InlineData("from --platform=linux/amd64 base:latest as a\r\n", true)]
+    [InlineData("ARG B=\"base\"\nFROM ${B}:${TAG:-latest}", true)]
+    [InlineData("FROM shop-web\nCOPY --from=base /a /", true)]
+    [InlineData("FROM other AS base\nFROM base", false)]
+    [InlineData("FROM base:2\n# FROM base", false)]
+    public void ImageOfAnotherService_IsAParent(string dockerfile, bool isParent)
+    {
+        _directory.Write("web/Dockerfile", dockerfile);
+        _directory.Write("base/Dockerfile", "FROM shop-web");
+        var builds = _directory.Read("services: {web: {build: web}, base: {build: base, image: base}}").Builds;
+
+        var web = new ParentImages(builds).Link(builds.Single(build => build.Service == "web"));
+
+        Assert.Equal(isParent ? ["base"] : [], web.Parents.Select(parent => parent.Service));
+    }
+
     private ImageBuild Web() => _directory.Read(File.ReadAllText($"{_directory.Root}/compose.yml")).Builds
         .Single(build => build.Service == "web");
 

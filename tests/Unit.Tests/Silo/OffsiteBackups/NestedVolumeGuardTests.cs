@@ -55,7 +55,8 @@ public sealed class NestedVolumeGuardTests
         await BackUpAsync(isCompose: false);
         var request = new LocalVolumeRequest { Volume = "data", NodeId = node };
 
-        var refusal = Assert.Throws<UseCaseException>(() => OperationPlans.Of(type, request, _world.View));
+        var refusal = await Assert.ThrowsAsync<UseCaseException>(
+            () => _world.Operations.CheckAsync(type, request, TestContext.Current.CancellationToken));
 
         Assert.Contains($"loses its data in {Nested}", refusal.Message);
     }
