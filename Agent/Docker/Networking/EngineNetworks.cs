@@ -101,12 +101,17 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
                 if (!_ranges.ContainsKey(network.Id)
                     && await client.FindNetworkAsync(network.Spec.Annotations.Name) is { } found
                     && ContainerNetworks.IsCopy(found, network)
-                    && (await client.ListContainersOnAsync(found.Name)).Count == 0 && await client.TryDeleteNetworkAsync(found.ID))
+                    && (await client.ListContainersOnAsync(found.Name)).TrueForAll(IsGoing)
+                    && await client.TryDeleteNetworkAsync(found.ID))
                 {
                     _awaitedRanges.TryRemove(network.Id, out _);
                 }
             });
         }
+
+        // The removal of a volume may have begun to remove the container, and nothing looks again afterwards.
+        bool IsGoing(ContainerListResponse container) =>
+            container.TaskId() == task.Id || container.State is "removing" or "dead";
     }
 
     /// <summary>Removes the copies of all overlay networks.</summary>
