@@ -17,19 +17,19 @@ internal sealed class DockerIgnore
             var glob = Clean(isException ? written[1..].Trim() : written);
             if (glob.Length > 0 && Compile(glob) is { } expression)
             {
-                _patterns.Add(new Pattern(expression, glob.Split('*', '?', '[', '\\')[0], isException));
+                _patterns.Add(new Pattern(expression, glob, isException));
             }
         }
     }
 
     /// <summary>The last pattern decides that matches the path or a directory above it.</summary>
     public bool Excludes(string path) =>
-        _patterns.FindLast(pattern => pattern.Expression.IsMatch(path)) is { IsException: false };
+        _patterns.FindLast(pattern => pattern.Matches(path)) is { IsException: false };
 
     /// <summary>Whether nothing below a directory can be in the context, so that it need not be read.</summary>
     public bool ExcludesAllOf(string directory)
     {
-        var last = _patterns.FindLastIndex(pattern => pattern.Expression.IsMatch(directory));
+        var last = _patterns.FindLastIndex(pattern => pattern.Matches(directory));
         return last >= 0 && !_patterns.Skip(last).Any(MayInclude);
 
         bool MayInclude(Pattern pattern) => pattern.IsException
@@ -88,5 +88,14 @@ internal sealed class DockerIgnore
         }
     }
 
-    private sealed record Pattern(Regex Expression, string Prefix, bool IsException);
+    private sealed record Pattern(Regex Expression, string Glob, bool IsException)
+    {
+        // Most paths lack this text, which is much quicker to find out than a failed match.
+        private readonly string _literal = Glob.Split('[', '\\')[0].Split('*', '?', '/').MaxBy(part => part.Length)!;
+
+        public string Prefix { get; } = Glob.Split('*', '?', '[', '\\')[0];
+
+        public bool Matches(string path) =>
+            path.Contains(_literal, StringComparison.Ordinal) && Expression.IsMatch(path);
+    }
 }
