@@ -52,6 +52,21 @@ internal static class Addresses
         }
     }
 
+    public static bool IsWildcard(IPAddress address) =>
+        address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+
+    /// <summary>True for an IPv4 or IPv6 address without prefix length, brackets, port or zone.</summary>
+    public static bool IsBareIp(string text)
+    {
+        if (text.AsSpan().ContainsAny("/[%") || !IPAddress.TryParse(text, out var address))
+        {
+            return false;
+        }
+
+        var isIPv4 = address.AddressFamily == AddressFamily.InterNetwork;
+        return isIPv4 ? text.AsSpan().Count('.') == 3 : !address.IsIPv4MappedToIPv6;
+    }
+
     /// <summary>The address that others dial when the node listens on <paramref name="listen"/>: that one, or the machine's first if it listens on all.</summary>
     public static IPEndPoint Advertised(IPEndPoint listen) => listen.Address.Equals(IPAddress.Any) ? new IPEndPoint(OwnAddress(), listen.Port) : listen;
 

@@ -202,14 +202,14 @@ internal static class NodeCommand
     {
         var option = new Option<string>("--data-path-addr")
         {
-            Description = "IPv4 address for overlay (VXLAN) traffic; the node's address by default",
+            Description = "IP address for overlay (VXLAN) traffic; the node's address by default",
             DefaultValueFactory = _ => "",
         };
         option.Validators.Add(given =>
         {
-            if (given.GetValueOrDefault<string>() is { Length: > 0 } text && (Subnet.TryParseAddress(text) is null || text.Contains('/', StringComparison.Ordinal)))
+            if (given.GetValueOrDefault<string>() is { Length: > 0 } text && !Addresses.IsBareIp(text))
             {
-                given.AddError("--data-path-addr: must be an IPv4 address of this machine, like 10.0.0.5");
+                given.AddError("--data-path-addr: must be an IP address of this machine, like 10.0.0.5 or fd00::5");
             }
         });
         return option;

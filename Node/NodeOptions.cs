@@ -24,6 +24,12 @@ internal sealed record NodeOptions
     /// <summary>True if --advertise-remote-api was specified.</summary>
     public bool HasAdvertiseFlag { get; init; }
 
+    /// <summary>True if a flag, a Docker client or a migration has set the advertised address.</summary>
+    public bool IsAddressConfigured => HasAdvertiseFlag || Standby || IsMigrated;
+
+    /// <summary>True if the node chooses its advertised address among those of its interfaces.</summary>
+    public bool DetectsAddress => !IsAddressConfigured && Addresses.IsWildcard(ListenRemoteApi.Address);
+
     /// <summary>Runs before the manager starts, because a detected address may have changed since the node joined.</summary>
     public Func<NodeOptions, NodeOptions> RefreshAddresses { get; init; } = options => options;
 
@@ -67,7 +73,7 @@ internal sealed record NodeOptions
     /// <summary>Refuses exec, run, cp and port-forward.</summary>
     public bool DisablesExec { get; init; }
 
-    /// <summary>IPv4 address at which other nodes reach this one's containers; empty for the one that its managers see.</summary>
+    /// <summary>IP address at which other nodes reach this one's containers; empty for the one that its managers see.</summary>
     public string DataPathAddress { get; init; } = "";
 
     /// <summary>UDP port there.</summary>

@@ -12,10 +12,16 @@ public sealed class OverlayOptions
     /// <summary>The node's state directory.</summary>
     public required string StateDirectory { get; init; }
 
-    /// <summary>IPv4 address at which the node receives VXLAN traffic; empty for the one that its managers see.</summary>
+    /// <summary>IP address at which the node receives VXLAN traffic; empty for the one that its managers see.</summary>
     public string Address { get; init; } = "";
 
-    /// <summary>UDP port there; 0 for the cluster's.</summary>
+    /// <summary>True if no operator has chosen <see cref="Address"/>.</summary>
+    public bool IsAddressDetected { get; init; }
+
+    /// <summary>The manager's IP address that the node dialed when it joined; empty if that is unknown.</summary>
+    public string JoinAddress { get; init; } = "";
+
+    /// <summary>UDP port at <see cref="Address"/>; 0 for the cluster's.</summary>
     public uint Port { get; init; }
 
     /// <summary>Clock.</summary>

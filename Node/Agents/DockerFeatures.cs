@@ -187,6 +187,8 @@ internal sealed class DockerFeatures(
         {
             NodeId = security.Current.Self.NodeId,
             Address = usesApiAddress ? options.AdvertiseRemoteApi.Address.ToString() : options.DataPathAddress,
+            IsAddressDetected = usesApiAddress && options.DetectsAddress,
+            JoinAddress = JoinRecord.Load(state.Path)?.Ip ?? "",
             Port = options.DataPathPort,
             StateDirectory = state.Path,
             Logger = loggers.CreateLogger<OverlayNetworking>(),

@@ -292,7 +292,7 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     // The agent of a manager calls through its socket: it is where the manager is.
     private string Place(string nodeId, string address) => address.Length > 0 || store.Current.Find<Manager>(nodeId) is not { } manager
         ? address
-        : manager.Addr[..manager.Addr.LastIndexOf(':')];
+        : manager.Addr[..manager.Addr.LastIndexOf(':')].Trim('[', ']');
 
     // The agents of a manager that has died come during the election: sent away, they would come back after ever longer pauses.
     private async Task LeaderKnownAsync(CancellationToken cancellationToken)

@@ -47,7 +47,11 @@ internal static class CallerContext
         ?? throw new RpcException(new Status(StatusCode.PermissionDenied, "Permission denied: no client certificates in request"));
 
     /// <summary>The address that the caller is seen at; empty if unknown.</summary>
-    public static string AddressOf(ServerCallContext context) => context.GetHttpContext().Connection.RemoteIpAddress?.MapToIPv4().ToString() ?? "";
+    public static string AddressOf(ServerCallContext context)
+    {
+        var address = context.GetHttpContext().Connection.RemoteIpAddress;
+        return (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString() ?? "";
+    }
 
     /// <summary>True when a Docker engine calls, or SwarmKit's own daemon: they speak gRPC by Go's library, our nodes by .NET's.</summary>
     public static bool IsEngine(ServerCallContext context) =>

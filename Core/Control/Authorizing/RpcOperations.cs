@@ -82,6 +82,7 @@ public static class RpcOperations
         (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes AdmitTask IdentifyContainers"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
+        (Operation.Administer, Ours + "PathProbes", "ProbePath"),
         (Operation.Administer, Ours + "Usages", "ReportUsage"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
 
@@ -90,7 +91,7 @@ public static class RpcOperations
     [
         ".Dispatcher/", ".LogBroker/", ".NodeCA/", ".Raft/", ".RaftMembership/", ".ResourceAllocator/", ".Doctor/", ".ManagerGroup/", ".NodeLogs/", ".Watch/", ".Audit/",
         ".Histories/", "/Plan", "/List", "/Report", "/LocateDirectory", "/IssueServerCertificate", "/LogIn", ".ImageTransfers/", "/PreparePush", "/WriteBlob", "/FinishBlob",
-        "/AdmitTask", "/IdentifyContainers", ".CloneProbes/", "/BeginDeployment",
+        "/AdmitTask", "/IdentifyContainers", ".CloneProbes/", ".PathProbes/", "/BeginDeployment",
     ];
 
     private static readonly FrozenSet<string> Audited =

@@ -60,6 +60,7 @@ public static class RoleTable
         ["swarmorleans.v1.ImageTransfers/ReadBlob"] = Callers.Node,
         ["swarmorleans.v1.ImageTransfers/FindUsedImages"] = Callers.Node,
         ["swarmorleans.v1.CloneProbes/"] = Callers.Manager,
+        ["swarmorleans.v1.PathProbes/"] = Callers.Node,
         ["swarmorleans.v1.NodeLogs/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/"] = Callers.Manager,
         ["swarmorleans.v1.LocalVolumeControl/ReportLocalVolumes"] = Callers.Node,

@@ -42,6 +42,11 @@ public sealed class JoinClient(TimeProvider time)
                 throw new IOException($"cannot write {state.ManagersFile}");
             }
 
+            if (!HintFile.TrySave(JoinRecord.FileOf(state.Path), joined.Through))
+            {
+                throw new IOException($"cannot write {JoinRecord.FileOf(state.Path)}");
+            }
+
             state.SaveIdentity(joined.CertificatePem, joined.KeyPem, joined.RootPem);
         }
         else if (token.Length > 0 && !JoinToken.Matches(token, state.LoadNearestIdentity(time.GetUtcNow()).RootPem))
@@ -177,7 +182,11 @@ public sealed class JoinClient(TimeProvider time)
             OnApprovalNeeded = OnApprovalNeeded,
             CallDeadline = timeout,
         };
-        return new JoinResult(await client.RequestAsync(request, token, availability, remoteOnly: true, cancellationToken), request.KeyPem, root);
+        var certificate = await client.RequestAsync(request, token, availability, remoteOnly: true, cancellationToken);
+        return new JoinResult(certificate, request.KeyPem, root)
+        {
+            Through = new JoinRecord(contact.ServerId, address, contact.ServerIp),
+        };
     }
 
     // The only one that a new node knows: it is asked again for a while when it goes away before it has answered.
@@ -207,4 +216,7 @@ public sealed class JoinClient(TimeProvider time)
 /// <param name="CertificatePem">Its certificate.</param>
 /// <param name="KeyPem">Its key.</param>
 /// <param name="RootPem">The cluster's root.</param>
-public sealed record JoinResult(byte[] CertificatePem, string KeyPem, byte[] RootPem);
+public sealed record JoinResult(byte[] CertificatePem, string KeyPem, byte[] RootPem)
+{
+    internal JoinRecord? Through { get; init; }
+}

@@ -47,6 +47,12 @@ internal sealed class TrustBootstrap : IDisposable
     /// <summary>Calls to whoever answers at the address.</summary>
     public GrpcChannel Channel { get; }
 
+    /// <summary>The IP address of the latest connection.</summary>
+    public string ServerIp { get; private set; } = "";
+
+    /// <summary>The node ID in its certificate.</summary>
+    public string ServerId { get; private set; } = "";
+
     /// <summary>From now on only managers of the cluster with these roots are let through.</summary>
     /// <returns>False if an earlier server was not a manager of the cluster.</returns>
     public bool Trust(byte[] rootPem)
@@ -75,6 +81,8 @@ internal sealed class TrustBootstrap : IDisposable
         try
         {
             await socket.ConnectAsync(server, cancellationToken).AsTask().WaitAsync(timeout, _time, cancellationToken);
+            var ip = ((IPEndPoint)socket.RemoteEndPoint!).Address;
+            ServerIp = (ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip).ToString();
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (TimeoutException)
@@ -93,6 +101,7 @@ internal sealed class TrustBootstrap : IDisposable
     {
         lock (_lock)
         {
+            ServerId = PeerIdentity.Of(chain[0])?.NodeId ?? "";
             if (_roots is { } roots)
             {
                 return IsManager(chain, roots);

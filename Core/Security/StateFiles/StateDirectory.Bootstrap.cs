@@ -19,7 +19,7 @@ public sealed partial class StateDirectory
             throw new InvalidDataException($"state directory {Path} has a Raft log but no node certificate: restore its certificates directory, or use an empty directory");
         }
 
-        File.Delete(ManagersFile);
+        DeleteAddresses();
         DurableFile.Replace(BootstrapFile, rootPem, OwnerOnly);
     }
 

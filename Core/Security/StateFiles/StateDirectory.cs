@@ -56,6 +56,12 @@ public sealed partial class StateDirectory : IDisposable
     /// <summary>File of what the node knows of managers.</summary>
     public string ManagersFile => ManagersFileOf(Path);
 
+    /// <summary>File of the addresses at which the node reaches its managers.</summary>
+    public string ManagerPathsFile => System.IO.Path.Combine(Path, "manager-paths.json");
+
+    /// <summary>File of the address that a manager has detected for itself, and of its interface.</summary>
+    public string OwnAddressFile => System.IO.Path.Combine(Path, "address.json");
+
     /// <summary>The <see cref="RaftDirectory"/> of a state directory, without locking it.</summary>
     public static string RaftDirectoryOf(string path) => System.IO.Path.Combine(path, "raft");
 
@@ -249,7 +255,7 @@ public sealed partial class StateDirectory : IDisposable
     public void Erase()
     {
         // The identity last: until then the node can be erased again.
-        File.Delete(ManagersFile);
+        DeleteAddresses();
         File.Delete(MigratedFileOf(Path));
         new JoinKeyFile(Path).Delete();
         DeleteLog();
@@ -294,6 +300,14 @@ public sealed partial class StateDirectory : IDisposable
     // The latest time, up to now, at which the whole chain was unexpired.
     private static DateTimeOffset LastValid(byte[] certificatePem, DateTimeOffset now) =>
         RootBundle.Read(certificatePem).Select(c => new DateTimeOffset(c.NotAfter).AddSeconds(-1)).Append(now).Min();
+
+    private void DeleteAddresses()
+    {
+        File.Delete(ManagersFile);
+        File.Delete(ManagerPathsFile);
+        File.Delete(OwnAddressFile);
+        File.Delete(JoinRecord.FileOf(Path));
+    }
 
     // Key and certificate are two files: a renewal that was cut short after the first of them left the second beside its place.
     private void FinishRenewal(byte[] privateKey)
