@@ -59,6 +59,12 @@ public sealed class CheckoutTests : LabTest
         await RunAsync(Server, $"{Up} -d");
         Assert.Contains("Using the deployed image", await RunAsync(Client, $"{Up} -d"));
         Assert.Equal("2\n", await ReadAsync("/version"));
+
+        // An image that was set by hand is not the build of the release's commit.
+        await RunAsync(Server, "swarmctl image push tiny");
+        await RunAsync(Server, "swarmctl service update shop_web --image tiny --detach=false");
+        await RunAsync(Server, $"{Up} -d");
+        Assert.Equal("2\n", await ReadAsync("/version"));
     }
 
     [Fact]

@@ -39,7 +39,8 @@ public sealed class ReleaseGuideTests : LabTest
 
     private const string Dockerfile = "FROM node\nCOPY server.js /srv/\nCMD [\"node\", \"/srv/server.js\"]\n";
     private const string Schema = "create table if not exists orders (item text);\n";
-    private const string Job = "swarmctl compose up --build --no-push-local --message=\"$(git log -1 --format=%s)\"";
+    private const string Job =
+        "swarmctl compose up --build --no-push-local --message=\"$(git log -1 --format=%s)\"";
 
     private static readonly LabImage NodeJs = new("node") { Programs = ["busybox", "node"] };
 

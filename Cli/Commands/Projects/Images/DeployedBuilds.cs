@@ -28,7 +28,7 @@ internal sealed class DeployedBuilds(
 
     /// <summary>Their newest image; null unless the image store has all of it, for that platform.</summary>
     public async Task<DeployedBuild?> FindAsync(
-        List<Service> users, string? platform, CancellationToken cancellationToken)
+        List<Service> users, SwarmImage target, string? platform, CancellationToken cancellationToken)
     {
         var pusher = new ImagePusher(globals, result);
         var found = new List<DeployedBuild>();
@@ -48,7 +48,7 @@ internal sealed class DeployedBuilds(
             if (request.DryRun || await pusher.IsCompleteAsync(stored, cancellationToken))
             {
                 _history ??= await ListReleasesAsync(cancellationToken);
-                found.Add(Describe(user, stored, _history));
+                found.Add(Describe(user, stored, target, _history));
             }
         }
 
@@ -58,15 +58,19 @@ internal sealed class DeployedBuilds(
     private static string? ImageNameOf(ServiceSpec spec) =>
         spec.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel);
 
-    private static DeployedBuild Describe(Service user, StoredImage stored, IReadOnlyList<Release> history)
+    private static DeployedBuild Describe(
+        Service user, StoredImage stored, SwarmImage target, IReadOnlyList<Release> history)
     {
         var reference = user.Spec.Task.Container.Image;
         var inputs = history.LastOrDefault(r => r.ImageInputs.ContainsKey(reference))?.ImageInputs[reference];
 
         // Commits are kept by service, so they say nothing once a service has left its release's spec.
         var wasRolledBack = user.UpdateStatus?.State >= UpdateStatus.Types.UpdateState.RollbackStarted;
+        var recorded = history.TakeLast(1).SelectMany(release => release.ImageInputs.Keys).Select(SwarmImage.Of);
+        var wasSetByHand = inputs is null
+            && (stored.Name != target.Name || recorded.Any(image => image?.Name == target.Name));
         var commit = "";
-        if (history is [.., var last] && (!wasRolledBack || last.RollbackTo > 0))
+        if (history is [.., var last] && !wasSetByHand && (!wasRolledBack || last.RollbackTo > 0))
         {
             commit = last.ImageCommits.GetValueOrDefault(user.Spec.Annotations.Name, "");
         }

@@ -173,7 +173,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var selection = new BuildSelection(globals, new ImagePusher(globals, result), _builds, build, checkout)
         {
             Users = users,
-            Deployed = await running.FindAsync(users, platform, cancellationToken),
+            Deployed = await running.FindAsync(users, build.Target, platform, cancellationToken),
         };
         switch (await selection.SelectAsync(NeverBuilds, isDryRun, cancellationToken))
         {

@@ -59,7 +59,8 @@ public sealed class BuildReaderTests : IDisposable
         var choice = new ImageChoice(Deployed: null, isLocal ? InputMatch.Equal : null);
         var builds = build.MustBuild(isForced) || choice.Decide() == ImageSource.Build;
 
-        Assert.Equal(expected, $"{(build.TriesPull(isLocal, isForced) ? "pull " : "")}{(builds ? "build" : "")}".Trim());
+        Assert.Equal(
+            expected, $"{(build.TriesPull(isLocal, isForced) ? "pull " : "")}{(builds ? "build" : "")}".Trim());
     }
 
     private ImageBuild Read(string compose) => Assert.Single(_directory.Read(compose).Builds);

@@ -131,7 +131,8 @@ public sealed class StackDeploymentTests : IAsyncDisposable
     {
         var (first, second) = ($"sha256:{new string('a', 64)}", $"sha256:{new string('b', 64)}");
         var registry = new Dictionary<string, string> { ["nginx:1"] = first };
-        var deployments = new StackDeployments(_world.Store, new RandomIdSource(new Random(5)), _world.Time, null, (image, _) =>
+        var ids = new RandomIdSource(new Random(5));
+        var deployments = new StackDeployments(_world.Store, ids, _world.Time, null, (image, _) =>
             registry.TryGetValue(image.ToString(), out var digest)
                 ? new TagRepository(() => Task.FromResult(digest)) { Images = [new(digest, "linux", "", "")] }
                 : new TagRepository(() => throw new RegistryException("no answer", isAbsent: true)));

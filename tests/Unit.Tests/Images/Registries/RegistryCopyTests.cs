@@ -98,7 +98,8 @@ public sealed class RegistryCopyTests : RegistryTest
         spec.ImageQuotaBytes = IndexRegistry.LayerSize * 3 / 2;
         await World.CreateAsync(new Cluster { Id = "cluster", Spec = spec });
         Registry.Publish("2", amd64: 2);
-        Services($"db: {{image: '{Image}', restart: always}}, web: {{image: '{Registry.Host}/web:2', restart: always}}");
+        Services(
+            $"db: {{image: '{Image}', restart: always}}, web: {{image: '{Registry.Host}/web:2', restart: always}}");
 
         await FailsAsync("the image quota is exceeded", [.. Storing, "--dry-run"]);
         await FailsAsync("the image quota is exceeded", Storing);
