@@ -30,6 +30,12 @@ public sealed class CopyJudge(StoreView view)
 
     private CopyFault? DisputeOf(VolumeClaim claim, VolumeCopy copy)
     {
+        // The claim of a read-only bind is not stored, and nothing moves its source.
+        if (claim.Meta?.Version is null)
+        {
+            return null;
+        }
+
         var own = OwnIdentity(copy);
         var rivals = RivalsOf(claim, copy);
         var isSuperseded = own?.SupersededVersion > Math.Max(claim.Meta.Version.Index, copy.SettledVersion);
