@@ -22,9 +22,13 @@ internal sealed record ImageChoice(InputMatch? Deployed, InputMatch? Local)
     /// <summary>The local image is the deployed one, and no input has been committed since.</summary>
     public bool IsDeployedFromHere { get; init; }
 
+    /// <summary>The deployed image is later than the local one.</summary>
+    public bool IsSuperseded { get; init; }
+
     public ImageSource Decide()
     {
-        if (IsRequested && Local != InputMatch.OtherFiles)
+        var isStale = IsSuperseded && Deployed == InputMatch.Equal && Local != InputMatch.Equal;
+        if (IsRequested && Local != InputMatch.OtherFiles && !isStale)
         {
             return ImageSource.Local;
         }

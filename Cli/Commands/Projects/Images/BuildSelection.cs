@@ -112,6 +112,7 @@ internal sealed partial class BuildSelection(
         {
             // A second swarm gets the build only if it asks for the same arguments.
             IsRequested = IsRequested(Local) && (local != InputMatch.OtherSettings || Local.DeployedTo is []),
+            IsSuperseded = isBeforeDeployed,
             IsRecentAndForeign = !_isRecorded && !isBeforeCommit && !isBeforeDeployed,
             IsDeployedFromHere = isSame && !await HasCheckoutMovedAsync(isBeforeCommit, cancellationToken),
         };
