@@ -7,6 +7,8 @@ namespace SwarmOrleans.Agent.Networks;
 /// <content>Whether the node provides overlay networking, as it reports to its managers.</content>
 public sealed partial class OverlayNetworking
 {
+    private const int MaxAddresses = 16;
+
     private readonly Lock _openingLock = new();
     private Task _opening = Task.CompletedTask;
     private FileStream? _hostLock;
@@ -43,6 +45,7 @@ public sealed partial class OverlayNetworking
             UsesClusterPort = _options.Port == 0 && Macvlan is null,
             TakesGuests = true,
             EncryptionKey = _key,
+            LocalAddresses = { HostInterfaces.Read().Take(MaxAddresses).Select(address => address.ToString()) },
         };
     }
 

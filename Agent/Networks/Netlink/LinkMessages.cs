@@ -64,6 +64,14 @@ internal static class LinkMessages
     /// <summary>The device's index, from the reply to <see cref="Get(string)"/>.</summary>
     public static int IndexOf(byte[] reply) => BitConverter.ToInt32(reply, 4);
 
+    /// <summary>The device's name, from the reply to <see cref="Get(int)"/>.</summary>
+    public static string NameOf(byte[] reply) =>
+        Encoding.ASCII.GetString(Find(reply.AsSpan(HeaderSize), Name)).TrimEnd('\0');
+
+    /// <summary>Whether the device is a bridge, from the reply to <see cref="Get(int)"/>.</summary>
+    public static bool IsBridge(byte[] reply) =>
+        Find(reply.AsSpan(HeaderSize), LinkInfo, InfoKind).StartsWith("bridge"u8);
+
     /// <summary>The device's MTU, from the reply to <see cref="Get(int)"/>.</summary>
     public static int MtuOf(byte[] reply) => BitConverter.ToInt32(Find(reply.AsSpan(HeaderSize), Mtu));
 
