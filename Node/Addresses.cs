@@ -1,7 +1,7 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text;
+using SwarmOrleans.Daemon.Addressing;
 
 namespace SwarmOrleans.Daemon;
 
@@ -44,12 +44,20 @@ internal static class Addresses
 
         try
         {
-            return new IPEndPoint(Dns.GetHostAddresses(host, AddressFamily.InterNetwork).First(), port);
+            var ipv4First = Dns.GetHostAddresses(host).OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork);
+            return new IPEndPoint(ipv4First.First(), port);
         }
         catch (Exception e) when (e is SocketException or InvalidOperationException)
         {
             throw new FormatException($"{flag}: host \"{host}\" cannot be resolved", e);
         }
+    }
+
+    /// <summary>A listener on [::] serves both families. A kernel without IPv6 needs 0.0.0.0 instead.</summary>
+    public static IPEndPoint Supported(IPEndPoint listen)
+    {
+        var isUnsupported = listen.Address.Equals(IPAddress.IPv6Any) && !System.Net.Sockets.Socket.OSSupportsIPv6;
+        return isUnsupported ? new IPEndPoint(IPAddress.Any, listen.Port) : listen;
     }
 
     public static bool IsWildcard(IPAddress address) =>
@@ -68,12 +76,7 @@ internal static class Addresses
     }
 
     /// <summary>The address that others dial when the node listens on <paramref name="listen"/>: that one, or the machine's first if it listens on all.</summary>
-    public static IPEndPoint Advertised(IPEndPoint listen) => listen.Address.Equals(IPAddress.Any) ? new IPEndPoint(OwnAddress(), listen.Port) : listen;
-
-    private static IPAddress OwnAddress() => NetworkInterface.GetAllNetworkInterfaces()
-        .Where(i => i.OperationalStatus == OperationalStatus.Up && i.NetworkInterfaceType != NetworkInterfaceType.Loopback)
-        .Where(i => i.GetIPProperties().GatewayAddresses.Count > 0)
-        .SelectMany(i => i.GetIPProperties().UnicastAddresses)
-        .Select(a => a.Address)
-        .FirstOrDefault(a => a.AddressFamily == AddressFamily.InterNetwork) ?? IPAddress.Loopback;
+    public static IPEndPoint Advertised(IPEndPoint listen) => IsWildcard(listen.Address)
+        ? new IPEndPoint(AddressChoice.First(MachineAddresses.Read(listen.Address)), listen.Port)
+        : listen;
 }

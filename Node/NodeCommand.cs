@@ -13,14 +13,14 @@ namespace SwarmOrleans.Daemon;
 /// <summary>The command line of swarmd.</summary>
 internal static class NodeCommand
 {
-    public const string DefaultListenAddress = "0.0.0.0:4242";
+    public const string DefaultListenAddress = "[::]:4242";
 
     public static RootCommand Create(Func<Func<NodeOptions>, LogLevel, CancellationToken, Task<int>> run)
     {
         var stateDirectory = new Option<string>("--state-dir", "-d") { Description = "state directory", DefaultValueFactory = _ => "/var/lib/swarmd" };
         var hostname = new Option<string>("--hostname") { Description = "host name of the node", DefaultValueFactory = _ => Environment.MachineName };
         var listenRemote = new Option<string>("--listen-remote-api") { Description = "listen address for cluster traffic (mTLS), HOST:PORT", DefaultValueFactory = _ => DefaultListenAddress };
-        var advertise = new Option<string>("--advertise-remote-api") { Description = "address advertised to other nodes, HOST:PORT; derived from the listen address by default", DefaultValueFactory = _ => "" };
+        var advertise = new Option<string>("--advertise-remote-api") { Description = "address advertised to other nodes, HOST:PORT; detected and kept by default", DefaultValueFactory = _ => "" };
         var listenControl = new Option<string>("--listen-control-api") { Description = "control socket path; swarmd.sock in the state directory by default", DefaultValueFactory = _ => "" };
         var joinAddress = new Option<string>("--join-addr") { Description = "address of a manager to join, HOST:PORT", DefaultValueFactory = _ => "" };
         var joinToken = new Option<string>("--join-token") { Description = "worker or manager join token", DefaultValueFactory = _ => "" };
@@ -100,7 +100,7 @@ internal static class NodeCommand
 
         NodeOptions Options(ParseResult result)
         {
-            var listen = Addresses.Parse("--listen-remote-api", result.GetValue(listenRemote)!);
+            var listen = Addresses.Supported(Addresses.Parse("--listen-remote-api", result.GetValue(listenRemote)!));
             var given = result.GetValue(advertise)!;
             var state = result.GetValue(stateDirectory)!;
             var socket = result.GetValue(listenControl)!;

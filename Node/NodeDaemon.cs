@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Conditions;
@@ -8,6 +9,7 @@ using SwarmOrleans.Agent.Processes;
 using SwarmOrleans.Agent.Stats;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
+using SwarmOrleans.Daemon.Addressing;
 using SwarmOrleans.Daemon.Agents;
 using SwarmOrleans.Daemon.Certificates;
 using SwarmOrleans.Daemon.DockerApi;
@@ -59,7 +61,10 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         }
 
         var newCluster = await ObtainIdentityAsync(state, cancellationToken);
-        var security = new SecurityConfig(state.LoadNearestIdentity(TimeProvider.System.GetUtcNow()));
+        var security = new SecurityConfig(state.LoadNearestIdentity(TimeProvider.System.GetUtcNow()))
+        {
+            Paths = ManagerPaths.Load(state, options.JoinAddresses, TimeProvider.System),
+        };
         var self = security.Current.Self;
         if (options.ForceNewCluster && self.Role != NodeRole.Manager)
         {
@@ -73,13 +78,50 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         await WaitForValidCertificateAsync(keeper, security, cancellationToken);
 
         Telemetry.NodeId = self.NodeId;
-        local.Enter(options, security, state.ManagersFile);
         LogIdentity(self.NodeId, NodeRoleNames.Of(self.Role), self.ClusterId);
 
+        var addressing = new NodeAddressing(options, state, security, loggers);
+        addressing.ClearObstacle();
+        if (options.DetectsAddress && self.Role == NodeRole.Manager)
+        {
+            var address = await addressing.Keeper.ChooseAsync(options.ForceNewCluster, cancellationToken);
+            options = options.Advertising(address);
+        }
+
+        // The state directory stays open, and so a manager with autolock stays unlocked.
+        var certificates = new OwnCertificates(identity, authority, keeper);
+        while (true)
+        {
+            var before = options;
+            try
+            {
+                await RunAtAddressAsync(state, security, certificates, addressing, newCluster, cancellationToken);
+                return;
+            }
+            catch (AddressChangedException e)
+            {
+                LogAddressChanged(before.AdvertiseRemoteApi.Address, e.Address);
+                options = before.Advertising(e.Address) with { ForceNewCluster = false };
+                newCluster = null;
+            }
+        }
+    }
+
+    private async Task RunAtAddressAsync(
+        StateDirectory state,
+        SecurityConfig security,
+        OwnCertificates certificates,
+        NodeAddressing addressing,
+        RootCa? newCluster,
+        CancellationToken cancellationToken)
+    {
+        var (identity, authority, keeper) = certificates;
+        var self = security.Current.Self;
+        local.Enter(options, security, state.ManagersFile);
         var random = new Random(self.NodeId.GetHashCode(StringComparison.Ordinal));
         var managers = new RemoteManagers(state.ManagersFile, security, random, options.JoinAddresses);
         using var plugins = new CsiPlugins(options.CsiPlugins, TimeProvider.System);
-        var duty = new ManagerSupervisor(options, state, security, managers, local, plugins, _disks, loggers)
+        var duty = new ManagerSupervisor(options, state, security, managers, addressing, local, plugins, _disks, loggers)
         {
             CountLocalTasks = stop => _agent?.CountRunningAsync(stop) ?? Task.FromResult<int?>(null),
         };
@@ -94,10 +136,15 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             TimeProvider.System,
             new Random(random.Next()),
             loggers.CreateLogger<CertificateRenewer>());
-        var renewing = LoopGroup.RunAsync(stopping.Token, renewer.RunAsync, stop => keeper.RunAsync(renewer, stop));
+        var background = LoopGroup.RunAsync(
+            stopping.Token,
+            renewer.RunAsync,
+            stop => keeper.RunAsync(renewer, stop),
+            addressing.Finder.RunAsync,
+            WatchAddressAsync);
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
-        var hasOthers = managers.Addresses.Any(address => address != options.AdvertiseRemoteApi.ToString());
+        var hasOthers = managers.Others.Any(address => address != options.AdvertiseRemoteApi.ToString());
         var patience = hasOthers ? ManagerTimeout : OnlyManagerTimeout;
         _ownManager = Task.WhenAny(duty.Settled, Task.Delay(patience, cancellationToken));
         using var stopAgent = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -106,7 +153,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         {
             agent = RunAgentsAsync(
                 kind => RunAgentAsync(kind, state, security, managers, renewer, plugins, random, stopAgent.Token));
-            await agent.UnlessAsync(Task.WhenAny(manager, renewing).Unwrap());
+            await agent.UnlessAsync(Task.WhenAny(manager, background).Unwrap());
         }
         finally
         {
@@ -115,8 +162,25 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             await stopAgent.CancelAsync();
             await Task.WhenAny(agent);
             await stopping.CancelAsync();
-            await Task.WhenAny(Task.WhenAll(manager, renewing));
+            await Task.WhenAny(Task.WhenAll(manager, background));
             newCluster?.Dispose();
+        }
+
+        async Task WatchAddressAsync(CancellationToken stop)
+        {
+            // The creation of a group must not be interrupted.
+            if (newCluster is not null || options.ForceNewCluster)
+            {
+                await duty.Settled.WaitAsync(stop);
+            }
+
+            if (options.DetectsAddress && self.Role == NodeRole.Manager)
+            {
+                await addressing.Keeper.WatchAsync(
+                    options.AdvertiseRemoteApi.Address, () => duty.Replica?.Current.Count<Manager>(), stop);
+            }
+
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
         }
     }
 
@@ -317,4 +381,9 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
 
     [LoggerMessage(7003, LogLevel.Warning, "waiting for join approval; on a manager, run swarmctl node accept {NodeId}")]
     private partial void LogWaitsForApproval(string nodeId);
+
+    [LoggerMessage(7083, LogLevel.Warning, "this manager's address changes from {From} to {To}; tasks keep running")]
+    private partial void LogAddressChanged(IPAddress from, IPAddress to);
+
+    private sealed record OwnCertificates(IdentityUpdater Identity, OwnAuthority Authority, CertificateKeeper Keeper);
 }

@@ -30,6 +30,9 @@ internal sealed record NodeOptions
     /// <summary>True if the node chooses its advertised address among those of its interfaces.</summary>
     public bool DetectsAddress => !IsAddressConfigured && Addresses.IsWildcard(ListenRemoteApi.Address);
 
+    /// <summary>True if it has found none, and so advertises loopback.</summary>
+    public bool IsOffline => DetectsAddress && IPAddress.IsLoopback(AdvertiseRemoteApi.Address);
+
     /// <summary>Runs before the manager starts, because a detected address may have changed since the node joined.</summary>
     public Func<NodeOptions, NodeOptions> RefreshAddresses { get; init; } = options => options;
 
@@ -110,4 +113,7 @@ internal sealed record NodeOptions
 
     /// <summary>Where browsers find it; empty for nowhere.</summary>
     public string ConsoleAddress => WebConsole?.AddressFor(Hostname, AdvertiseRemoteApi.Address) ?? "";
+
+    public NodeOptions Advertising(IPAddress address) =>
+        this with { AdvertiseRemoteApi = new IPEndPoint(address, AdvertiseRemoteApi.Port) };
 }

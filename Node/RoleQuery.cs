@@ -17,7 +17,7 @@ internal static class RoleQuery
     /// <summary>False when another manager says that the node has been demoted or removed; a demotion that is under way is waited for.</summary>
     public static async Task<bool> IsManagerAsync(StateDirectory state, NodeIdentity identity, TimeProvider time, CancellationToken cancellationToken)
     {
-        var security = new SecurityConfig(identity);
+        var security = new SecurityConfig(identity) { Paths = ManagerPaths.Load(state, [], time) };
         var managers = RemoteManagers.Load(state.ManagersFile).Where(m => m.NodeId != identity.Self.NodeId).Select(m => m.Address).ToList();
         var begin = time.GetTimestamp();
         while (true)

@@ -22,6 +22,15 @@ public sealed class ManagerOptions
     /// <summary>Where other nodes dial the remote API.</summary>
     public required IPEndPoint AdvertiseRemoteApi { get; init; }
 
+    /// <summary>True if an operator has chosen that address. The manager then publishes no other.</summary>
+    public bool IsAddressConfigured { get; init; }
+
+    /// <summary>Lists the machine's addresses at which the remote API listens.</summary>
+    public Func<IEnumerable<IPAddress>> ListLocalAddresses { get; init; } = () => [];
+
+    /// <summary>Gets the reason when the leader has repeatedly failed to connect to this joining manager.</summary>
+    public Action<string>? OnUnreachable { get; init; }
+
     /// <summary>Path of the control socket.</summary>
     public required string ControlSocket { get; init; }
 

@@ -138,7 +138,8 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
 
     private async Task TryManagersAsync(NodeExamination report, IEnumerable<Peer> managers, CancellationToken cancellationToken)
     {
-        var (paths, mtu) = await ManagerPorts.TryAsync(managers, time, cancellationToken);
+        var dialed = managers.Select(m => new Peer { NodeId = m.NodeId, Addr = security.Paths.Resolve(m.Addr) });
+        var (paths, mtu) = await ManagerPorts.TryAsync(dialed, time, cancellationToken);
         report.Managers.AddRange(paths);
         report.Mtu = mtu;
     }

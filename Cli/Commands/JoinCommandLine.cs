@@ -24,10 +24,10 @@ internal static class JoinCommandLine
             var tokens = (await Lookup.ClusterAsync(client, "default", cancellationToken)).RootCa?.JoinTokens;
             var token = (result.GetValue(role) == "manager" ? tokens?.Manager : tokens?.Worker) is { Length: > 0 } known ? known : throw new CommandException("this login may not read the join tokens");
             var request = new ListNodesRequest { Filters = new ListNodesRequest.Types.Filters { Roles = { NodeRole.Manager } } };
-            var managers = (await client.ListNodesAsync(request, cancellationToken: cancellationToken)).Nodes.Select(node => node.ManagerStatus).OfType<ManagerStatus>();
-            var addresses = managers.OrderByDescending(manager => manager.Leader).Select(manager => IPEndPoint.TryParse(manager.Addr, out var address) ? address : null).OfType<IPEndPoint>().ToList();
+            var managers = await client.ListNodesAsync(request, cancellationToken: cancellationToken);
+            var addresses = AddressesOf(managers.Nodes);
             StackReport.Warn(globals, addresses.TrueForAll(address => IPAddress.IsLoopback(address.Address))
-                ? ["the managers advertise loopback addresses, which other machines cannot reach; start them with --advertise-remote-api"]
+                ? ["the managers advertise loopback addresses, which other machines cannot reach; give them a network, or start them with --advertise-remote-api"]
                 : []);
             var join = result.GetValue(pipe) ? $"echo {token} | swarmd join --token -" : $"swarmd join --token {token}";
             var quoted = addresses.Select(a => $"{a}".StartsWith('[') ? $"'{a}'" : $"{a}");
@@ -35,4 +35,14 @@ internal static class JoinCommandLine
         });
         return command;
     }
+
+    private static List<IPEndPoint> AddressesOf(IEnumerable<Node> nodes) =>
+    [
+        .. nodes.Where(node => node.ManagerStatus is not null)
+            .OrderByDescending(node => node.ManagerStatus.Leader)
+            .SelectMany(node => node.ManagerStatus.JoinAddrs.DefaultIfEmpty(node.ManagerStatus.Addr))
+            .Select(text => IPEndPoint.TryParse(text, out var address) ? address : null)
+            .OfType<IPEndPoint>()
+            .Distinct(),
+    ];
 }

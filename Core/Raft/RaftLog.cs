@@ -98,9 +98,20 @@ public sealed class RaftLog : IConsensusLog
 
         using var members = new MemberStorage(Path.Combine(directory, "members"));
         var configuration = await ((IClusterConfigurationStorage<EndPoint>)members).LoadConfigurationAsync(cancellationToken);
-        var own = Path.Combine(directory, OwnAddressFile);
-        return new StoredGroup(
-            [.. configuration.Members.Select(m => m.ToString()!)], File.Exists(own) ? await File.ReadAllTextAsync(own, cancellationToken) : null);
+        return new StoredGroup([.. configuration.Members.Select(m => m.ToString()!)], ReadOwnAddress(directory));
+    }
+
+    /// <summary>host:port at which the log in a directory was last started, if any. It may be running.</summary>
+    public static string? ReadOwnAddress(string directory)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(directory, OwnAddressFile));
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Checks the log, loads the newest snapshot, replays and joins the group.</summary>

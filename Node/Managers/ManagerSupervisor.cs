@@ -1,10 +1,13 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
+using SwarmOrleans.Daemon.Addressing;
 using SwarmOrleans.Daemon.Consoles;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Disks;
 using SwarmOrleans.EngineApi.Registries;
+using SwarmOrleans.Raft;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo;
 using SwarmOrleans.Silo.Group;
@@ -20,6 +23,7 @@ internal sealed partial class ManagerSupervisor(
     StateDirectory state,
     SecurityConfig security,
     RemoteManagers managers,
+    NodeAddressing addressing,
     LocalNode local,
     ICsiPlugins plugins,
     DiskBudget disks,
@@ -59,7 +63,7 @@ internal sealed partial class ManagerSupervisor(
 
             try
             {
-                await ServeAsync(first, force, cancellationToken);
+                await ServeAsync(first, force, wasPromoted, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
@@ -82,11 +86,11 @@ internal sealed partial class ManagerSupervisor(
     }
 
     // Returns when the node is no manager any more.
-    private async Task ServeAsync(RootCa? newCluster, bool force, CancellationToken cancellationToken)
+    private async Task ServeAsync(RootCa? newCluster, bool force, bool wasPromoted, CancellationToken cancellationToken)
     {
         using var serving = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var demoted = WaitForDemotionAsync(serving.Token);
-        var starting = ManagerHost.OpenAsync(Options(newCluster, force), serving.Token);
+        var starting = OpenAsync(newCluster, force, wasPromoted, serving.Token);
         if (await Task.WhenAny(starting, demoted) == demoted)
         {
             await serving.CancelAsync();
@@ -103,6 +107,7 @@ internal sealed partial class ManagerSupervisor(
             }
 
             await entering;
+            addressing.ClearObstacle();
             managers.Local = new LocalManager(options.ControlSocket, options.AdvertiseRemoteApi.ToString(), () => manager.IsServing, options.ListenRemoteApi);
             local.Manager = manager.Api;
             Replica = manager.Store;
@@ -129,6 +134,30 @@ internal sealed partial class ManagerSupervisor(
         }
     }
 
+    private async Task<ManagerHost> OpenAsync(
+        RootCa? newCluster, bool force, bool wasPromoted, CancellationToken cancellationToken)
+    {
+        options = options.RefreshAddresses(options);
+        if (newCluster is null && !RaftLog.Exists(state.RaftDirectory))
+        {
+            var address = await addressing.PrepareJoinAsync(options, managers, cancellationToken);
+
+            // An agent that has started as a manager's offers that address for overlay traffic.
+            if (!wasPromoted && !address.Equals(options.AdvertiseRemoteApi.Address))
+            {
+                throw new AddressChangedException(address);
+            }
+
+            options = options.Advertising(address);
+        }
+
+        return await ManagerHost.OpenAsync(Options(newCluster, force), cancellationToken);
+    }
+
+    private IEnumerable<IPAddress> ListLocalAddresses() => options.DetectsAddress && !options.IsOffline
+        ? MachineAddresses.Read(options.ListenRemoteApi.Address).Select(a => a.Address)
+        : [];
+
     private async Task WaitForDemotionAsync(CancellationToken cancellationToken)
     {
         for (var identity = security.Current; identity.Self.Role == NodeRole.Manager;)
@@ -141,14 +170,18 @@ internal sealed partial class ManagerSupervisor(
 
     private ManagerOptions Options(RootCa? newCluster, bool force)
     {
-        options = options.RefreshAddresses(options);
         var own = options.AdvertiseRemoteApi.ToString();
         return new ManagerOptions
         {
             State = state,
             Security = security,
-            ListenRemoteApi = options.ListenRemoteApi,
+
+            // No other machine may connect, and be told to dial loopback.
+            ListenRemoteApi = options.IsOffline ? options.AdvertiseRemoteApi : options.ListenRemoteApi,
             AdvertiseRemoteApi = options.AdvertiseRemoteApi,
+            IsAddressConfigured = options.IsAddressConfigured,
+            ListLocalAddresses = ListLocalAddresses,
+            OnUnreachable = addressing.ReportObstacle,
             ControlSocket = options.ControlSocket,
             ConsoleAddress = options.ConsoleAddress,
             Hostname = options.Hostname,

@@ -46,6 +46,18 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
         }
     }
 
+    /// <summary>The same, without this node's own.</summary>
+    public IReadOnlyList<string> Others
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _known.All.Where(k => k.NodeId != _security.Current.Self.NodeId).Select(k => k.Address)];
+            }
+        }
+    }
+
     /// <summary>The managers in a node's file, by node id and host:port.</summary>
     public static IEnumerable<(string NodeId, string Address)> Load(string file) => new ManagersFile(file).Load();
 
@@ -104,6 +116,12 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
 
     public void Observe(IReadOnlyList<WeightedPeer> managers)
     {
+        // A manager that serves takes the list from its own replica.
+        if (Local?.IsServing() != true)
+        {
+            _security.Paths.Update([.. managers.Select(m => m.Peer)]);
+        }
+
         lock (_lock)
         {
             var before = _known.All.ToHashSet();

@@ -70,7 +70,8 @@ public sealed class ConnectionAdmission(ISwarmStore store, TimeProvider time)
     /// <summary>Whether a connection comes from a manager's address. Loopback says nothing about the caller.</summary>
     internal static bool IsManager(IEnumerable<Manager> managers, EndPoint? remote) =>
         remote is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
-        && managers.Any(m => IPEndPoint.TryParse(m.Addr, out var known) && known.Address.MapToIPv6().Equals(address.MapToIPv6()));
+        && managers.SelectMany(m => m.ReachedAt.Prepend(m.Addr)).Any(
+            text => IPEndPoint.TryParse(text, out var known) && known.Address.MapToIPv6().Equals(address.MapToIPv6()));
 
     // Docker engines may dial without ALPN.
     private static bool IsGrpcOfNode(ConnectionContext connection)

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Dispatching;
@@ -15,7 +16,7 @@ internal sealed class SessionMessages
     public Common CommonTo(StoreView view)
     {
         var managers = view.All<Manager>().OrderBy(m => m.Id, StringComparer.Ordinal)
-            .Select(m => new WeightedPeer { Peer = new Peer { NodeId = m.Id, Addr = m.Addr }, Weight = Weight }).ToList();
+            .Select(m => new WeightedPeer { Peer = ManagerAddresses.PeerOf(m), Weight = Weight }).ToList();
         var (keys, root) = (view.Cluster?.NetworkBootstrapKeys.ToList() ?? [], view.Cluster?.RootCa?.CaCert ?? ByteString.Empty);
         var disablesLogLimit = view.Cluster?.Spec?.DisableLogLimit == true;
         var encryptsNetworks = view.Cluster?.Spec?.EncryptNetworks == true;

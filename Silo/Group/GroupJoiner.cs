@@ -9,6 +9,7 @@ namespace SwarmOrleans.Silo.Group;
 /// <summary>Joins this manager to the Raft group, and detects eviction: by demotion, replacement, an address change or <c>--force-new-cluster</c> elsewhere.</summary>
 internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels peers)
 {
+    private const int AttemptsBeforeAdvice = 3;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan RefusedPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
@@ -26,6 +27,7 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
     {
         RequireOwnAddress();
         var request = new JoinRequest { Addr = options.AdvertiseRemoteApi.ToString(), BootId = bootId, Capabilities = { NodeCapabilities.All.Select(c => c.Name) } };
+        var unreachable = 0;
         for (var i = 0; ; i++)
         {
             var address = options.Managers[i % options.Managers.Count];
@@ -49,6 +51,12 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
             catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
             {
                 LogNotAdded(address, e.Status.Detail);
+                if (JoinAdvice.For(e.Status.Detail, options.AdvertiseRemoteApi) is { } advice
+                    && ++unreachable == AttemptsBeforeAdvice)
+                {
+                    options.OnUnreachable?.Invoke(advice);
+                }
+
                 pause = e.StatusCode is StatusCode.FailedPrecondition or StatusCode.PermissionDenied ? RefusedPause : Pause;
             }
 

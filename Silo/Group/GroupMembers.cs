@@ -58,7 +58,7 @@ public sealed class GroupMembers(ISwarmStore store, IConsensusLog log, Func<stri
             await RefuseCloneAsync(view.Find<Manager>(nodeId), address, bootId, cancellationToken);
             if (!await answers(address, cancellationToken))
             {
-                throw new MembershipChangeException($"could not connect to prospective new cluster member using its advertised address: {address}");
+                throw new MembershipChangeException($"{JoinAdvice.NotConnected}: {address}");
             }
 
             foreach (var gone in view.All<Manager>().Where(m => m.Id == nodeId || m.Addr == address).ToList())

@@ -12,6 +12,11 @@ internal static class GroupServices
     {
         services.AddSingleton<RaftGroup>();
         services.AddSingleton(s => new PeerConnections(s.Replica()));
+        services.AddSingleton(s => new ManagerAddresses(s.Replica(), s.Get<ManagerOptions>()));
+        services.AddBackground((s, stop) => s.Get<ManagerAddresses>().RunAsync(stop));
+        services.AddSingleton(
+            s => new PathProbeService(s.Replica(), s.Get<ManagerAddresses>(), s.Get<ManagerOptions>()));
+        services.AddRpc<PathProbeService>();
         services.AddSingleton(HealthOf);
         services.AddSingleton<IManagerHealth>(s => s.Get<ManagerHealth>());
         services.AddSingleton<IManagerReachability>(s => s.Get<ManagerHealth>());

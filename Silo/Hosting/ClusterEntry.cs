@@ -87,6 +87,7 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
         var stored = view.Find<Manager>(self.NodeId);
         var row = stored?.Clone() ?? new Manager { Id = self.NodeId, RaftId = RaftIds.Of(self.NodeId) };
         row.Addr = options.AdvertiseRemoteApi.ToString();
+        row.IsAddrConfigured = options.IsAddressConfigured;
         row.WebAddr = options.ConsoleAddress;
         row.BootId = store.BootId;
         (row.SiloAddr, row.Problem) = ("", "");

@@ -26,7 +26,7 @@ internal static class HostServices
         services.AddSingleton<ISwarmStore>(new DeployerStore(context.Serving));
         services.AddSingleton(peers);
         services.AddSingleton(new RaftListener(options.AdvertiseRemoteApi));
-        services.AddSingleton(new SiloLink(context.Replica));
+        services.AddSingleton(new SiloLink(context.Replica) { Resolve = options.Security.Paths.EndPointOf });
         services.AddSingleton(s => new SiloHost(
             context.Replica,
             options,

@@ -27,7 +27,8 @@ internal sealed class LegacySilos(ISwarmStore store, SecurityConfig security, Ti
     }
 
     // It answers gRPC, and refuses silos.
-    private async Task<bool> IsEarlierAsync(string address, CancellationToken cancellationToken) => IPEndPoint.TryParse(address, out var endPoint)
+    private async Task<bool> IsEarlierAsync(string address, CancellationToken cancellationToken) =>
+        IPEndPoint.TryParse(security.Paths.Resolve(address), out var endPoint)
         && await TakesAsync(endPoint, new SslApplicationProtocol(SiloLink.Protocol), cancellationToken) == false
         && await TakesAsync(endPoint, SslApplicationProtocol.Http2, cancellationToken) == true;
 

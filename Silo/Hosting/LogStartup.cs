@@ -47,7 +47,10 @@ internal static class LogStartup
                 Consumer = store,
                 Listener = listener,
                 Connector = new RaftConnector(
-                    options.AdvertiseRemoteApi, to => PeerTls.ClientOptions(options.Security, connections, to)),
+                    options.AdvertiseRemoteApi, to => PeerTls.ClientOptions(options.Security, connections, to))
+                {
+                    Resolve = member => options.Security.Paths.BeginDial(member.ToString()!),
+                },
                 Peers = peers.To,
                 ObtainKey = services.Get<ManagerKeys>().ObtainAsync,
                 LoggerFactory = options.LoggerFactory,

@@ -16,7 +16,9 @@ internal static class PeerTls
         var address = to.ToString()!;
         options.RemoteCertificateValidationCallback = (_, received, chain, _) =>
             received is X509Certificate2 certificate && security.IsTrusted(certificate, chain, NodeRole.Manager)
-            && peers.Refuse(PeerIdentity.Of(certificate)!.NodeId, address) is null;
+            && PeerIdentity.Of(certificate) is { } peer
+            && security.Paths.Confirm(address, peer.NodeId)
+            && peers.Refuse(peer.NodeId, address) is null;
         return options;
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime;
@@ -18,6 +19,9 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
     public const string Protocol = "orleans";
 
     private volatile RaftListener? _listener;
+
+    /// <summary>Where the manager with that advertised address is dialed.</summary>
+    public Func<string, EndPoint> Resolve { get; init; } = IPEndPoint.Parse;
 
     /// <summary>Serves one connection of another silo until it ends. A Kestrel connection delegate.</summary>
     public Task HandleAsync(ConnectionContext connection) => _listener?.HandleAsync(connection) ?? Task.CompletedTask;
@@ -87,9 +91,9 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
         }
     }
 
-    private IPEndPoint RemoteApiOf(EndPoint silo) =>
-        Find(silo) is { } member && store.Current.Find<Manager>(member.SiloName) is { } manager && IPEndPoint.TryParse(manager.Addr, out var address)
-            ? address
+    private EndPoint RemoteApiOf(EndPoint silo) =>
+        Find(silo) is { } member && store.Current.Find<Manager>(member.SiloName) is { } manager
+            ? Resolve(manager.Addr)
             : throw new ConnectionAbortedException($"no manager has the silo {silo}");
 
     private SiloMember? Find(EndPoint silo) =>
@@ -97,7 +101,20 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
 
     private sealed class Dialler(IConnectionFactory sockets, Func<EndPoint, EndPoint> addressOf) : IConnectionFactory
     {
-        public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-            sockets.ConnectAsync(addressOf(endpoint), cancellationToken);
+        public async ValueTask<ConnectionContext> ConnectAsync(
+            EndPoint endpoint, CancellationToken cancellationToken = default)
+        {
+            var address = addressOf(endpoint);
+            if (address is DnsEndPoint name)
+            {
+                // Orleans dials only IP addresses, and not each of a name's need answer.
+                using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+                await socket.ConnectAsync(name, cancellationToken);
+                var ip = ((IPEndPoint)socket.RemoteEndPoint!).Address;
+                address = new IPEndPoint(ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip, name.Port);
+            }
+
+            return await sockets.ConnectAsync(address, cancellationToken);
+        }
     }
 }

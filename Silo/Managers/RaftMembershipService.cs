@@ -24,12 +24,15 @@ public sealed class RaftMembershipService(GroupMembers members, ISwarmStore stor
         var address = request.Addr;
         if (IPEndPoint.TryParse(address, out var endPoint) && endPoint.Address.Equals(IPAddress.Any) && CallerContext.AddressOf(context) is { Length: > 0 } seen)
         {
-            address = $"{seen}:{endPoint.Port}";
+            address = new IPEndPoint(IPAddress.Parse(seen), endPoint.Port).ToString();
         }
 
         try
         {
-            var joined = await members.JoinAsync(CallerContext.NodeIdOf(context, security), address, request.BootId, context.CancellationToken);
+            var nodeId = CallerContext.NodeIdOf(context, security);
+            using var path = new JoinerPath(store, security, nodeId, address);
+            await path.FindAsync(CallerContext.AddressOf(context), context.CancellationToken);
+            var joined = await members.JoinAsync(nodeId, address, request.BootId, context.CancellationToken);
             var response = new JoinResponse { RaftId = joined.RaftId };
             response.Members.AddRange(store.Current.All<Manager>().Select(m => new RaftMember { RaftId = m.RaftId, NodeId = m.Id, Addr = m.Addr }));
             return response;

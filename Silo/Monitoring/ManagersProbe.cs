@@ -60,7 +60,7 @@ internal sealed class ManagersProbe(
         {
             cancellationToken.ThrowIfCancellationRequested();
             var isLocked = view.Cluster?.Spec?.EncryptionConfig?.AutoLockManagers == true
-                && IPEndPoint.TryParse(manager.Addr, out var address)
+                && IPEndPoint.TryParse(options.Security.Paths.Resolve(manager.Addr), out var address)
                 && await LockNotice.IsShownAtAsync(address, time, cancellationToken);
             return new ManagerProbe(manager.Id) { Error = e.Message, IsLocked = isLocked };
         }

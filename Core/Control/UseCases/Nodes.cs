@@ -1,5 +1,7 @@
+using System.Net;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Security;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Log;
 
@@ -181,8 +183,13 @@ public sealed class Nodes(ISwarmStore store, IManagerHealth managers, TimeProvid
                 ? RaftMemberStatus.Types.Reachability.Unreachable
                 : RaftMemberStatus.Types.Reachability.Reachable,
             Problem = manager.Problem,
+            JoinAddrs = { manager.ReachedAt.Count > 0 ? JoinAddressesOf(manager) : [] },
         });
     }
+
+    // A join takes the first that answers, and stays on that network: private ones first, then what others have used.
+    private static IEnumerable<string> JoinAddressesOf(Manager manager) => manager.ReachedAt.Append(manager.Addr)
+        .OrderBy(text => IPEndPoint.TryParse(text, out var address) && AddressScope.IsPublic(address.Address));
 
     private static Node Find(StoreView view, string id) =>
         id.Length == 0 ? throw UseCaseException.Invalid("node_id is required") : view.Find<Node>(id) ?? throw UseCaseException.NotFound("node", id);

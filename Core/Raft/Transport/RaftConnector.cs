@@ -11,13 +11,16 @@ namespace SwarmOrleans.Raft.Transport;
 /// <param name="options">Made anew for each connection, so that renewed certificates are used; its ALPN list is set here.</param>
 public sealed class RaftConnector(EndPoint own, Func<EndPoint, SslClientAuthenticationOptions> options) : IConnectionFactory
 {
+    /// <summary>Where the member with that endpoint is dialed.</summary>
+    public Func<EndPoint, EndPoint> Resolve { get; init; } = member => member;
+
     /// <inheritdoc />
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(endpoint, cancellationToken);
+            await socket.ConnectAsync(Resolve(endpoint), cancellationToken);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             var tls = options(endpoint);
             tls.ApplicationProtocols = [new SslApplicationProtocol(RaftListener.Protocol)];

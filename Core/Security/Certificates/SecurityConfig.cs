@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using SwarmOrleans.Contracts;
@@ -17,6 +18,9 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
 
     /// <summary>The clock by which certificates are judged.</summary>
     public TimeProvider Time { get; } = time ?? TimeProvider.System;
+
+    /// <summary>Where its connections to managers go.</summary>
+    public ManagerPaths Paths { get; init; } = new(time ?? TimeProvider.System);
 
     /// <summary>The identity in use.</summary>
     public NodeIdentity Current => Volatile.Read(ref _current);
@@ -105,7 +109,30 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
     /// An HTTP/2 handler for gRPC to managers, whose next connection uses the identity of that moment. Connections are kept alive, so that a silent peer is
     /// noticed.
     /// </summary>
-    public HttpMessageHandler CreateHandler() => new IdentityHandler(this, CreateSocketsHandler);
+    public HttpMessageHandler CreateHandler() => CreateHandler(
+        (address, stop) => TcpDialer.ConnectAsync(Paths.BeginDial(address), stop),
+        (address, nodeId) => Paths.Confirm(address, nodeId));
+
+    /// <param name="connect">Opens a connection for host:port.</param>
+    /// <param name="onHandshake">Gets that host:port, and the node ID of the manager that has answered.</param>
+    internal HttpMessageHandler CreateHandler(
+        Func<string, CancellationToken, Task<NetworkStream>> connect, Action<string, string> onHandshake) =>
+        new IdentityHandler(this, () =>
+        {
+            var handler = CreateSocketsHandler();
+            handler.ConnectCallback = async (context, stop) =>
+                await connect(AddressOf(context.InitialRequestMessage), stop);
+            handler.PlaintextStreamFilter = (context, _) =>
+            {
+                var certificate = (X509Certificate2)((SslStream)context.PlaintextStream).RemoteCertificate!;
+                onHandshake(AddressOf(context.InitialRequestMessage), PeerIdentity.Of(certificate)!.NodeId);
+                return ValueTask.FromResult(context.PlaintextStream);
+            };
+            return handler;
+        });
+
+    private static string AddressOf(HttpRequestMessage request) =>
+        $"{request.RequestUri!.Host}:{request.RequestUri.Port}";
 
     // TLS has just built the chain, with the roots that the handshake began with and by the system's clock.
     private bool IsTrustedPeer(

@@ -20,11 +20,11 @@ public static class StreamDialer
         ArgumentNullException.ThrowIfNull(security);
         using var timeout = new CancellationTokenSource(ConnectTimeout, security.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var (endpoint, socket) = (new Uri($"https://{address}"), new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         IDisposable owner = socket;
         try
         {
-            await socket.ConnectAsync(endpoint.IdnHost, endpoint.Port, either.Token);
+            await socket.ConnectAsync(security.Paths.EndPointOf(address), either.Token);
             var tls = new SslStream(new NetworkStream(socket, ownsSocket: true));
             owner = tls;
             await tls.AuthenticateAsClientAsync(security.ClientOptions(new SslApplicationProtocol(Protocol)), either.Token);

@@ -81,8 +81,7 @@ internal sealed class TrustBootstrap : IDisposable
         try
         {
             await socket.ConnectAsync(server, cancellationToken).AsTask().WaitAsync(timeout, _time, cancellationToken);
-            var ip = ((IPEndPoint)socket.RemoteEndPoint!).Address;
-            ServerIp = (ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip).ToString();
+            ServerIp = TcpDialer.Unmapped(socket.RemoteEndPoint).Address.ToString();
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (TimeoutException)

@@ -1,0 +1,57 @@
+namespace SwarmOrleans.Security;
+
+/// <summary>
+/// Decides when one manager's addresses are probed, and when its path changes. Pure: times are since any fixed moment.
+/// </summary>
+/// <param name="candidates">The addresses, the best first.</param>
+/// <param name="mustProbe">Probes until one succeeds, even if the path is the best already.</param>
+internal sealed class PathSearch(List<string> candidates, bool mustProbe)
+{
+    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(5);
+
+    // At a boot, one interface may get its address later than another.
+    private static readonly TimeSpan FallbackDelay = TimeSpan.FromSeconds(30);
+
+    private TimeSpan _backoff;
+    private TimeSpan _nextAt;
+    private TimeSpan? _onlyWorseSince;
+
+    public List<string> Candidates => candidates;
+
+    /// <summary>The time until the next probes; null if none are needed.</summary>
+    public TimeSpan? DueIn(KnownManager manager, TimeSpan? unansweredFor, TimeSpan now)
+    {
+        if (candidates.Count == 1 && !mustProbe)
+        {
+            return null;
+        }
+
+        var isSettled = manager.IsProven && manager.Path == candidates[0] && _onlyWorseSince is null && !mustProbe;
+        TimeSpan?[] times = [isSettled ? null : _nextAt - now, DialTimeout - unansweredFor];
+        return times.Min();
+    }
+
+    /// <summary>Takes the best address that has answered, if any. True if it is the path from now on.</summary>
+    public bool Accept(KnownManager manager, string? answered, TimeSpan now)
+    {
+        mustProbe &= answered is null;
+        var isWorse = answered is not null && candidates.IndexOf(answered) > candidates.IndexOf(manager.Path);
+        if (isWorse && manager.IsProven)
+        {
+            _onlyWorseSince ??= now;
+            _backoff = TimeSpan.Zero;
+            if (now - _onlyWorseSince < FallbackDelay)
+            {
+                _nextAt = now + DialTimeout;
+                return false;
+            }
+        }
+
+        _onlyWorseSince = null;
+        _backoff = TimeSpan.FromTicks(Math.Clamp(2 * _backoff.Ticks, FirstBackoff.Ticks, MaxBackoff.Ticks));
+        _nextAt = now + _backoff;
+        return answered is not null;
+    }
+}
