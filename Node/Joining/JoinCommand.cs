@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Daemon.Addressing;
 using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Security;
 
@@ -144,6 +145,7 @@ internal static class JoinCommand
         var begin = time.GetTimestamp();
         while (!RemoteManagers.Load(StateDirectory.ManagersFileOf(directory)).Any(m => self.Role == NodeRole.Manager ? m.NodeId == self.NodeId : m.NodeId.Length > 0))
         {
+            new JoinObstacleFile(directory).ThrowIfPresent();
             if (time.GetElapsedTime(begin) > StartTimeout)
             {
                 throw NotConnected();
