@@ -1,4 +1,5 @@
 using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Lab;
 
@@ -14,8 +15,20 @@ public sealed record LabOptions
     /// <summary>Gives a host's name for its number.</summary>
     public Func<int, string> HostName { get; init; } = number => $"h{number}";
 
-    /// <summary>The first three numbers of every address.</summary>
+    /// <summary>The first three numbers of every address in the flat network.</summary>
     public string Subnet { get; init; } = "10.232.0";
+
+    /// <summary>How the first hosts are connected. The others are in the flat network.</summary>
+    public IReadOnlyList<Uplink> Uplinks { get; init; } = [];
+
+    /// <summary>The MTU of every interface.</summary>
+    public int Mtu { get; init; } = 1500;
+
+    /// <summary>A smaller MTU of the paths through NAT routers, which no host's interface shows.</summary>
+    public int? RouterMtu { get; init; }
+
+    /// <summary>The <see cref="Host.AddressDelay"/> of every boot but the first.</summary>
+    public TimeSpan AddressDelay { get; init; }
 
     /// <summary>The first hosts are managers and the others workers. With 0, swarmd is not started.</summary>
     public int Managers { get; init; } = 1;
@@ -70,7 +83,7 @@ public sealed record LabOptions
             return "test hosts have their own /var/lib, which hides this checkout";
         }
 
-        if (HasLimits && !SwarmOrleans.Lab.Hosts.HostLimits.AreSupported)
+        if (HasLimits && !HostLimits.AreSupported)
         {
             return "limits for hosts need the cpu and memory controllers of cgroup v1";
         }
@@ -79,6 +92,11 @@ public sealed record LabOptions
         if (Engines || ClientEngine)
         {
             tools.AddRange(["docker", "dockerd", "iptables", "nft", .. Images.SelectMany(image => image.Programs)]);
+        }
+
+        if (Uplinks.Count > 0)
+        {
+            tools.Add("iptables");
         }
 
         if (DiskMegabytes > 0)

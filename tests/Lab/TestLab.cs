@@ -122,6 +122,11 @@ public sealed class TestLab : IAsyncDisposable
         await File.WriteAllTextAsync(Path.Combine(Directory, "owner"), owner);
         await Network.StartAsync();
         await Task.WhenAll(Hosts.Append(Client).Select(host => host.BootAsync()));
+        foreach (var host in Hosts)
+        {
+            host.AddressDelay = Options.AddressDelay;
+        }
+
         if (Options.IsBare)
         {
             return;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using SwarmOrleans.Lab;
 using SwarmOrleans.Lab.Commands;
 using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Hosts;
 
 var name = new Option<string>("--name")
 {
@@ -19,6 +20,17 @@ var noEngines = new Option<bool>("--no-engines") { Description = "start no engin
 var disk = new Option<int>("--disk") { Description = "give each host a file system of this many MiB" };
 var cores = new Option<double>("--cores") { Description = "limit each host's CPU, as in 0.25" };
 var memory = new Option<int>("--memory") { Description = "limit each host's memory to this many MiB" };
+var uplinks = new Option<Uplink[]>("--uplinks")
+{
+    Description = "how h0, h1 and so on are connected; Flat for the rest",
+    AllowMultipleArgumentsPerToken = true,
+};
+var mtu = new Option<int>("--mtu") { Description = "MTU of every interface", DefaultValueFactory = _ => 1500 };
+var routerMtu = new Option<int?>("--router-mtu") { Description = "smaller MTU of the paths through NAT routers" };
+var addressDelay = new Option<int>("--address-delay")
+{
+    Description = "seconds for which a host has no address after \"power on\"",
+};
 var postgres = new Option<bool>("--postgres") { Description = "import the image postgres besides tiny" };
 var swarmd = new Option<FileInfo>("--swarmd") { Description = "another build of swarmd" }.AcceptExistingOnly();
 var flags = new Option<string[]>("--swarmd-flag") { Description = "flag for swarmd, --FLAG=VALUE (repeatable)" };
@@ -36,6 +48,7 @@ var logHost = new Argument<string?>("HOST") { Description = "all hosts by defaul
 var up = new Command("up", "Start hosts with an engine each, a swarm on them, and a client")
 {
     hosts, managers, noEngines, disk, cores, memory, postgres, swarmd, flags, foreground, bare, until,
+    uplinks, mtu, routerMtu, addressDelay,
 };
 up.SetAction((result, cancellationToken) =>
 {
@@ -47,6 +60,10 @@ up.SetAction((result, cancellationToken) =>
         DiskMegabytes = result.GetValue(disk),
         Cores = result.GetValue(cores),
         MemoryMegabytes = result.GetValue(memory),
+        Uplinks = result.GetValue(uplinks) ?? [],
+        Mtu = result.GetValue(mtu),
+        RouterMtu = result.GetValue(routerMtu),
+        AddressDelay = TimeSpan.FromSeconds(result.GetValue(addressDelay)),
         IsBare = result.GetValue(bare),
         Engines = !result.GetValue(noEngines),
         ClientEngine = !result.GetValue(noEngines),

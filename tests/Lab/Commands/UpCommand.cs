@@ -43,10 +43,16 @@ internal static class UpCommand
             throw new LabException("--managers must be between 0 and the number of hosts");
         }
 
+        if (options.Uplinks.Count > options.Hosts)
+        {
+            throw new LabException("--uplinks has more values than there are hosts");
+        }
+
         await using var lab = await TestLab.StartAsync(options);
         foreach (var host in lab.Hosts.Append(lab.Client))
         {
-            Console.WriteLine($"{host.Name,-7} {host.Address}");
+            string?[] addresses = [host.Address, host.PrivateAddress, host.IPv6Address];
+            Console.WriteLine($"{host.Name,-7} {string.Join(' ', addresses.OfType<string>().Distinct())}");
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -32,12 +32,13 @@ public sealed class DnsServer
         }
 
         await WriteAsync();
+        var listen = _lab.Network.HasIPv6 ? $"{_lab.Client.Address},{HostAddresses.IPv6Gateway}" : _lab.Client.Address;
         _process = await _lab.Client.StartAsync(
             "dnsmasq",
             "dnsmasq",
             "--keep-in-foreground", "--conf-file=/dev/null", "--user=root", "--pid-file=", "--log-facility=-",
             "--no-resolv", "--no-hosts", $"--addn-hosts={HostsFile}", "--address=/#/",
-            "--bind-interfaces", $"--listen-address={_lab.Client.Address}");
+            "--bind-interfaces", $"--listen-address={listen}");
         await UntilResolvedAsync(_lab.Client.Name, _lab.Client);
     }
 

@@ -43,6 +43,8 @@ public sealed class Host
         Lab = lab;
         Name = name;
         Number = number;
+        Uplink = lab.Options.Uplinks.ElementAtOrDefault(number);
+        Addresses = HostAddresses.For(Uplink, number, lab.Options.Subnet);
         Directory = System.IO.Directory.CreateDirectory(Path.Combine(lab.Directory, name)).FullName;
         Disk = new Disk(this, diskMegabytes);
         Engine = new Engine(this);
@@ -57,7 +59,18 @@ public sealed class Host
 
     public int Number { get; }
 
-    public string Address => $"{Lab.Options.Subnet}.{Number + 1}";
+    public Uplink Uplink { get; }
+
+    /// <summary>The address that the client sees. Behind NAT, it is on none of the host's interfaces.</summary>
+    public string Address => Addresses.Outside;
+
+    /// <summary>The address of eth1, or the one behind NAT.</summary>
+    public string? PrivateAddress => Addresses.Router is null ? Addresses.Second : Addresses.IPv4;
+
+    public string? IPv6Address => Addresses.IPv6;
+
+    /// <summary>How long the next boots leave the interfaces without addresses and routes.</summary>
+    public TimeSpan AddressDelay { get; set; }
 
     public bool IsOn => _namespaces is not null;
 
@@ -71,6 +84,8 @@ public sealed class Host
     public HostLimits? Limits { get; }
 
     internal TestLab Lab { get; }
+
+    internal HostAddresses Addresses { get; }
 
     // The watchdog finds the cgroups by the name of the lab's directory.
     internal string Cgroup => $"/{Path.GetFileName(Lab.Directory)}.{Name}";
@@ -180,10 +195,12 @@ public sealed class Host
         }
 
         var disk = await Disk.PrepareAsync();
-        _namespaces = await Namespaces.CreateAsync(Lab, Setup, Name, disk, Lab.Client.Address);
+        var resolver = Uplink == Uplink.IPv6Only ? HostAddresses.IPv6Gateway : Lab.Client.Address;
+        _namespaces = await Namespaces.CreateAsync(Lab, Setup, Name, disk, resolver);
         var initId = _namespaces.InitId.ToString(CultureInfo.InvariantCulture);
         await File.WriteAllTextAsync(Path.Combine(Directory, "init"), initId);
         await Lab.Network.PlugAsync(this);
+        await AssignAddressesAsync();
         if (Lab.Options.IsBare)
         {
             await _namespaces.NameNetworkAsync($"{Path.GetFileName(Lab.Directory)}-{Number}");
@@ -192,7 +209,7 @@ public sealed class Host
 
     public override string ToString() => Name;
 
-    internal Task UnplugAsync() => Lab.Network.UnplugAsync(this);
+    internal Task UnplugAsync() => IsOn ? Lab.Network.UnplugAsync(this) : Task.CompletedTask;
 
     internal async Task HaltAsync()
     {
@@ -208,5 +225,18 @@ public sealed class Host
         var destroyed = namespaces.DestroyAsync();
         Engine.ThawContainers();
         await destroyed;
+    }
+
+    private async Task AssignAddressesAsync()
+    {
+        if (AddressDelay == TimeSpan.Zero)
+        {
+            await Namespaces.IpAsync(Addresses.Commands());
+            return;
+        }
+
+        var seconds = AddressDelay.TotalSeconds.ToString(CultureInfo.InvariantCulture);
+        var commands = string.Join('\n', Addresses.Commands());
+        await StartAsync("dhcp", "sh", "-c", """sleep "$0"; echo "$1" | ip -batch -""", seconds, commands);
     }
 }

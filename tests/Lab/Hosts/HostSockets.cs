@@ -10,14 +10,15 @@ public static partial class HostSockets
 {
     private const int NetworkNamespace = 0x40000000;
 
-    /// <summary>Creates an IPv4 socket on the host.</summary>
-    public static Task<Socket> CreateSocketAsync(this Host host, SocketType type = SocketType.Stream)
+    /// <summary>Creates a socket on the host.</summary>
+    public static Task<Socket> CreateSocketAsync(
+        this Host host, SocketType type = SocketType.Stream, AddressFamily family = AddressFamily.InterNetwork)
     {
         var path = $"/proc/{host.Namespaces.InitId}/ns/net";
 
         // A long-running task has a thread of its own, which ends with it.
         return Task.Factory.StartNew(
-            () => CreateSocket(path, type),
+            () => CreateSocket(path, type, family),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
@@ -31,7 +32,7 @@ public static partial class HostSockets
         ConnectCallback = async (context, cancellationToken) =>
         {
             var address = IPAddress.Parse(host.Lab.Dns.Resolve(context.DnsEndPoint.Host));
-            var socket = await host.CreateSocketAsync();
+            var socket = await host.CreateSocketAsync(family: address.AddressFamily);
             try
             {
                 await socket.ConnectAsync(address, context.DnsEndPoint.Port, cancellationToken);
@@ -45,7 +46,7 @@ public static partial class HostSockets
         },
     };
 
-    private static Socket CreateSocket(string namespacePath, SocketType type)
+    private static Socket CreateSocket(string namespacePath, SocketType type, AddressFamily family)
     {
         // The runtime starts its socket threads on first use, and they must stay in this machine's namespace.
         new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified).Dispose();
@@ -55,7 +56,7 @@ public static partial class HostSockets
             throw new LabException($"cannot enter {namespacePath}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        return new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified);
+        return new Socket(family, type, ProtocolType.Unspecified);
     }
 
     [LibraryImport("libc", EntryPoint = "setns", SetLastError = true)]

@@ -81,6 +81,10 @@ internal sealed class Namespaces
         .WithStandardInputPipe(CliWrap.PipeSource.FromString(string.Join('\n', commands) + "\n"))
         .RunAsync();
 
+    /// <summary>Runs a script in the network namespace.</summary>
+    public Task ShellAsync(string script) =>
+        Tools.RunAsync("nsenter", $"--net=/proc/{InitId}/ns/net", "sh", "-ec", script);
+
     /// <summary>Gives the network namespace a name for <c>ip netns</c>, until it is destroyed.</summary>
     public async Task NameNetworkAsync(string name)
     {

@@ -5,7 +5,7 @@ using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Lab.Swarms;
 
-/// <summary>A host's swarmd, with the sockets and the state directory that the package gives it.</summary>
+/// <summary>A host's swarmd, with the package's sockets and state directory, and like it without addresses.</summary>
 public sealed class Swarmd
 {
     public const string StateDirectory = "/var/lib/swarmd";
@@ -43,7 +43,7 @@ public sealed class Swarmd
     public List<string> Flags { get; }
 
     /// <summary>The address for joins.</summary>
-    public string Address => $"{_host.Address}:4242";
+    public string Address => _host.Uplink == Uplink.IPv6Only ? $"[{_host.Address}]:4242" : $"{_host.Address}:4242";
 
     /// <summary>A channel to the control socket. It reconnects after restarts and reboots.</summary>
     public GrpcChannel Channel { get; }
@@ -62,8 +62,8 @@ public sealed class Swarmd
             executor = [];
         }
 
-        // On standby, docker swarm init or join chooses the address.
-        string[] address = Flags.Concat(flags).Contains("--standby") ? [] : ["--advertise-remote-api", Address];
+        // The client has no default route to derive an address from.
+        string[] address = _host == _host.Lab.Client ? ["--advertise-remote-api", Address] : [];
         return Process.StartAsync(
         [
             Program, "--state-dir", StateDirectory, "--listen-control-api", ControlSocket,
