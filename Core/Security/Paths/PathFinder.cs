@@ -90,7 +90,7 @@ public sealed partial class PathFinder(SecurityConfig security, ILogger logger)
         _paths.Adopt(manager, proof!.Path);
         if (proof.Path != manager.Path)
         {
-            LogPath(manager.Address, proof.Path);
+            LogPath(logger, manager.Address, proof.Path);
         }
 
         return proof;
@@ -116,5 +116,5 @@ public sealed partial class PathFinder(SecurityConfig security, ILogger logger)
     }
 
     [LoggerMessage(7080, LogLevel.Information, "dialing manager {Address} at {Path}")]
-    private partial void LogPath(string address, string path);
+    private static partial void LogPath(ILogger logger, string address, string path);
 }
