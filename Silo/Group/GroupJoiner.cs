@@ -48,8 +48,9 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
                     return;
                 }
             }
-            catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
+            catch (RpcException e)
             {
+                cancellationToken.ThrowIfCancellationRequested();
                 LogNotAdded(address, e.Status.Detail);
                 if (JoinAdvice.For(e.Status.Detail, options.AdvertiseRemoteApi) is { } advice
                     && ++unreachable == AttemptsBeforeAdvice)
@@ -137,8 +138,9 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
         {
             return await AskAsync(address, cancellationToken);
         }
-        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             return null;
         }
     }
