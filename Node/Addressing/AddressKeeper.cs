@@ -45,7 +45,7 @@ internal sealed partial class AddressKeeper(
     /// <exception cref="AddressChangedException">The manager needs another.</exception>
     public async Task WatchAsync(IPAddress current, Func<int?> countManagers, CancellationToken cancellationToken)
     {
-        var seen = readAddresses();
+        var seen = TryReadAddresses() ?? [];
         var since = time.GetTimestamp();
         if (!IPAddress.IsLoopback(current) && !seen.Any(a => a.Address.Equals(current)))
         {
@@ -55,7 +55,11 @@ internal sealed partial class AddressKeeper(
         while (true)
         {
             await Task.Delay(PollInterval, time, cancellationToken);
-            var available = readAddresses();
+            if (TryReadAddresses() is not { } available)
+            {
+                continue;
+            }
+
             if (!available.SequenceEqual(seen))
             {
                 seen = available;
@@ -88,6 +92,19 @@ internal sealed partial class AddressKeeper(
 
     private static bool StaysOffline(Member member, IReadOnlyList<HostAddress> available) =>
         IPAddress.IsLoopback(member.Address) && available.Count == 0;
+
+    private IReadOnlyList<HostAddress>? TryReadAddresses()
+    {
+        try
+        {
+            return readAddresses();
+        }
+        catch (IOException)
+        {
+            // An interface went away while it was read.
+            return null;
+        }
+    }
 
     private AddressChoice ChoiceOf(Member member)
     {

@@ -14,6 +14,7 @@ internal static class GroupServices
         services.AddSingleton(s => new PeerConnections(s.Replica()));
         services.AddSingleton(s => new ManagerAddresses(s.Replica(), s.Get<ManagerOptions>()));
         services.AddBackground((s, stop) => s.Get<ManagerAddresses>().RunAsync(stop));
+        services.AddBackground((s, stop) => s.Get<ManagerAddresses>().FindPublicAddressAsync(stop));
         services.AddSingleton(
             s => new PathProbeService(s.Replica(), s.Get<ManagerAddresses>(), s.Get<ManagerOptions>()));
         services.AddRpc<PathProbeService>();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Group;
@@ -30,7 +31,7 @@ internal sealed class ManagerAddresses(ISwarmStore store, ManagerOptions options
 
     public static List<Peer> PeersOf(StoreView view) => [.. view.All<Manager>().Select(PeerOf)];
 
-    /// <summary>Takes a node's word for where it has reached this manager. Others probe it before they use it.</summary>
+    /// <summary>Takes a node's word for where it has reached this manager. Others probe it before use.</summary>
     public void NoteReached(string text)
     {
         if (!IPEndPoint.TryParse(text, out var endpoint) || !IsForOtherMachines(endpoint))
@@ -48,6 +49,31 @@ internal sealed class ManagerAddresses(ISwarmStore store, ManagerOptions options
 
     public Task RunAsync(CancellationToken cancellationToken) =>
         LoopGroup.RunAsync(cancellationToken, FollowAsync, PublishAsync);
+
+    /// <summary>
+    /// Managers that share a private network dial each other there, but nodes outside need their public addresses.
+    /// A connection to the address of the join may show this one's, which counts if it leads back here.
+    /// </summary>
+    public async Task FindPublicAddressAsync(CancellationToken cancellationToken)
+    {
+        var join = JoinRecord.Load(options.State.Path);
+        if (options.IsAddressConfigured || join is null)
+        {
+            return;
+        }
+
+        var outward = await options.Security.ProbeAsync(join.Address, cancellationToken);
+        if (!IPAddress.TryParse(outward?.Response?.Source, out var seen) || seen.Equals(outward.Source))
+        {
+            return;
+        }
+
+        var address = new IPEndPoint(seen, options.ListenRemoteApi.Port).ToString();
+        if ((await options.Security.ProbeAsync(address, cancellationToken))?.NodeId == store.ManagerId)
+        {
+            NoteReached(address);
+        }
+    }
 
     private static bool IsForOtherMachines(IPEndPoint endpoint)
     {
@@ -91,6 +117,20 @@ internal sealed class ManagerAddresses(ISwarmStore store, ManagerOptions options
         }
     }
 
+    private List<string> ListLocal(Manager stored)
+    {
+        try
+        {
+            var port = options.ListenRemoteApi.Port;
+            return [.. options.ListLocalAddresses().Select(ip => new IPEndPoint(ip, port).ToString())];
+        }
+        catch (IOException)
+        {
+            // An interface went away while it was read.
+            return [.. stored.LocalAddrs];
+        }
+    }
+
     private StoreTransaction Changes(StoreView view)
     {
         var transaction = new StoreTransaction();
@@ -104,9 +144,7 @@ internal sealed class ManagerAddresses(ISwarmStore store, ManagerOptions options
         row.ReachedAt.Clear();
         if (!options.IsAddressConfigured)
         {
-            var port = options.ListenRemoteApi.Port;
-            var local = options.ListLocalAddresses().Select(ip => new IPEndPoint(ip, port).ToString());
-            row.LocalAddrs.AddRange(local.Except([_advertised]).Take(MaxLocal));
+            row.LocalAddrs.AddRange(ListLocal(stored).Except([_advertised]).Take(MaxLocal));
             row.ReachedAt.AddRange(_reached.Concat(stored.ReachedAt).Except([_advertised]).Take(MaxReached));
         }
 

@@ -23,6 +23,7 @@ internal sealed class PathProbeService(ISwarmStore store, ManagerAddresses addre
         {
             Addr = options.AdvertiseRemoteApi.ToString(),
             IsAddrConfigured = options.IsAddressConfigured,
+            Source = CallerContext.AddressOf(context),
         };
         if (store.Leadership is { IsLeader: true } or { LeaderAddress: not null })
         {

@@ -25,13 +25,15 @@ internal static class PathRanking
         var network = IPAddress.TryParse(join?.Ip, out var joined) && !IPAddress.IsLoopback(joined)
             ? joined
             : IpOf(manager.Address);
-        List<string> all = [manager.Address, .. manager.Local];
+
+        // Among equals, an IP address comes before the join's host name: Raft has no time to wait for DNS.
+        List<string> all = [manager.Address, .. manager.Local, .. manager.ReachedAt];
         if (join?.ManagerId == manager.NodeId)
         {
             all.Add(join.Address);
         }
 
-        all.AddRange([.. manager.Worked, .. manager.ReachedAt, manager.Path]);
+        all.AddRange([.. manager.Worked, manager.Path]);
         var ranked = all
             .OrderBy(address => RankOf(address, IpOf(address), manager, network))
             .ThenByDescending(address => CommonBytes(IpOf(address), network));

@@ -19,7 +19,7 @@ public sealed class LastingAddressTests : AddressLabTest
         await moved.Swarmd.Process.StopAsync();
         await ShellAsync(moved, "ip addr flush eth0");
         await moved.Swarmd.StartAsync();
-        await Wait.UntilAsync("it waits", () => moved.Swarmd.Process.Log.AsSpan().Count("waiting for an interface") > 1);
+        await Wait.UntilAsync("it waits", () => moved.Swarmd.Process.Log.AsSpan().Count("for an interface") > 1);
         await ShellAsync(moved, "ip addr add 10.232.0.77/24 dev eth0");
 
         await UntilAdvertisedAsync(moved, "10.232.0.77:4242");

@@ -10,7 +10,7 @@ public sealed class ManagerPathTests : AddressLabTest
     [Theory]
     [InlineData(Uplink.Nat, Uplink.Home)]
     [InlineData(Uplink.IPv6Only, Uplink.IPv6Only)]
-    [InlineData(Uplink.SharedNat, Uplink.SharedNat)]
+    [InlineData(Uplink.SharedNat, Uplink.Home)]
     public async Task ThreeManagers_SurviveAPowerCut_AndTheLossOfTheFirst(Uplink managers, Uplink worker)
     {
         await StartHostsAsync(managers, managers, managers, worker);
@@ -61,6 +61,26 @@ public sealed class ManagerPathTests : AddressLabTest
     }
 
     [Fact]
+    public async Task EachAddressOfAJoin_IsMatchedToItsManager_AndPublished()
+    {
+        await StartHostsAsync(Uplink.SharedNat, Uplink.SharedNat, Uplink.Home);
+        await CreateAsync();
+        await JoinAsync(Hosts[1], $"{Hosts[0].PrivateAddress}:4242", asManager: true);
+
+        var token = (await Swarm.TokensAsync()).Worker;
+        await Hosts[2].RunAsync(
+            "swarmd", "join", "--state-dir", "/var/lib/swarmd", "--token", token, "h0:4242", Hosts[1].Swarmd.Address);
+        await Hosts[2].Swarmd.StartAsync();
+
+        foreach (var manager in Hosts.Take(2))
+        {
+            await Wait.UntilAsync(
+                $"{manager} publishes its public address",
+                async () => (await Swarm.NodeAsync(manager)).ReachedAt.SequenceEqual([manager.Swarmd.Address]));
+        }
+    }
+
+    [Fact]
     public async Task DefaultListener_ServesBothFamilies_AndWorksWithIPv6Disabled()
     {
         await StartHostsAsync(Uplink.DualStack, Uplink.IPv6Only, Uplink.TwoInterfaces);
@@ -92,10 +112,12 @@ public sealed class ManagerPathTests : AddressLabTest
     public async Task ManagerWithThePrivateAddressOfAnother_IsToldToPassTheFlag_AndJoinsWithIt()
     {
         await StartHostsAsync(Uplink.Nat, Uplink.Nat);
-        var (first, second) = (Hosts[0], Hosts[1]);
+        var first = Hosts[0];
+        var second = Hosts[1];
         await ShellAsync(first, $"ip addr flush eth0; ip addr add {second.PrivateAddress}/32 dev eth0");
         await CreateAsync();
-        await ShellAsync(first, $"ip addr add {first.PrivateAddress}/24 dev eth0; ip route add default via 172.31.10.1");
+        await ShellAsync(first, $"ip addr add {first.PrivateAddress}/24 dev eth0");
+        await ShellAsync(first, "ip route add default via 172.31.10.1");
 
         var result = await Swarm.TryJoinCommandAsync(second, first.Swarmd.Address, asManager: true);
 
