@@ -234,11 +234,16 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 description.LacksEngine = lacksEngine;
                 description.OverlayProblem = docker.Overlay?.HostProblem ?? "";
             },
-            OnSessionFailed = e => ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession: agent?.Ready.IsCompleted == true),
+            OnSessionFailed = e =>
+            {
+                joinWarnings.NoteFailure(e);
+                var hadSession = agent?.Ready.IsCompleted == true;
+                ForeignManager.Refuse(e, string.Join(", ", options.JoinAddresses), hadSession);
+            },
             OnSessionMessage = message =>
             {
                 renewer.Observe(message);
-                joinWarnings.Answer(message);
+                joinWarnings.Answer(message, docker.Overlay);
             },
             OnAssignments = message =>
             {
@@ -261,6 +266,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
                 [BackupNames.Protocol] = docker.ServeBackupsAsync,
                 [BackupNames.RestoreProtocol] = docker.ServeRestoresAsync,
+                [NodeCapabilities.EncryptTraffic.Name] = docker.ServeTrafficCheckAsync,
             },
             Security = security,
             Random = random,

@@ -28,6 +28,9 @@ internal sealed class NetworkState
 
     public IReadOnlyDictionary<string, NetworkNode> Nodes => _nodes;
 
+    /// <summary>Grows with each change of a node.</summary>
+    public long NodesVersion { get; private set; }
+
     public IReadOnlyDictionary<string, NetworkService> Services => _services;
 
     public IReadOnlyDictionary<string, NetworkTask> Tasks => _tasks;
@@ -36,6 +39,7 @@ internal sealed class NetworkState
     public bool Apply(AssignmentsMessage message)
     {
         var isComplete = message is { Type: AssignmentsMessage.Types.Type.Complete, ResumesNetworkItems: false };
+        var earlier = isComplete ? new Dictionary<string, NetworkNode>(_nodes) : _nodes;
         if (isComplete)
         {
             _nodes.Clear();
@@ -52,7 +56,7 @@ internal sealed class NetworkState
         {
             if (change.Assignment?.NetworkItem is { } item)
             {
-                Apply(item, isGone: change.Action == AssignmentChange.Types.AssignmentAction.Remove);
+                Apply(item, earlier, isGone: change.Action == AssignmentChange.Types.AssignmentAction.Remove);
                 count++;
             }
         }
@@ -112,6 +116,18 @@ internal sealed class NetworkState
         }
 
         _changed?.Nodes.Add(nodeId);
+        return true;
+    }
+
+    /// <summary>False if the node has changed since the path was chosen for it.</summary>
+    public bool SetPath(NetworkNode node, bool isTunnel, NodePath path)
+    {
+        if (!node.Equals(_nodes.GetValueOrDefault(node.Id)))
+        {
+            return false;
+        }
+
+        SetNode(node.Id, isTunnel ? new(node) { TunnelPath = path } : new(node) { PlainPath = path });
         return true;
     }
 
@@ -213,14 +229,14 @@ internal sealed class NetworkState
         return true;
     }
 
-    private void Apply(NetworkItem item, bool isGone)
+    private void Apply(NetworkItem item, Dictionary<string, NetworkNode> earlier, bool isGone)
     {
         switch (item.ItemCase)
         {
             case NetworkItem.ItemOneofCase.Node:
-                // A node reports its own address, and the address goes into scripts.
-                var isKnown = !isGone && Subnet.TryParseAddress(item.Node.Address) is { } address && Subnet.Format(address) == item.Node.Address;
-                SetNode(item.Node.Id, isKnown ? item.Node : null);
+                var isKnown = !isGone && NodePaths.Parse(item.Node.Address) is not null;
+                var previous = earlier.GetValueOrDefault(item.Node.Id);
+                SetNode(item.Node.Id, isKnown ? NodePaths.Continue(item.Node, previous) : null);
                 break;
             case NetworkItem.ItemOneofCase.Service:
                 SetService(item.Service.Id, isGone ? null : item.Service);
@@ -246,6 +262,7 @@ internal sealed class NetworkState
 
         CountServingTasks(id, -1);
         Set(_nodes, id, node);
+        NodesVersion++;
         CountServingTasks(id, 1);
         _changed?.Nodes.Add(id);
     }

@@ -43,10 +43,17 @@ public sealed partial class OverlayNetworking
 
         async Task<Way> MeasureAsync(PeerLink link)
         {
-            var path = new Way { NodeId = link.NodeId, Addr = link.Endpoint, IsEncrypted = link.IsEncrypted };
+            var isTunnel = link.IsEncrypted || self.SendsEncrypted;
+            var path = new Way { NodeId = link.NodeId, Addr = link.Endpoint, IsEncrypted = isTunnel };
             var probe = others[link.Number].AnswersProbes ? echoes : peers.Links;
-            var mtu = link.IsEncrypted ? self.Mtu - Mesh.EncryptionOverhead : self.Mtu;
+            var mtu = isTunnel ? self.TunnelMtu : self.Mtu;
             await probe.MeasureAsync(link.Hop, mtu, path, cancellationToken);
+            if (path.Problem.Length > 0 && _paths?.StateOf(link.Number, isTunnel)?.Explain() is { } why)
+            {
+                path.PathCause = why.Cause;
+                path.PathRemedy = why.Remedy;
+            }
+
             return path;
         }
     }

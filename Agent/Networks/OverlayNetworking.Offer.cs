@@ -14,7 +14,7 @@ public sealed partial class OverlayNetworking
     private FileStream? _hostLock;
     private ByteString _key = ByteString.Empty;
     private string _hostProblem = "";
-    private bool _lacksWireGuardTools;
+    private int? _wireGuardPrograms;
 
     /// <summary>What the host lacks for overlay networking; empty if nothing, or if it is not expected here.</summary>
     public string HostProblem => _hostProblem;
@@ -29,7 +29,7 @@ public sealed partial class OverlayNetworking
         lock (_openingLock)
         {
             _opening = Refusal.Length > 0 && _opening.IsCompleted ? Task.Run(OpenAsync, CancellationToken.None) : _opening;
-            if (_opening.IsCompleted && _lacksWireGuardTools && Shell.Has("wg"))
+            if (_opening.IsCompleted && _key.IsEmpty && _wireGuardPrograms < CountWireGuardPrograms())
             {
                 _opening = Task.Run(FindKeyAsync, CancellationToken.None);
             }
@@ -45,12 +45,17 @@ public sealed partial class OverlayNetworking
             UsesClusterPort = _options.Port == 0 && Macvlan is null,
             TakesGuests = true,
             EncryptionKey = _key,
+            PathKey = _pathKey,
+            JoinAddress = _options.JoinAddress,
+            IsAddressDetected = _options.IsAddressDetected,
             LocalAddresses = { HostInterfaces.Read().Take(MaxAddresses).Select(address => address.ToString()) },
         };
     }
 
     /// <summary>Takes the host's overlay networking, which only one agent can hold.</summary>
     internal bool TryHoldHost() => Environment.IsPrivilegedProcess && (_hostLock ??= HostNetwork.TryLock(HostNames.AgentLock)) is not null;
+
+    private static int CountWireGuardPrograms() => ((string[])["wg", "wireguard-go"]).Count(Shell.Has);
 
     private async Task OpenAsync()
     {
@@ -73,7 +78,7 @@ public sealed partial class OverlayNetworking
 
     private async Task FindKeyAsync()
     {
-        _lacksWireGuardTools = !Shell.Has("wg");
+        _wireGuardPrograms = CountWireGuardPrograms();
         _key = await EncryptionKey.FindAsync(Files.Key, _shell, _options.Logger);
     }
 

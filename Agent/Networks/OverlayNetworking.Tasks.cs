@@ -118,7 +118,7 @@ public sealed partial class OverlayNetworking
             var link = new IngressLink(
                 IPAddress.Parse(Subnet.Format(address)),
                 ownAddress is { } own ? IPAddress.Parse(Subnet.Format(own)) : null,
-                network.MtuWithin(Link.Mtu - Mesh.Overhead));
+                network.MtuWithin(_router.Applied?.Self.MeshMtu ?? Link.Mtu - Mesh.Overhead));
             await ReportAsync("cannot connect the container to the routing mesh", link.AttachAsync(processId));
         }
     }

@@ -34,7 +34,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         (_options, Files) = (options, new NetworkFiles(options.StateDirectory));
-        _state = new OverlayState(options.NodeId, _changed.Set);
+        _state = new OverlayState(options.NodeId, _changed.Set) { NodesChanged = _pathsWake.Set };
         _storage = new OverlayStorage(Files, HostNames.ConfigFile, _state.ToMessage, options.Logger);
         _shell = new Shell(Files.Key);
         _router = new Router(_shell, Time, _state.Withdraw, _state.Readmit)
@@ -46,7 +46,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         Macvlan = MacvlanDevices.Load(Files.MacvlanDevices);
         if (_storage.LoadSnapshot() is { } snapshot)
         {
-            _state.Apply(snapshot);
+            _state.Apply(NodePaths.Adopt(snapshot));
         }
     }
 
@@ -151,7 +151,8 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     {
         _ = new DropWatch(_shell, () => _router.Applied?.Self.Port ?? DefaultPort, _options).RunAsync(cancellationToken);
         var probing = _monitor.RunAsync(() => _router.Peers?.Probes, cancellationToken);
-        return Task.WhenAll(ReconcileAsync(cancellationToken), SuperviseAsync(cancellationToken), probing);
+        var finding = FindPathsAsync(cancellationToken);
+        return Task.WhenAll(ReconcileAsync(cancellationToken), SuperviseAsync(cancellationToken), probing, finding);
     }
 
     private async Task ReconcileAsync(CancellationToken cancellationToken)
@@ -215,7 +216,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
                 _checkedFirewall = firewall;
             }
 
-            Link = HostNetwork.LinkOf(applied.Self.Address);
+            Link = HostNetwork.LinkOf(applied.Self.Address, _state.ListPeers());
             return Link != applied.Self.Link;
         }
         catch (NetworkException e)
@@ -232,7 +233,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         // This reads all of the host's interfaces. While a router works, the periodic check does it instead.
         if (_state.Self is { } self && !(_router.IsWorking && _router.Applied?.Self.Address == self.Address))
         {
-            Link = HostNetwork.LinkOf(self.Address);
+            Link = HostNetwork.LinkOf(self.Address, _state.ListPeers());
         }
 
         if (_state.Plan(Link, Macvlan) is not { } plan)

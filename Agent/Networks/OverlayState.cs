@@ -23,6 +23,19 @@ internal sealed class OverlayState(string nodeId, Action changed)
 
     public int NodeCount => Read((state, _) => state.Nodes.Count);
 
+    /// <summary>Called after a change of a node.</summary>
+    public Action? NodesChanged { get; init; }
+
+    public List<NetworkNode> ListPeers() => Read((state, _) => state.Nodes.Values.Where(n => n.Id != nodeId).ToList());
+
+    /// <inheritdoc cref="NetworkState.SetPath"/>
+    public bool SetPath(NetworkNode node, bool isTunnel, NodePath path)
+    {
+        var isSet = false;
+        Change(() => isSet = _state.SetPath(node, isTunnel, path));
+        return isSet;
+    }
+
     /// <summary>Applies one message of the assignment stream.</summary>
     public void Apply(AssignmentsMessage message) => Change(() =>
     {
@@ -150,9 +163,12 @@ internal sealed class OverlayState(string nodeId, Action changed)
 
     private void Change(Func<bool> change)
     {
+        bool haveNodesChanged;
         lock (_lock)
         {
+            var nodes = _state.NodesVersion;
             var hasChanged = change();
+            haveNodesChanged = nodes != _state.NodesVersion;
             var own = _withdrawal.IsWithdrawn(_state) ? Avoidance.Withdrawn : Avoidance.None;
             hasChanged |= _state.Avoid(nodeId, new NodeAvoidance(own, own));
             if (!hasChanged)
@@ -164,5 +180,9 @@ internal sealed class OverlayState(string nodeId, Action changed)
         }
 
         changed();
+        if (haveNodesChanged)
+        {
+            NodesChanged?.Invoke();
+        }
     }
 }

@@ -78,6 +78,7 @@ internal static class ClusterCommands
             .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
             .Add("  Log limit", spec.DisableLogLimit ? "off" : "on")
             .Add("  Encrypt networks", spec.EncryptNetworks ? "on" : "off")
+            .Add("  Encrypt traffic", TrafficFlag.Describe(cluster.TrafficEncryption))
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
             .Head("Dispatcher settings")
             .Add("  Dispatcher heartbeat period", Text.Span(spec.Dispatcher?.HeartbeatPeriod))
@@ -144,6 +145,8 @@ internal static class ClusterCommands
         backups.AddTo(command);
         var encryption = new EncryptionFlag();
         encryption.AddTo(command);
+        var traffic = new TrafficFlag(globals);
+        traffic.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
@@ -207,6 +210,7 @@ internal static class ClusterCommands
             await backups.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             await encryption.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             locking.Apply(result, spec, rotation);
+            cluster = await traffic.ApplyAsync(result, cluster, cancellationToken);
             var updated = (await client.UpdateAsync(cluster, spec, rotation, cancellationToken)).Cluster;
             globals.Output.WriteLine(updated.Id);
             if (locking.HasNewKey(result, spec))

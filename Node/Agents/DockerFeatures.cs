@@ -141,6 +141,13 @@ internal sealed class DockerFeatures(
         _backups?.ServeRestoreAsync(stream, cancellationToken)
         ?? throw new NodeStreamException("restores need a Docker engine on a unix socket");
 
+    public async Task ServeTrafficCheckAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        var overlay = Overlay ?? throw new NodeStreamException("it has no overlay networking");
+        var check = await stream.ReceiveAsync<TrafficCheck>(cancellationToken);
+        await stream.SendAsync(await overlay.CheckTrafficAsync(check, cancellationToken), cancellationToken);
+    }
+
     /// <summary>Runs the agent. If the machine shuts down, it ends only after its requests.</summary>
     public Task RunAgentAsync(
         Func<CancellationToken, Task> runAgent, IngressAgent ingress, CancellationToken cancellationToken)

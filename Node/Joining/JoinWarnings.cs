@@ -5,11 +5,10 @@ namespace SwarmOrleans.Daemon.Joining;
 /// <summary>What an operator must know of a node that has just joined. Pure.</summary>
 internal static class JoinWarnings
 {
-    // Private, shared (carrier-grade NAT, and VPNs such as Tailscale), loopback and link-local addresses.
-    private static readonly string[] NotPublic =
-        ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16"];
-
-    public static IEnumerable<string> Of(Node node, bool encryptsNetworks)
+    /// <param name="node">The node.</param>
+    /// <param name="encryptsNetworks">The cluster's setting.</param>
+    /// <param name="publicPath">A public address to which the node sends plain VXLAN.</param>
+    public static IEnumerable<string> Of(Node node, bool encryptsNetworks, string? publicPath = null)
     {
         var description = node.Description ?? new NodeDescription();
         if (description.LacksEngine)
@@ -38,24 +37,11 @@ internal static class JoinWarnings
                 + "install wireguard-tools, and the kernel module or wireguard-go";
         }
 
-        var address = description.NetworkOffer?.Address is { Length: > 0 } offered ? offered : node.Status?.Addr ?? "";
-        if (!IsPublic(address))
+        if (publicPath is not null)
         {
-            yield break;
-        }
-
-        if (encryptsNetworks)
-        {
-            yield return "routes and published ports reach tasks on other nodes unencrypted, over the public address "
-                + $"{address}; pass a private one as --data-path-addr";
-        }
-        else
-        {
-            yield return $"overlay traffic crosses the public address {address} unencrypted; pass a private one as "
-                + "--data-path-addr, or run: swarmctl cluster update default --encrypt-networks";
+            var traffic = encryptsNetworks ? "traffic of routes and published ports" : "overlay traffic";
+            yield return $"{traffic} goes unencrypted to the public address {publicPath}; "
+                + "run: swarmctl cluster update default --encrypt-traffic";
         }
     }
-
-    private static bool IsPublic(string text) => Subnet.TryParseAddress(text) is { } address
-        && !Array.Exists(NotPublic, range => Subnet.TryParse(range)!.Value.Contains(address));
 }

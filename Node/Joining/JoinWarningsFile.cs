@@ -1,4 +1,7 @@
+using Grpc.Core;
+using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 
 namespace SwarmOrleans.Daemon.Joining;
 
@@ -14,6 +17,7 @@ internal sealed class JoinWarningsFile(string stateDirectory)
     private readonly string _request = Path.Combine(stateDirectory, "join-warnings.wanted");
     private readonly string _answer = Path.Combine(stateDirectory, "join-warnings");
     private readonly string _error = Path.Combine(stateDirectory, "join-error");
+    private Task _answering = Task.CompletedTask;
 
     public void Request()
     {
@@ -22,11 +26,21 @@ internal sealed class JoinWarningsFile(string stateDirectory)
         File.WriteAllText(_request, "");
     }
 
-    public void Answer(SessionMessage message)
+    public void Answer(SessionMessage message, OverlayNetworking? overlay = null)
     {
-        if (message.Node?.Description is not null)
+        if (message.Node?.Description is not null && _answering.IsCompleted && File.Exists(_request))
         {
-            Write(_answer, JoinWarnings.Of(message.Node, message.EncryptNetworks));
+            _answering = AnswerAsync(message, overlay);
+        }
+    }
+
+    /// <summary>Ends the command if only the operator can remove the cause of a failed session.</summary>
+    public void NoteFailure(Exception failure)
+    {
+        var cause = (failure as RpcException)?.Status.Detail ?? "";
+        if (cause.StartsWith(TrafficRules.Refusal, StringComparison.Ordinal))
+        {
+            Fail($"{cause}. The node then completes the join by itself");
         }
     }
 
@@ -57,6 +71,13 @@ internal sealed class JoinWarningsFile(string stateDirectory)
         var warnings = await File.ReadAllLinesAsync(_answer, cancellationToken);
         File.Delete(_answer);
         return warnings;
+    }
+
+    private async Task AnswerAsync(SessionMessage message, OverlayNetworking? overlay)
+    {
+        var paths = overlay is null ? [] : await overlay.TestPathsAsync(message.EncryptNetworks);
+        var publicPath = overlay is { EncryptsTraffic: false } ? overlay.FindPublicPath() : null;
+        Write(_answer, JoinWarnings.Of(message.Node, message.EncryptNetworks, publicPath).Concat(paths));
     }
 
     private void Write(string file, IEnumerable<string> lines)

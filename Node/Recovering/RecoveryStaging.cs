@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Recovering;
@@ -41,6 +42,15 @@ internal sealed class RecoveryStaging(
         await output.WriteLineAsync($"Reading the cluster state of {snapshotTime}...");
         await using var backup = await backups.ReadAsync(cancellationToken);
         return await StageAsync(state, backups, backup, cancellationToken);
+    }
+
+    private static async Task RequireWireGuardAsync(StoreView view)
+    {
+        var isNeeded = TrafficRules.IsInUse(view) && TrafficRules.NodesOf(view).Count > 1;
+        if (isNeeded && !await OverlayNetworking.HasWireGuardAsync())
+        {
+            throw new IOException($"{TrafficRules.Refusal}, and this machine lacks WireGuard; {TrafficRules.Install}");
+        }
     }
 
     private async Task ResumeAsync(RecoveryMarker marker, CancellationToken cancellationToken)
@@ -115,6 +125,7 @@ internal sealed class RecoveryStaging(
         if (recovered.Rehearsal is null)
         {
             await RequireSilenceAsync(managers, cancellationToken);
+            await RequireWireGuardAsync(view);
         }
 
         await using var store = SeededStore.Create(recovered.Objects(), view.Version, backup.Keyring);

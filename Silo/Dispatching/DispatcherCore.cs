@@ -274,6 +274,11 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
                 throw new DispatcherException(DispatcherError.NotFound, $"node {nodeId} not found");
             }
 
+            if (TrafficRules.SessionRefusal(store.Current, node, request.Description) is { } refusal)
+            {
+                throw new DispatcherException(DispatcherError.Unavailable, refusal);
+            }
+
             var registration = Registration(node, held, sessionId, Place(nodeId, address), request);
             var result = await store.CommitAsync(registration, cancellationToken);
             if (result.IsCommitted)

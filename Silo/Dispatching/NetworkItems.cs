@@ -14,23 +14,40 @@ namespace SwarmOrleans.Silo.Dispatching;
 internal static class NetworkItems
 {
     private const int ShortId = 12;
+    private const int MaxPathKey = 128;
+    private const int MaxAddresses = 16;
 
     /// <summary>Null for a node without overlay networking or without a number.</summary>
-    public static NetworkItem? Of(Node? node, uint clusterPort = 0) => node is { NetworkNumber: > 0, Description.NetworkOffer: { } offer }
-        ? new NetworkItem
+    public static NetworkItem? Of(Node? node, uint clusterPort = 0, TrafficPhase phase = TrafficPhase.Off)
+    {
+        if (node is not { NetworkNumber: > 0, Description.NetworkOffer: { } offer })
         {
-            Node = new NetworkNode
-            {
-                Id = node.Id,
-                Number = node.NetworkNumber,
-                Address = offer.Address.Length > 0 ? offer.Address : node.Status?.Addr ?? "",
-                Port = offer.UsesClusterPort && clusterPort > 0 ? clusterPort : offer.Port,
-                IsDown = node.Status?.State == NodeStatus.Types.State.Down,
-                EncryptionKey = node.CanEncrypt() ? offer.EncryptionKey : ByteString.Empty,
-                AnswersProbes = NodeCapabilities.PeerProbes.IsSupportedBy(node),
-            },
+            return null;
         }
-        : null;
+
+        var item = new NetworkNode
+        {
+            Id = node.Id,
+            Number = node.NetworkNumber,
+            Address = offer.Address.Length > 0 ? offer.Address : node.Status?.Addr ?? "",
+            Port = offer.UsesClusterPort && clusterPort > 0 ? clusterPort : offer.Port,
+            IsDown = node.Status?.State == NodeStatus.Types.State.Down,
+            EncryptionKey = node.CanEncrypt() ? offer.EncryptionKey : ByteString.Empty,
+            AnswersProbes = NodeCapabilities.PeerProbes.IsSupportedBy(node),
+            TrafficPhase = phase,
+        };
+        if (offer.PathKey.Length is > 0 and <= MaxPathKey)
+        {
+            item.Hostname = node.DisplayName();
+            item.PathKey = offer.PathKey;
+            item.JoinAddress = offer.JoinAddress;
+            item.IsAddressExplicit = offer.Address.Length > 0 && !offer.IsAddressDetected;
+            item.LocalAddresses.AddRange(offer.LocalAddresses.Take(MaxAddresses));
+            item.ObservedAddresses.AddRange(TrafficRules.ObservedAddressesOf(node));
+        }
+
+        return new NetworkItem { Node = item };
+    }
 
     /// <summary>Null for a service that is irrelevant to the agent.</summary>
     /// <param name="service">The service.</param>

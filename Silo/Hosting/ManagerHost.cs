@@ -11,6 +11,7 @@ using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Deploying;
 using SwarmOrleans.Silo.Diagnosing;
 using SwarmOrleans.Silo.Dispatching;
+using SwarmOrleans.Silo.Encrypting;
 using SwarmOrleans.Silo.Exec;
 using SwarmOrleans.Silo.Explaining;
 using SwarmOrleans.Silo.Features;
@@ -153,6 +154,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddMonitoring();
         services.AddNotifications();
         services.AddDoctor();
+        services.AddTrafficEncryption();
     }
 
     /// <inheritdoc />

@@ -17,7 +17,8 @@ internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IPro
             [
                 .. ClusterProblems.Of(view, now),
                 .. CredentialProblems.Of(view.Cluster, now),
-                .. GossipFault.Of(view),
+                .. TrafficProblems.Of(view),
+            .. GossipFault.Of(view),
                 .. ClusterVolumeProblems.Of(view),
                 .. RouteProblems.OfSettings(view, now),
             ]);

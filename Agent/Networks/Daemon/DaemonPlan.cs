@@ -84,7 +84,7 @@ internal sealed class DaemonPlan
             Id = n.Id,
             Name = n.Name,
             Gateways = n.Gateways.Split(' ').ToDictionary(g => $"{Subnet.TryParse(g)}", g => g.Split('/')[0]),
-            Mtu = n.MtuWithin(_self.Mtu),
+            Mtu = Math.Min(n.MtuWithin(_self.Mtu), _self.MeshMtu),
         }),
     };
 }

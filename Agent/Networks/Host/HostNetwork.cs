@@ -6,7 +6,7 @@ namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>The host's link to the other nodes.</summary>
 /// <param name="Mtu">MTU of the interface that carries VXLAN traffic.</param>
-/// <param name="IsBehindNat">No interface has the address by which other nodes know this one.</param>
+/// <param name="IsBehindNat">No interface has an IPv4 address by which other nodes know this one.</param>
 /// <param name="Uplink">The /30 between the host and its router.</param>
 internal sealed record HostLink(int Mtu, bool IsBehindNat, Subnet Uplink)
 {
@@ -57,16 +57,22 @@ internal static class HostNetwork
     }
 
     /// <param name="address">The address by which other nodes know this one.</param>
-    public static HostLink LinkOf(string address)
+    /// <param name="peers">Their paths may lead through interfaces with a smaller MTU.</param>
+    public static HostLink LinkOf(string address, IEnumerable<NetworkNode> peers)
     {
         var advertised = IPAddress.Parse(address);
         var source = SourceFor(advertised);
         var own = MtuOf(NetworkNamespace.Host, advertised);
         var mtu = own > 0 || source is null ? own : MtuOf(NetworkNamespace.Host, source);
-        return new HostLink(mtu is > 0 and <= ushort.MaxValue ? Math.Min(mtu, MaxMtu) : HostLink.EthernetMtu, IsBehindNat: own == 0, HostRoutes.ChooseUplink(HostRoutes.Read()));
+        var usable = mtu is > 0 and <= ushort.MaxValue ? Math.Min(mtu, MaxMtu) : HostLink.EthernetMtu;
+        var ofPaths = peers.SelectMany(peer => (int[])[peer.PlainPath?.Mtu ?? 0, peer.TunnelPath?.Mtu ?? 0]);
+        return new HostLink(
+            ofPaths.Where(size => size > 0).Append(usable).Min(),
+            IsBehindNat: own == 0 || !advertised.IsIPv4(),
+            HostRoutes.ChooseUplink(HostRoutes.Read()));
     }
 
-    /// <summary>MTU of the device that has the IPv4 address; 0 when none has it.</summary>
+    /// <summary>MTU of the device that has the address; 0 when none has it.</summary>
     /// <remarks><see cref="NetworkCards"/> reads files for every device, and the host has one per container.</remarks>
     internal static int MtuOf(NetworkNamespace space, IPAddress address)
     {
@@ -78,11 +84,11 @@ internal static class HostNetwork
     }
 
     // Connecting a UDP socket looks the route up and sends nothing.
-    private static IPAddress? SourceFor(IPAddress destination)
+    internal static IPAddress? SourceFor(IPAddress destination)
     {
         try
         {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+            using var socket = new Socket(destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
             socket.Connect(destination, (int)OverlayNetworking.DefaultPort);
             return ((IPEndPoint)socket.LocalEndPoint!).Address;
         }

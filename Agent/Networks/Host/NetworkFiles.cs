@@ -20,6 +20,9 @@ internal sealed class NetworkFiles(string stateDirectory)
     /// <summary>The node's private WireGuard key.</summary>
     public string Key => Path.Combine(Directory, "network-key");
 
+    /// <summary>The private key of the node's path probes.</summary>
+    public string PathKey => Path.Combine(Directory, "path-key");
+
     /// <summary>Exists until the node is converted from macvlan.</summary>
     public string MacvlanDevices => Path.Combine(Directory, "network-devices");
 

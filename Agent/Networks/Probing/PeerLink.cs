@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using System.Net;
 
 namespace SwarmOrleans.Agent.Networks;
 
@@ -14,7 +15,8 @@ internal sealed record PeerLink(string NodeId, uint Number, string Endpoint, boo
 
     public static PeerLink To(NetworkNode node, bool isEncrypted)
     {
-        var port = isEncrypted ? Mesh.EncryptionPort(node.Port) : node.Port;
-        return new PeerLink(node.Id, node.Number, $"{node.Address}:{port}", isEncrypted);
+        var isTunnel = isEncrypted || node.TrafficPhase >= TrafficPhase.Sending;
+        var endpoint = node.PathOf(isTunnel).Target() ?? new(IPAddress.Parse(node.Address), node.PortOf(isTunnel));
+        return new PeerLink(node.Id, node.Number, endpoint.ToString(), isEncrypted);
     }
 }

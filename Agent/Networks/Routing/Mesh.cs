@@ -21,6 +21,9 @@ internal static class Mesh
     // Offsets of the next hops for encrypted networks, and of the WireGuard addresses.
     private const uint Encrypted = 2U << 16, Tunnel = 3U << 16;
 
+    /// <summary>Covers the three ranges.</summary>
+    public const string All = "240.0.0.0/14";
+
     /// <summary>The three ranges.</summary>
     public const string Hops = "240.0.0.0/15", EncryptedHops = "240.2.0.0/16", Tunnels = "240.3.0.0/16";
 

@@ -16,8 +16,8 @@ internal sealed class RouterConfig(RouterSelf self)
 
     public int LocalTasks { get; set; }
 
-    /// <summary>False if the node has no task on an overlay network and no port is published.</summary>
-    public bool IsNeeded => LocalTasks > 0 || !Ports.IsEmpty || Parts.Find(ProxyAccess.Part) is not null;
+    /// <summary>False if the node has no task on an overlay network and no tunnel, and no port is published.</summary>
+    public bool IsNeeded => LocalTasks > 0 || !Ports.IsEmpty || !Peers.IsEmpty || Parts.Find(ProxyAccess.Part) is not null;
 
     /// <summary>Devices, neighbours and routes. A part replaces an earlier one with the same key.</summary>
     public Claims<string, RouterPart> Parts { get; } = new();
@@ -145,6 +145,21 @@ internal sealed record RouterSelf(uint Number, string Address, uint Port, HostLi
 {
     /// <summary>MTU of the VXLAN device.</summary>
     public int Mtu => Link.Mtu - Mesh.Overhead;
+
+    /// <summary>MTU of the VXLAN device inside WireGuard.</summary>
+    public int TunnelMtu => Mtu - Mesh.EncryptionOverhead;
+
+    public TrafficPhase Phase { get; init; }
+
+    /// <summary>All traffic to other nodes is encrypted or dropped.</summary>
+    public bool SendsEncrypted => Phase >= TrafficPhase.Sending;
+
+    public bool DropsPlain => Phase == TrafficPhase.On || (SendsEncrypted && !IsEncrypting);
+
+    /// <summary>The device for all traffic but that of encrypted networks.</summary>
+    public string MeshDevice => SendsEncrypted && IsEncrypting ? "vx1" : "vx0";
+
+    public int MeshMtu => SendsEncrypted ? TunnelMtu : Mtu;
 
     /// <summary>The router's address on the uplink.</summary>
     public uint RouterEnd => Link.Uplink.First + 2;

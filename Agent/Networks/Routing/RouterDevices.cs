@@ -7,7 +7,8 @@ namespace SwarmOrleans.Agent.Networks;
 internal static class RouterDevices
 {
     /// <summary>Runs once the rules are loaded.</summary>
-    public static string Activate => $"""
+    public static string Activate(RouterSelf self) => $"""
+        ip -n $so route replace {Mesh.Hops} dev {self.MeshDevice} src {Mesh.Hop(self.Number)}
         ip -n $so route replace default via {Mesh.ReplyHop} dev ret0 onlink table 100
         nsenter --net=/run/netns/$so sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
 
@@ -38,13 +39,13 @@ internal static class RouterDevices
         ip -batch - <<B
         link set lo up
         link set ext0 up
-        link set ret0 address {{Mesh.Mac(self.Number)}} mtu {{self.Mtu}} arp off up
+        link set ret0 address {{Mesh.Mac(self.Number)}} mtu {{self.MeshMtu}} arp off up
         link set ret1 mtu {{self.Mtu}} up
         addr replace {{self.RouterAddress}}/30 dev ext0
         addr replace {{Mesh.Hop(self.Number)}}/32 dev vx0
         route replace default via {{self.HostAddress}}
         route replace default via {{self.HostAddress}} dev ext0 table 101
-        route replace {{Mesh.Hops}} dev vx0
+        route replace unreachable {{Mesh.All}}
         B
         [ -n "$(ip rule show pref 100)" ] || ip rule add pref 100 fwmark {{RouterTables.MarkBit}}/{{RouterTables.MarkBit}} lookup 100
         [ -n "$(ip rule show pref 101)" ] || ip rule add pref 101 fwmark {{RouterTables.HostBit}}/{{RouterTables.HostBit}} lookup 101

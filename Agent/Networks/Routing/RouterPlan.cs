@@ -23,9 +23,19 @@ internal static class RouterPlan
         }
 
         var encrypted = LocalTask.NetworksOf(tasks).Where(n => n.IsEncrypted).ToList();
-        var self = new RouterSelf(node.Number, node.Address, node.Port, link, encrypted.Count > 0 && node.EncryptionKey.Length > 0, IsMacvlan: macvlan is not null);
+        var needsTunnels = encrypted.Count > 0 || node.TrafficPhase != TrafficPhase.Off;
+        var isEncrypting = needsTunnels && !node.EncryptionKey.IsEmpty;
+        var self = new RouterSelf(node.Number, node.Address, node.Port, link, isEncrypting, macvlan is not null)
+        {
+            Phase = node.TrafficPhase,
+        };
         var config = new RouterConfig(self) { NodeId = nodeId, Encrypted = [.. encrypted.Select(n => n.Id)] };
         config.Outside.Count(("port", self.Port.ToString(CultureInfo.InvariantCulture)), "", 1);
+        if (self.DropsPlain)
+        {
+            config.Inside.Count(("closed", "\"vx0\""), "", 1);
+        }
+
         if (state.AvoidanceOf(nodeId) != default)
         {
             config.Inside.Count(("withdrawn", "\"vx0\""), "", 1);
@@ -69,13 +79,16 @@ internal static class RouterPlan
 
         var mac = Mesh.Mac(node.Number);
         var mark = $"0x{RouterTables.MarkBit | node.Number:x8}";
-        var part = new RouterPart(
-            Ip: $"neigh replace {Mesh.Hop(node.Number)} lladdr {mac} dev vx0 nud permanent",
-            Bridge: $"fdb replace {mac} dev vx0 dst {node.Address} port {node.Port}");
-        config.Parts.Count($"node {node.Number}", part, count);
+        CountPlainPath(config, node, count);
+        if (config.Self is { IsEncrypting: true, Phase: not TrafficPhase.Off } && !node.EncryptionKey.IsEmpty)
+        {
+            var hop = new RouterPart(Ip: $"neigh replace {Mesh.Hop(node.Number)} lladdr {mac} dev vx1 nud permanent");
+            config.Parts.Count($"hop {node.Number}", hop, count);
+            CountPeer(config, node, count);
+        }
+
         config.Inside.Count(("marks", mac), mark, count);
         config.Inside.Count(($"{NftTransaction.Netdev}nodes", mark), mac, count);
-        config.Outside.Count(("nodes", node.Address), "", count);
 
         // A client may use one source port towards two nodes at once. Without conntrack zones, the task's node would merge both connections.
         config.Inside.Count(("zones", mac), $"{node.Number}", count);
@@ -95,7 +108,7 @@ internal static class RouterPlan
         {
             if (!config.Encrypted.Contains(address.NetworkId))
             {
-                CountRoute(config, address.Address, $"via {Mesh.Hop(node.Number)} dev vx0", count);
+                CountRoute(config, address.Address, $"via {Mesh.Hop(node.Number)} dev {config.Self.MeshDevice}", count);
                 CountLink(config, view, isEncrypted: false, count);
             }
             else if (config.Self.IsEncrypting && node.EncryptionKey.Length > 0)
@@ -117,6 +130,34 @@ internal static class RouterPlan
     }
 
     public static string RouteKey(string address) => $"route {address}";
+
+    private static void CountPlainPath(RouterConfig config, NetworkNode node, int count)
+    {
+        var self = config.Self;
+        var path = node.PathOf(isTunnel: false);
+        var target = self.DropsPlain ? null : path.Target();
+
+        // No node has the number 0, so the device drops the packets for a node without a path.
+        var mac = Mesh.Mac(target is null ? 0 : node.Number);
+        var part = new RouterPart(
+            Ip: $"neigh replace {Mesh.Hop(node.Number)} lladdr {mac} dev vx0 nud permanent",
+            Bridge: target is null ? "" : $"fdb replace {mac} dev vx0 dst {target.Address} port {target.Port}");
+        config.Parts.Count($"node {node.Number}", part, count);
+        if (target is null)
+        {
+            return;
+        }
+
+        foreach (var sender in path.Senders.Append($"{target.Address}"))
+        {
+            config.Outside.Count(("nodes", sender), "", count);
+        }
+
+        if (path.Source.Length > 0 && path.Source != self.Address && !self.Link.IsBehindNat)
+        {
+            config.Outside.Count(("origins", $"{target.Address}"), path.Source, count);
+        }
+    }
 
     private static void CountLink(RouterConfig config, TaskView view, bool isEncrypted, int count)
     {

@@ -29,7 +29,8 @@ internal static class RouterScript
         rule add fwmark 1 lookup 100
         E
         nft -f - <<'E'
-        {{RouterTables.Inside}}{{RouterTables.Outside("192.0.2.2").Replace(RouterTables.Name, "host", StringComparison.Ordinal)}}
+        {{RouterTables.Inside}}{{RouterTables.Replies("vx0")}}
+        {{RouterTables.Outside("192.0.2.2").Replace(RouterTables.Name, "host", StringComparison.Ordinal)}}
         {{EndpointScripts.DnsRules(1, 1)}}{{IngressInterface.Rules("192.0.2.2", "192.0.2.2", "192.0.2.2")}}
         add element {{Table}} zones { 02:42:f0:00:00:01 : 1 }
         add element {{Table}} backends { 1 : 192.0.2.2 }
@@ -74,8 +75,9 @@ internal static class RouterScript
         balancers.Clear();
         var rules = Rules(all, balancers);
         var (inside, outside) = self.IsMacvlan ? (MacvlanRouting.Inside, MacvlanRouting.Outside) : ("", "");
+        inside += RouterTables.Replies(self.MeshDevice);
         script.Append(Load(InRouter, Clear(Table) + Clear(DeviceTable) + RouterTables.Inside + inside + rules.Inside));
-        script.Append(RouterDevices.Activate);
+        script.Append(RouterDevices.Activate(self));
         script.Append(Load("", Clear(Table) + RouterTables.Outside(self.RouterAddress) + outside + rules.Outside));
         return script.Append(ForwardRules.Restore(self)).ToString();
     }

@@ -34,6 +34,7 @@ internal static class RouterTables
           set encrypted { type ipv4_addr; flags interval; }
           set self { type ipv4_addr . ipv4_addr; }
           set withdrawn { type ifname; }
+          set closed { type ifname; }
           set used { type ipv4_addr; size 65535; flags dynamic, timeout; timeout 1m; }
           map marks { type ether_addr : mark; }
           map zones { typeof ether saddr : ct zone; }
@@ -49,7 +50,9 @@ internal static class RouterTables
           }
           chain senders {
             type filter hook prerouting priority raw - 10;
+            iifname @closed drop
             iifname "vx0" goto zones
+            iifname "vx1" ip daddr != @encrypted goto zones
             iifname . ip saddr @own accept
             iifname "n*" drop
             iifname "wg-*" notrack
@@ -59,6 +62,7 @@ internal static class RouterTables
             ct state established ct direction original accept
             ct state established ct mark 0 accept
             iifname "vx0" ct state new ct mark set ether saddr map @marks
+            iifname "vx1" ip daddr != @encrypted ct state new ct mark set ether saddr map @marks
             iifname != "vx0" ct direction reply ct mark != 0 meta mark set ct mark
             iifname "ext0" ct state new ct mark set 0x20000
             iifname "vx0" ct direction reply ct mark 0x20000 meta mark set ct mark
@@ -117,7 +121,6 @@ internal static class RouterTables
           map nodes { type mark : ether_addr; }
           chain answers {
             type filter hook ingress device "ret1" priority 0;
-            meta mark != 0 ether daddr set meta mark map @nodes meta mark set 0 fwd to "vx0"
           }
         }
 
@@ -134,7 +137,12 @@ internal static class RouterTables
           set bound { type ipv4_addr . inet_proto . inet_service; }
           set bound_ports { type inet_proto . inet_service; }
           set nodes { type ipv4_addr; }
+          map origins { type ipv4_addr : ipv4_addr; }
           set port { type inet_service; }
+          chain own_origins {
+            type route hook output priority raw;
+            udp dport @port @th,96,24 77 ip saddr set ip daddr map @origins
+          }
           chain targets {
             type nat hook prerouting priority dstnat - 10;
             fib daddr type local meta l4proto . th dport @ports dnat to {{router}}
@@ -166,4 +174,8 @@ internal static class RouterTables
         }
 
         """;
+
+    /// <summary>In the router. It sends a marked reply to the node that the request came from.</summary>
+    public static string Replies(string device) => $"add rule netdev {Name} answers "
+        + $"meta mark != 0 ether daddr set meta mark map @nodes meta mark set 0 fwd to \"{device}\"\n";
 }

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>
-/// Scripts for the tunnels of encrypted networks: the VXLAN device vx1, whose packets leave through WireGuard or not at all. The WireGuard device is created in
+/// Scripts for encrypted networks and traffic: the VXLAN device vx1, whose packets leave through WireGuard or not at all. The WireGuard device is created in
 /// the host's namespace, where its socket stays.
 /// </summary>
 internal static class Tunnels
@@ -40,7 +40,7 @@ internal static class Tunnels
     public static string Restore(RouterConfig now) => !now.Self.IsEncrypting ? Remove : $$"""
         name='node {{now.Self.Number}} {{now.Self.Mtu}}'
         case "$(ip -n $so link show vx1 2>/dev/null)" in
-        *"alias $name"*) ;;
+        *"alias node {{now.Self.Number}} "*) ;;
         *)
         {{Remove}}{{Device}}ip link set $wg netns $so
         ip -n $so link set $wg mtu {{now.Self.Mtu - Mesh.EncryptionOverhead + Mesh.Overhead}} up
@@ -52,6 +52,8 @@ internal static class Tunnels
         ip -n $so route replace {{Mesh.EncryptedHops}} dev vx1
         ;;
         esac
+        ip -n $so link set $wg mtu {{now.Self.TunnelMtu + Mesh.Overhead}}
+        ip -n $so link set vx1 mtu {{now.Self.TunnelMtu}} alias "$name"
         { printf '[Interface]\nListenPort = {{Mesh.EncryptionPort(now.Self.Port)}}\nPrivateKey = '; cat "$key" -; } <<E | nsenter --net=/run/netns/$so wg syncconf $wg /dev/stdin
         {{string.Concat(now.Peers.Keys.Select(now.Peers.Find))}}E
 
@@ -71,8 +73,11 @@ internal static class Tunnels
         [Peer]
         PublicKey = {node.EncryptionKey.ToBase64()}
         AllowedIPs = {Mesh.TunnelEnd(node.Number)}/32
-        Endpoint = {node.Address}:{Mesh.EncryptionPort(node.Port)}
-        PersistentKeepalive = 60
+        {EndpointOf(node)}PersistentKeepalive = 25
 
         """;
+
+    // Without one, WireGuard keeps the endpoint that it has learned.
+    private static string EndpointOf(NetworkNode node) =>
+        node.PathOf(isTunnel: true).Target() is { } target ? $"Endpoint = {target}\n" : "";
 }

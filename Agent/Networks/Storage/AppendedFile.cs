@@ -1,3 +1,5 @@
+using SwarmOrleans.Contracts;
+
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>
@@ -14,10 +16,18 @@ internal sealed class AppendedFile(string path)
 
     public bool HasChanges => _length > _stateLength;
 
-    public void Replace(ReadOnlySpan<byte> state)
+    public void Replace(ReadOnlySpan<byte> state, bool isDurable = false)
     {
         Forget();
-        NetworkFiles.Replace(path, state);
+        if (isDurable)
+        {
+            DurableFile.Replace(path, state, NetworkFiles.Private);
+        }
+        else
+        {
+            NetworkFiles.Replace(path, state);
+        }
+
         _stateLength = state.Length;
         _length = state.Length;
     }

@@ -18,6 +18,12 @@ internal sealed partial class OverlayStorage(
     private string _routerEpoch = "";
     private string _lastError = "";
 
+    /// <summary>That of the last plan.</summary>
+    public TrafficPhase AppliedPhase { get; private set; }
+
+    /// <summary>The one that a power cut leaves.</summary>
+    public TrafficPhase DurablePhase { get; private set; }
+
     /// <summary>The managers' state before the agent's restart; null if there is none.</summary>
     public AssignmentsMessage? LoadSnapshot()
     {
@@ -41,6 +47,7 @@ internal sealed partial class OverlayStorage(
         }
 
         LogFailure(() => SaveForRestart(plan));
+        AppliedPhase = PhaseOf(plan);
     }
 
     /// <summary>Leaves a configuration that the daemon of any release can read.</summary>
@@ -59,6 +66,8 @@ internal sealed partial class OverlayStorage(
             File.Delete(path);
         }
     }
+
+    private static TrafficPhase PhaseOf(OverlayPlan plan) => plan.Router?.Self.Phase ?? TrafficPhase.Off;
 
     private static byte[] Serialize(DaemonConfig config) => JsonSerializer.SerializeToUtf8Bytes(config, DaemonJson.Default.DaemonConfig);
 
@@ -98,7 +107,8 @@ internal sealed partial class OverlayStorage(
             NetworkFiles.Replace(files.BootConfig, Serialize(boot));
         }
 
-        _snapshot.Replace(SnapshotFormat.Batch(readState().Changes));
+        _snapshot.Replace(SnapshotFormat.Batch(readState().Changes), isDurable: PhaseOf(plan) != DurablePhase);
+        DurablePhase = PhaseOf(plan);
     }
 
     private void LogFailure(Action access)

@@ -186,6 +186,9 @@ public static class NodeCapabilities
     /// <summary>Managers keep copies of registries' images, and the agent uses them when a pull fails.</summary>
     public static NodeCapability RegistryCopies { get; } = new("registry-copies", "--store-images");
 
+    /// <summary>Managers switch all traffic to WireGuard, and the agent follows. It also names their stream.</summary>
+    public static NodeCapability EncryptTraffic { get; } = new("encrypt-traffic", "--encrypt-traffic");
+
     /// <summary>Every capability. The agent advertises them in its node description.</summary>
     public static IReadOnlyList<NodeCapability> All { get; } =
     [
@@ -226,6 +229,7 @@ public static class NodeCapabilities
         Conditions,
         LogLimit,
         EncryptNetworks,
+        EncryptTraffic,
         AcmeOptions,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,

@@ -34,6 +34,7 @@ public static class RpcOperations
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
         (Operation.Write, SwarmKit + "Control", "CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig CreateVolume UpdateVolume RemoveVolume"),
         (Operation.Write, SwarmKit + "Control", "CreateExtension RemoveExtension CreateResource UpdateResource RemoveResource"),
+        (Operation.Write, Ours + "TrafficControl", "SetTrafficEncryption"),
         (Operation.Write, Ours + "VolumeAttachments", "DetachVolume"),
         (Operation.Write, Ours + "BackupControl", "CheckBackups"),
         (Operation.Write, Ours + "BackupControl", "ListSnapshots RunBackups VerifyBackup RestoreFromBackup"),

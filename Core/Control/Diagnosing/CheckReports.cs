@@ -95,6 +95,8 @@ public static class CheckReports
         ClockAhead = path.ClockAhead,
         LosesLongRequests = path.LosesLongRequests,
         IsEncrypted = path.IsEncrypted,
+        PathCause = Text(path.PathCause),
+        PathRemedy = Text(path.PathRemedy),
     };
 
     private static TaskNetworkCheck Reduce(TaskNetworkCheck check) => new()

@@ -90,6 +90,12 @@ internal static class PathSymptoms
             var ports = $"{(kinds.Count == 1 ? "port" : "ports")} {string.Join(" and ", kinds.Select(PortOf))}";
             var cause = $"{traffic} traffic is blocked between this node and {Names(others)}";
             var remedy = Remedy.Manual($"allow UDP {ports} between these nodes, but not from outside the swarm");
+            if (paths.FirstOrDefault(path => path.PathCause.Length > 0) is { } explained)
+            {
+                cause = $"{traffic} traffic has no path between this node and {Names(others)}: {explained.PathCause}";
+                remedy = Remedy.Manual(explained.PathRemedy);
+            }
+
             yield return Warning(ProblemKinds.OverlayBlocked, SubjectOf(routers[id]), cause, remedy);
         }
 

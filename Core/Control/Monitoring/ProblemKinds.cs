@@ -68,6 +68,12 @@ internal static class ProblemKinds
     public const string TaskDns = "task-dns";
     public const string TaskPeers = "task-peers";
     public const string OverlayBlocked = "overlay-blocked";
+
+    /// <summary>A node keeps traffic from being encrypted, or is cut off by it.</summary>
+    public const string TrafficEncryption = "traffic-encryption";
+
+    /// <summary>Traffic between nodes is readable.</summary>
+    public const string Cleartext = "cleartext";
     public const string PathMtu = "path-mtu";
     public const string MtuMismatch = "mtu-mismatch";
     public const string ManagerPort = "manager-port";

@@ -83,6 +83,7 @@ public static class ManagerCapabilities
             ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.EncryptNetworks && view.Cluster?.Spec?.EncryptNetworks == true ? "the swarm"
+        : capability == NodeCapabilities.EncryptTraffic && TrafficRules.IsInUse(view) ? "the swarm"
         : capability == NodeCapabilities.ImageStore && (view.Count<StoredImage>() > 0 || view.Cluster?.Spec?.ImageQuotaBytes > 0) ? "the swarm"
         : capability == NodeCapabilities.ImageExpiry && view.All<StoredImage>().Any(image => image.Expiry is not null)
             ? "the swarm"

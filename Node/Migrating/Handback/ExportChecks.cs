@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Daemon.Migrating.MigrationReport;
@@ -102,6 +103,7 @@ internal static class ExportChecks
             (view.Find<Node>(engineId) is not { Description.IsEngine: true, Status.State: NodeStatus.Types.State.Ready }, "the Docker engine on this machine must be a ready node of this swarm"),
             (view.Cluster!.RootCa.CaKey.IsEmpty, "the swarm does not hold its root CA's key"),
             (view.Cluster.RootCa.RootRotation is not null, "a root CA rotation is in progress; wait until it has finished"),
+            (TrafficRules.IsInUse(view), "Docker cannot encrypt all traffic; turn --encrypt-traffic off first"),
             (view.Cluster.Conversion is not null, "swarmctl node convert is unfinished"),
         ];
         report.Blockers.AddRange(rules.Where(r => r.IsBlocking).Select(r => r.Text));

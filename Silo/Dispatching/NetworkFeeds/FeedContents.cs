@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -83,7 +84,7 @@ internal static class FeedContents
         HashSet<string> networks = feed == Global ? [] : [feed];
         return stored switch
         {
-            Node node => NetworkItems.Of(node, view.Cluster?.VXLANUDPPort ?? 0),
+            Node node => NetworkItems.Of(node, view.Cluster?.VXLANUDPPort ?? 0, TrafficRules.PhaseOf(view.Cluster)),
             Service service => NetworkItems.Of(service, view, networks),
             _ => NetworkItems.Of((SwarmTask?)stored, view, networks),
         };

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Dispatching.NetworkFeeds;
@@ -111,7 +112,9 @@ internal sealed class NetworkFeedHub(ISwarmStore store, TimeProvider time)
     {
         if (change.Kind == ObjectKind.Cluster)
         {
-            if (((Cluster?)change.Old)?.VXLANUDPPort != ((Cluster?)change.New)?.VXLANUDPPort)
+            var old = (Cluster?)change.Old;
+            var next = (Cluster?)change.New;
+            if (old?.VXLANUDPPort != next?.VXLANUDPPort || TrafficRules.PhaseOf(old) != TrafficRules.PhaseOf(next))
             {
                 Resync(view);
             }

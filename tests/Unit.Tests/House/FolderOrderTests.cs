@@ -11,7 +11,7 @@ public sealed partial class FolderOrderTests
         "Reconciling", "Membership", "Group", "Stats", "Grains", "Keys", "Certificates", "Networking", "ClusterVolumes",
         "Autoscaling", "CanaryRollouts", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images",
         "OffsiteBackups", "Managers", "Scheduling", "Planning", "Explaining", "Deploying", "Monitoring", "Notifying", "Diagnosing",
-        "Auditing", "Users", "ControlApi", "Lifecycle", "Releasing", "Hosting",
+        "Auditing", "Users", "ControlApi", "Lifecycle", "Releasing", "Encrypting", "Hosting",
     ];
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class TunnelsTests
         """
         name='node 1 1450'
         case "$(ip -n $so link show vx1 2>/dev/null)" in
-        *"alias $name"*) ;;
+        *"alias node 1 "*) ;;
         *)
         ip -n $so link del $wg 2>/dev/null || :
         ip link del $wg 2>/dev/null || :
@@ -32,6 +32,8 @@ public sealed class TunnelsTests
         ip -n $so route replace 240.2.0.0/16 dev vx1
         ;;
         esac
+        ip -n $so link set $wg mtu 1440
+        ip -n $so link set vx1 mtu 1390 alias "$name"
         { printf '[Interface]\nListenPort = 4790\nPrivateKey = '; cat "$key" -; } <<E | nsenter --net=/run/netns/$so wg syncconf $wg /dev/stdin
         E
 
@@ -57,7 +59,7 @@ public sealed class TunnelsTests
             PublicKey = AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=
             AllowedIPs = 240.3.0.2/32
             Endpoint = 192.168.7.2:4790
-            PersistentKeepalive = 60
+            PersistentKeepalive = 25
             E
 
             """,

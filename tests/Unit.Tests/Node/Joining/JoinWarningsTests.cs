@@ -6,28 +6,20 @@ namespace SwarmOrleans.Tests.Unit.Daemon;
 
 public sealed class JoinWarningsTests
 {
-    [Theory]
-    [InlineData("203.0.113.7", "", true)]
-    [InlineData("172.32.0.1", "", true)]
-    [InlineData("10.0.0.7", "203.0.113.7", true)]
-    [InlineData("203.0.113.7", "10.0.0.7", false)]
-    [InlineData("172.31.0.1", "", false)]
-    [InlineData("100.100.1.1", "", false)]
-    [InlineData("", "", false)]
-    public void PublicDataPath_IsAWarning(string nodeAddress, string dataPathAddress, bool warns)
+    [Fact]
+    public void PublicPath_IsAWarning_WhateverTheNodesAddress()
     {
-        var node = NodeAt(nodeAddress);
-        node.Description.NetworkOffer.Address = dataPathAddress;
-
-        Assert.Equal(warns, JoinWarnings.Of(node, encryptsNetworks: false).Any());
+        Assert.Empty(JoinWarnings.Of(NodeAt("203.0.113.7"), encryptsNetworks: false));
+        var warning = Assert.Single(JoinWarnings.Of(NodeAt("10.0.0.7"), encryptsNetworks: false, "203.0.113.8"));
+        Assert.Contains("203.0.113.8", warning, StringComparison.Ordinal);
     }
 
     [Fact]
     public void WithEncryptedNetworks_TheWarningNamesWhatStaysUnencrypted()
     {
-        var warning = Assert.Single(JoinWarnings.Of(NodeAt("203.0.113.7"), encryptsNetworks: true));
+        var warning = Assert.Single(JoinWarnings.Of(NodeAt("203.0.113.7"), encryptsNetworks: true, "203.0.113.8"));
 
-        Assert.StartsWith("routes and published ports", warning, StringComparison.Ordinal);
+        Assert.StartsWith("traffic of routes and published ports", warning, StringComparison.Ordinal);
     }
 
     [Fact]

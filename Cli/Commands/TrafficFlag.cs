@@ -1,0 +1,49 @@
+using System.CommandLine;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands;
+
+/// <summary><c>cluster update --encrypt-traffic</c>.</summary>
+internal sealed class TrafficFlag(GlobalOptions globals)
+{
+    private readonly Option<bool?> _encrypts = new("--encrypt-traffic")
+    {
+        Description = "encrypt all overlay, routing mesh and route traffic between nodes; =false to disable",
+    };
+
+    public static string Describe(TrafficEncryption? state)
+    {
+        var word = state?.Enabled == true ? "on" : "off";
+        return state?.IsSwitching == true ? $"switching {word}" : word;
+    }
+
+    public void AddTo(Command command) => command.Add(_encrypts);
+
+    /// <summary>Waits until the nodes have switched.</summary>
+    /// <returns>The cluster, at its version after that.</returns>
+    public async Task<Cluster> ApplyAsync(ParseResult result, Cluster cluster, CancellationToken cancellationToken)
+    {
+        if (result.GetValue(_encrypts) is not { } enabled || (!enabled && cluster.TrafficEncryption is null))
+        {
+            return cluster;
+        }
+
+        var client = globals.Client(result);
+        if (enabled)
+        {
+            await CapabilityCheck.RequireAsync(client, [NodeCapabilities.EncryptTraffic], cancellationToken);
+        }
+
+        var state = await new TrafficControl.TrafficControlClient(globals.Connect(result)).SetTrafficEncryptionAsync(
+            new SetTrafficEncryptionRequest { Enabled = enabled }, cancellationToken: cancellationToken);
+        await globals.Error.WriteLineAsync($"Traffic between nodes is {(enabled ? "encrypted" : "not encrypted")}.");
+        foreach (var warning in state.Warnings)
+        {
+            await globals.Error.WriteLineAsync($"Warning: {warning}");
+        }
+
+        // A spec that someone else has changed meanwhile must still conflict.
+        var switched = await Lookup.ClusterAsync(client, cluster.Id, cancellationToken);
+        return switched.Spec.Equals(cluster.Spec) ? switched : cluster;
+    }
+}

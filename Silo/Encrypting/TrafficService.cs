@@ -1,0 +1,14 @@
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Rpc;
+
+namespace SwarmOrleans.Silo.Encrypting;
+
+/// <summary>The RPC of <c>--encrypt-traffic</c>.</summary>
+internal sealed class TrafficService(TrafficRequests requests) : TrafficControl.TrafficControlBase
+{
+    public override Task<TrafficEncryption> SetTrafficEncryption(
+        SetTrafficEncryptionRequest request, ServerCallContext context) =>
+        UseCaseErrors.AnswerAsync(() => requests.SetAsync(request.Enabled, context.CancellationToken));
+}
