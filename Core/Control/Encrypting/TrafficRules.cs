@@ -22,7 +22,9 @@ public static class TrafficRules
 
     /// <summary>The nodes that take part.</summary>
     public static List<Node> NodesOf(StoreView view) =>
-        [.. view.All<Node>().Where(NetworkFacts.UsesSwarmdOverlay).OrderBy(n => n.DisplayName(), StringComparer.Ordinal)];
+    [
+        .. view.All<Node>().Where(NetworkFacts.UsesSwarmdOverlay).OrderBy(n => n.DisplayName(), StringComparer.Ordinal),
+    ];
 
     /// <summary>Where other nodes have seen or reached a node.</summary>
     public static IEnumerable<string> ObservedAddressesOf(Node node) => node.ReachedAt.Prepend(node.Status?.Addr ?? "")

@@ -45,6 +45,7 @@ public static class RoleTable
         ["swarmorleans.v1.RestoreControl/"] = Callers.Manager,
         ["swarmorleans.v1.Notifications/"] = Callers.Manager,
         ["swarmorleans.v1.Problems/"] = Callers.Manager,
+        ["swarmorleans.v1.TrafficControl/"] = Callers.Manager,
         ["swarmorleans.v1.VolumeAttachments/"] = Callers.Manager,
         ["swarmorleans.v1.Usages/"] = Callers.Manager,
         ["swarmorleans.v1.Usages/ReportUsage"] = Callers.Node,

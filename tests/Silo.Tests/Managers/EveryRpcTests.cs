@@ -115,7 +115,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
         ("ReleaseControl" or "Problems", _) or ("Notifications", "ListChannels") => CallerRole.ReadOnly,
         ("Assessments", _) => CallerRole.ReadOnly,
-        ("TaskExec" or "SeededVolumes", _) => CallerRole.Operator,
+        ("TaskExec" or "SeededVolumes" or "TrafficControl", _) => CallerRole.Operator,
         ("BackupControl", "ListBackups" or "GetVolumeRestore") => CallerRole.ReadOnly,
         ("BackupControl", "EnableBackups" or "DisableBackups") => CallerRole.Administrator,
         ("BackupControl", _) => CallerRole.Operator,

@@ -84,6 +84,24 @@ public sealed class TunnelsTests
         Assert.Equal(Tunnels.Remove, Tunnels.Restore(self));
     }
 
+    [Theory]
+    [InlineData(TrafficPhase.Accepting, true, "vx0", true)]
+    [InlineData(TrafficPhase.Sending, true, "vx1", true)]
+    [InlineData(TrafficPhase.On, true, "vx1", false)]
+    [InlineData(TrafficPhase.Sending, false, "vx0", false)]
+    public void Phase_ChoosesTheDevice_AndClosesThePlainPath(TrafficPhase phase, bool hasKey, string via, bool isOpen)
+    {
+        var self = Node("n1", 1, canEncrypt: hasKey);
+        self.Node.TrafficPhase = phase;
+
+        var plan = RouterPlan.Of(State(self, Able2, TaskItem("t2", "n2", "10.1.0.6")), [], "n1", HostLink.Ethernet)!;
+
+        Assert.Contains($"dev {via}", plan.Parts.Find("route 10.1.0.6")!.Ip, StringComparison.Ordinal);
+        Assert.Equal(isOpen, plan.Parts.Find("node 2")!.Ip.Contains(Mesh.Mac(2), StringComparison.Ordinal));
+        Assert.Equal(isOpen, plan.Outside.Elements("nodes").Count > 0);
+        Assert.Equal(isOpen, plan.Inside.Elements("closed").Count == 0);
+    }
+
     [Fact]
     public void Mtu_LeavesRoomForWireGuard() => Assert.Equal(1390, DaemonPlan.Of(State(), [Local("t1", "10.1.0.5", isEncrypted: true)], Alone.Self).ToConfig().Networks[0].Mtu);
 
