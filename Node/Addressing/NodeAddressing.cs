@@ -22,7 +22,7 @@ internal sealed partial class NodeAddressing
         _logger = loggers.CreateLogger<NodeAddressing>();
         Keeper = new AddressKeeper(
             state, () => MachineAddresses.Read(options.ListenRemoteApi.Address), security.Time, _logger);
-        Finder = new PathFinder(security, _logger)
+        Finder = new ManagerPathFinder(security, _logger)
         {
             AnnouncesItself = options.DetectsAddress && security.Current.Self.Role == NodeRole.Manager,
         };
@@ -30,7 +30,7 @@ internal sealed partial class NodeAddressing
 
     public AddressKeeper Keeper { get; }
 
-    public PathFinder Finder { get; }
+    public ManagerPathFinder Finder { get; }
 
     /// <summary>Finds paths to the other managers, and returns the address at which this one joins them.</summary>
     public async Task<IPAddress> PrepareJoinAsync(

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Security;
 
 /// <summary>
 /// Where this node dials each manager. Callers name a manager by its advertised address, which may be behind NAT or on
-/// another network. <see cref="PathFinder"/> chooses the paths.
+/// another network. <see cref="ManagerPathFinder"/> chooses the paths.
 /// </summary>
 public sealed class ManagerPaths(TimeProvider time)
 {

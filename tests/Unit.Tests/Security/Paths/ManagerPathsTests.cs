@@ -84,7 +84,7 @@ public sealed class ManagerPathsTests : IDisposable
         var security = new SecurityConfig(NodeIdentity.Create(pem, csr.KeyPem, root.CertificatePem, now));
         security.Paths.Update([new Peer { NodeId = "m", Addr = Private, ReachedAt = { Public } }]);
         var proof = new PathProof(Public, nodeId, IPAddress.Loopback, new ProbePathResponse { Addr = advertised });
-        var finder = new PathFinder(security, NullLogger.Instance)
+        var finder = new ManagerPathFinder(security, NullLogger.Instance)
         {
             Probe = (address, _) => Task.FromResult(address == Public ? proof : null),
         };
@@ -99,7 +99,7 @@ public sealed class ManagerPathsTests : IDisposable
     public void WorsePath_IsTakenAfterHalfAMinute_AndLeftAtOnce()
     {
         var manager = new KnownManager("m", Public, Public).ProvenAt(Private);
-        var search = new PathSearch([Private, Public], mustProbe: false);
+        var search = new ManagerPathSearch([Private, Public], mustProbe: false);
 
         Assert.False(search.Accept(manager, null, TimeSpan.Zero));
         Assert.False(search.Accept(manager, Public, TimeSpan.FromSeconds(100)));
@@ -114,12 +114,12 @@ public sealed class ManagerPathsTests : IDisposable
     public void BestPath_IsProbedOnlyAfterAnUnansweredDial_AndAnOnlyOneNever()
     {
         var manager = new KnownManager("m", Private, Private).ProvenAt(Private);
-        var search = new PathSearch([Private, Public], mustProbe: false);
+        var search = new ManagerPathSearch([Private, Public], mustProbe: false);
         var unanswered = TimeSpan.FromSeconds(5);
 
         Assert.Null(search.DueIn(manager, null, TimeSpan.Zero));
         Assert.Equal(TimeSpan.Zero, search.DueIn(manager, unanswered, TimeSpan.Zero));
-        Assert.Null(new PathSearch([Private], mustProbe: false).DueIn(manager, unanswered, TimeSpan.Zero));
+        Assert.Null(new ManagerPathSearch([Private], mustProbe: false).DueIn(manager, unanswered, TimeSpan.Zero));
     }
 
     private ManagerPaths Load() => ManagerPaths.Load(_state, [], TimeProvider.System);

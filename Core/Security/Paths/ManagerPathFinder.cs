@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Security;
 
 /// <summary>Probes the addresses of managers, and keeps the best that works in <see cref="ManagerPaths"/>.</summary>
-public sealed partial class PathFinder(SecurityConfig security, ILogger logger)
+public sealed partial class ManagerPathFinder(SecurityConfig security, ILogger logger)
 {
     private readonly ManagerPaths _paths = security.Paths;
     private readonly long _startedAt = security.Time.GetTimestamp();
@@ -21,7 +21,7 @@ public sealed partial class PathFinder(SecurityConfig security, ILogger logger)
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var searches = new Dictionary<string, PathSearch>();
+        var searches = new Dictionary<string, ManagerPathSearch>();
         while (true)
         {
             _paths.Save();
@@ -66,7 +66,7 @@ public sealed partial class PathFinder(SecurityConfig security, ILogger logger)
         return [];
     }
 
-    private PathSearch SearchOf(KnownManager manager, PathSearch? earlier)
+    private ManagerPathSearch SearchOf(KnownManager manager, ManagerPathSearch? earlier)
     {
         var candidates = _paths.CandidatesOf(manager);
         if (earlier is not null && earlier.Candidates.SequenceEqual(candidates))
@@ -74,11 +74,11 @@ public sealed partial class PathFinder(SecurityConfig security, ILogger logger)
             return earlier;
         }
 
-        return new PathSearch(candidates, AnnouncesItself);
+        return new ManagerPathSearch(candidates, AnnouncesItself);
     }
 
     private async Task<PathProof?> SearchAsync(
-        KnownManager manager, PathSearch search, CancellationToken cancellationToken)
+        KnownManager manager, ManagerPathSearch search, CancellationToken cancellationToken)
     {
         var proof = await FindAsync(manager, search.Candidates, cancellationToken);
         _paths.ForgetDials(manager);

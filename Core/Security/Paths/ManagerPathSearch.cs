@@ -5,7 +5,7 @@ namespace SwarmOrleans.Security;
 /// </summary>
 /// <param name="candidates">The addresses, the best first.</param>
 /// <param name="mustProbe">Probes until one succeeds, even if the path is the best already.</param>
-internal sealed class PathSearch(List<string> candidates, bool mustProbe)
+internal sealed class ManagerPathSearch(List<string> candidates, bool mustProbe)
 {
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(1);

@@ -14,7 +14,7 @@ namespace SwarmOrleans.Security;
 public sealed record PathProof(string Path, string NodeId, IPAddress Source, ProbePathResponse? Response);
 
 /// <summary>Finds out which manager answers at an address.</summary>
-public static class PathProbe
+public static class ManagerPathProbe
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
