@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using SwarmOrleans.Control;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Disks;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Silo;
@@ -24,6 +25,9 @@ public sealed class ManagerOptions
 
     /// <summary>Path of the control socket.</summary>
     public required string ControlSocket { get; init; }
+
+    /// <summary>Those of its machine's interfaces at its start. New networks avoid them.</summary>
+    public IReadOnlyList<HostSubnet> OwnSubnets { get; init; } = [];
 
     /// <summary>Where browsers find this manager's web console; empty when it has none.</summary>
     public string ConsoleAddress { get; init; } = "";

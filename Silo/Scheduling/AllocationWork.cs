@@ -5,11 +5,11 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Scheduling;
 
 /// <summary>Feeds an allocator from a store and commits its decisions, fenced by the leadership term.</summary>
-internal sealed class AllocationWork(ISwarmStore store, long term)
+internal sealed class AllocationWork(ISwarmStore store, long term, IReadOnlyList<HostSubnet>? ownSubnets = null)
 {
     private const int MaxBatch = 1000;
 
-    private readonly Allocator _allocator = new();
+    private readonly Allocator _allocator = new() { OwnSubnets = ownSubnets ?? [] };
 
     /// <summary>All there is, once at the beginning.</summary>
     public void Feed(StoreView view)

@@ -1,3 +1,4 @@
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 
@@ -6,6 +7,9 @@ namespace SwarmOrleans.Silo.Scheduling;
 /// <summary>Allocates subnets, virtual IPs and node addresses on the leader. The store's unique keys, not this loop, prevent duplicates.</summary>
 public sealed class AllocatorLoop(ISwarmStore store) : ILeaderLoop
 {
+    /// <inheritdoc cref="Allocator.OwnSubnets" />
+    public IReadOnlyList<HostSubnet> OwnSubnets { get; init; } = [];
+
     /// <inheritdoc />
     public Task RunAsync(long term, CancellationToken cancellationToken)
     {
@@ -13,7 +17,7 @@ public sealed class AllocatorLoop(ISwarmStore store) : ILeaderLoop
         return store.FollowAsync(
             view =>
             {
-                work = new AllocationWork(store, term);
+                work = new AllocationWork(store, term, OwnSubnets);
                 work.Feed(view);
                 return work.AllocateAsync(cancellationToken);
             },

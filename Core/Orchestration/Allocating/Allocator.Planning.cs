@@ -12,6 +12,11 @@ public sealed partial class Allocator
     /// <param name="max">Maximum number of decisions; if more remain, <see cref="HasWork"/> stays true.</param>
     public IReadOnlyList<Allocation> Plan(int max = int.MaxValue)
     {
+        if (_dirtyNetworks.Count > 0)
+        {
+            _subnets.Hosts = [.. OwnSubnets, .. _nodes.Values.SelectMany(HostSubnet.Of)];
+        }
+
         var decisions = new List<Allocation>();
         Plan(_dirtyNetworks, _networks, PlanNetwork, decisions, max);
         Plan(_dirtyServices, _services, PlanService, decisions, max);

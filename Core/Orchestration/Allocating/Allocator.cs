@@ -34,6 +34,9 @@ public sealed partial class Allocator
         _uses = new NodeNetworks(id => _dirtyNodes.Add(id));
     }
 
+    /// <summary>The leader's interfaces. The first ingress network is allocated before a node reports any.</summary>
+    public IReadOnlyList<HostSubnet> OwnSubnets { get; init; } = [];
+
     /// <summary>True when there may be something to decide.</summary>
     public bool HasWork => _dirtyNetworks.Count + _dirtyServices.Count + _dirtyNodes.Count > 0;
 

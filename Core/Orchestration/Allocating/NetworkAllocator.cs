@@ -19,6 +19,9 @@ public sealed class NetworkAllocator
     private readonly SubnetAllocator _subnets = new();
     private readonly VxlanIds _vxlans = new();
 
+    /// <summary>The interfaces of the nodes, which a chosen subnet avoids.</summary>
+    public IReadOnlyList<HostSubnet> Hosts { get; set; } = [];
+
     /// <summary>Applies the cluster's default address pools. Returns true if they changed.</summary>
     public bool Configure(Cluster? cluster) => _subnets.Configure(cluster);
 
@@ -133,7 +136,7 @@ public sealed class NetworkAllocator
     {
         if (config.Subnet.Length == 0)
         {
-            if (_subnets.TakeNext(isIngress) is not { } chosen)
+            if (_subnets.TakeNext(isIngress, Hosts) is not { } chosen)
             {
                 return $"no subnet is free in the default address pools ({_subnets})";
             }

@@ -77,7 +77,13 @@ internal sealed class SubnetAllocator
 
     /// <summary>Takes the next free one; null when every pool is full.</summary>
     /// <param name="isIngress">True for the ingress network.</param>
-    public Subnet? TakeNext(bool isIngress)
+    /// <param name="hosts">Their subnets are avoided if the pools allow it, or else at least their addresses.</param>
+    public Subnet? TakeNext(bool isIngress, IReadOnlyList<HostSubnet> hosts) =>
+        TakeOutside([.. hosts.Select(host => host.Subnet).Distinct()], isIngress)
+        ?? TakeOutside([.. hosts.Select(host => new Subnet(host.Address, 32))], isIngress)
+        ?? TakeOutside([], isIngress);
+
+    private Subnet? TakeOutside(Subnet[] avoided, bool isIngress)
     {
         var isDefault = _pools.AsSpan().SequenceEqual([DefaultPool]);
         var start = !isDefault ? _cursor.Address : isIngress ? DefaultIngressStart : Math.Max(_cursor.Address, DefaultStart);
@@ -88,7 +94,7 @@ internal sealed class SubnetAllocator
             var number = (_cursor.Pool + i) % _pools.Length;
             var (pool, from) = (_pools[number], i == 0 ? start : 0);
             var prefix = Math.Max(pool.Prefix, isIngress ? Math.Clamp(pool.Prefix + PoolBits, Math.Max(0, _prefix - IngressBits), _prefix) : _prefix);
-            if (NextIn(pool, Math.Max(from, pool.First), prefix) is { } found)
+            if (NextIn(pool, Math.Max(from, pool.First), prefix, avoided) is { } found)
             {
                 _cursor = isDefault && isIngress ? _cursor : (number, found.Last + 1L);
                 Take(found);
@@ -102,7 +108,7 @@ internal sealed class SubnetAllocator
     /// <summary>Describes the pools for the user.</summary>
     public override string ToString() => $"{string.Join(", ", _pools)} in subnets of /{_prefix}";
 
-    private Subnet? NextIn(Subnet pool, long from, int prefix)
+    private Subnet? NextIn(Subnet pool, long from, int prefix, Subnet[] avoided)
     {
         var size = new Subnet(0, prefix).Size;
         for (var first = (from + size - 1) / size * size; first <= pool.Last;)
@@ -113,7 +119,8 @@ internal sealed class SubnetAllocator
                 return null;
             }
 
-            if (Overlapping(candidate) is not { } used)
+            var obstacle = Overlapping(candidate) ?? avoided.Where(candidate.Overlaps).Cast<Subnet?>().FirstOrDefault();
+            if (obstacle is not { } used)
             {
                 return candidate;
             }

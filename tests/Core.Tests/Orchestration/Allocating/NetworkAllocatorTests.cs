@@ -10,6 +10,31 @@ public sealed class NetworkAllocatorTests
 
     private readonly NetworkAllocator _allocator = new();
 
+    [Theory]
+    [InlineData("10.0.0.11/24 2001:db8::1/64", false, "10.1.0.0/24")]
+    [InlineData("10.1.0.5/16 10.2.0.5/32", false, "10.2.1.0/24")]
+    [InlineData("10.239.7.5/24", true, "10.240.0.0/16")]
+    [InlineData("10.1.0.5/8", false, "10.1.1.0/24")]
+    public void ChosenSubnet_AvoidsTheNodesSubnets_OrElseTheirAddresses(string addresses, bool isIngress, string subnet)
+    {
+        var allocator = new Allocator();
+        var offer = new NetworkOffer { LocalAddresses = { addresses.Split(' ') } };
+        allocator.SetNode(null, new Node { Id = "n", Description = new() { NetworkOffer = offer } });
+        allocator.SetNetwork("a", NetworkOf("a", n => n.Spec.Ingress = isIngress));
+
+        Assert.Equal(subnet, ((Network)allocator.Plan(1)[0].Item).Ipam.Configs[0].Subnet);
+    }
+
+    [Fact]
+    public void NodesSubnet_IsUsedIfItIsAskedFor_OrIsTheLastOne()
+    {
+        _allocator.Hosts = [.. HostSubnet.Parse(["10.8.0.5/24", "10.9.0.5/24"])];
+        _allocator.Configure(new Cluster { DefaultAddressPool = { "10.8.0.0/24" } });
+
+        Assert.Equal("10.9.0.0/24", Given(NetworkOf("a", Subnets("10.9.0.0/24"))).Ipam.Configs[0].Subnet);
+        Assert.Equal("10.8.0.0/24", Given(NetworkOf("b")).Ipam.Configs[0].Subnet);
+    }
+
     [Fact]
     [Covers("AT-NET-1")]
     public void InvalidAddressSettings_AreAnError_AndNothingIsTaken()
