@@ -63,6 +63,11 @@ internal static class ClusterStatusCommand
         }
 
         var count = status.Managers.Count;
+        if (count == 0)
+        {
+            return "This manager is starting, and does not know the managers yet; see \"swarmctl status\".";
+        }
+
         return $"No leader: {status.Managers.Count(m => m.IsReachable)} of {count} managers are reachable, "
             + $"and quorum needs {(count / 2) + 1}. Nothing can be changed here; see \"swarmctl status\".";
     }

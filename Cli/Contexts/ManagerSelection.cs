@@ -19,6 +19,9 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
 
     public Option<string?> Context { get; } = new("--context") { Description = "context to use; --socket and SWARM_SOCKET take precedence", Recursive = true };
 
+    /// <summary>Null for a socket.</summary>
+    public SwarmContext? ConnectedContext => _context;
+
     public bool HasSocket(ParseResult result) => result.GetResult(Socket) is { Implicit: false } || Variable("SWARM_SOCKET") is not null;
 
     /// <summary>The context that the flag or the environment names.</summary>

@@ -6,8 +6,10 @@ namespace SwarmOrleans.Silo.Group;
 /// <summary>
 /// This manager's Raft log and its members. The API starts before them, since the log's peers come in through it.
 /// </summary>
-internal sealed class RaftGroup
+internal sealed class RaftGroup(TimeProvider time)
 {
+    public DateTimeOffset StartedAt { get; } = time.GetUtcNow();
+
     /// <summary>Null while the manager starts.</summary>
     public RaftLog? Log { get; private set; }
 

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control;
 using SwarmOrleans.Raft.Group;
+using SwarmOrleans.Security;
 using SwarmOrleans.Silo.ClusterBackups;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Group;
@@ -13,10 +15,16 @@ internal static class ManagerServices
 {
     public static void AddManagers(this IServiceCollection services)
     {
+        services.AddSingleton(s => new JoinFailures(s.Replica(), s.Time()));
+
         // These are built for each call, which fails until the log has started.
         services.AddTransient(GroupServiceOf);
         services.AddTransient(s => s.Get<RaftGroup>().RequireMembers());
-        services.AddTransient<RaftMembershipService>();
+        services.AddTransient(s => new RaftMembershipService(
+            s.Get<GroupMembers>(), s.Get<ISwarmStore>(), s.Get<Nodes>(), s.Get<SecurityConfig>())
+        {
+            Failures = s.Get<JoinFailures>(),
+        });
         services.AddRpc<ManagerGroupService>();
         services.AddRpc<RaftMembershipService>();
 
@@ -37,6 +45,7 @@ internal static class ManagerServices
             {
                 status.Backup = s.Get<BackupLoop>().Status;
                 status.Joining = group.Members?.Joining ?? "";
+                status.JoinFailures.AddRange(s.Get<JoinFailures>().List());
             },
         };
     }

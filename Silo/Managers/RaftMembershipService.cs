@@ -13,8 +13,30 @@ namespace SwarmOrleans.Silo.Managers;
 /// <summary>Raft membership over gRPC (MGR-5). Only the leader admits a member.</summary>
 public sealed class RaftMembershipService(GroupMembers members, ISwarmStore store, Nodes nodes, SecurityConfig security) : RaftMembership.RaftMembershipBase
 {
+    internal JoinFailures? Failures { get; init; }
+
     /// <inheritdoc />
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
+    {
+        var nodeId = CallerContext.NodeIdOf(context, security);
+        var source = CallerContext.AddressOf(context);
+        var failure = new JoinFailure { NodeId = nodeId, Addr = request.Addr, Source = source };
+        try
+        {
+            var response = await AdmitAsync(request, context);
+            Failures?.Remove(nodeId);
+            return response;
+        }
+        catch (RpcException e)
+        {
+            failure.Error = e.Status.Detail;
+            failure.IsUnreachable = failure.Error.StartsWith("could not connect", StringComparison.Ordinal);
+            Failures?.Add(failure);
+            throw;
+        }
+    }
+
+    private async Task<JoinResponse> AdmitAsync(JoinRequest request, ServerCallContext context)
     {
         if (ManagerCapabilities.AdmissionError(store.Current, request.Capabilities) is { } error)
         {

@@ -4,14 +4,19 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Silo.ClusterBackups;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.Managers;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Monitoring;
 
 /// <summary>Asks the other managers how they are, and notices the loss of quorum.</summary>
 internal sealed class ManagersProbe(
-    ISwarmStore store, PeerChannels peers, BackupLoop backups, ManagerOptions options, TimeProvider time)
-    : IProblemProbe
+    ISwarmStore store,
+    PeerChannels peers,
+    BackupLoop backups,
+    JoinFailures joins,
+    ManagerOptions options,
+    TimeProvider time) : IProblemProbe
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
@@ -25,6 +30,7 @@ internal sealed class ManagersProbe(
         var answers = await Task.WhenAll(view.All<Manager>().Select(m => AskAsync(view, m, cancellationToken)));
         var probes = answers.Select(WithLastBackup).ToList();
         var symptoms = ManagerProblems.Of(store.Current, store.ManagerId, probes, time.GetUtcNow()).ToList();
+        symptoms.AddRange(PromotionProblems.Of(store.Current, probes));
         if (store.Leadership is { IsLeader: false, LeaderAddress: null })
         {
             var localTasks = await options.CountLocalTasks(cancellationToken);
@@ -46,7 +52,7 @@ internal sealed class ManagersProbe(
     {
         if (manager.Id == store.ManagerId)
         {
-            return new ManagerProbe(manager.Id) { Backup = backups.Status };
+            return new ManagerProbe(manager.Id) { Backup = backups.Status, JoinFailures = joins.List() };
         }
 
         try
@@ -54,7 +60,12 @@ internal sealed class ManagersProbe(
             var client = new ManagerGroup.ManagerGroupClient(peers.To(manager.Addr));
             var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + CallTimeout;
             var answer = await client.GetLeaderAsync(new GetLeaderRequest(), null, deadline, cancellationToken);
-            return new ManagerProbe(manager.Id) { Backup = answer.Backup, Leader = answer.Addr };
+            return new ManagerProbe(manager.Id)
+            {
+                Backup = answer.Backup,
+                Leader = answer.Addr,
+                JoinFailures = answer.JoinFailures,
+            };
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

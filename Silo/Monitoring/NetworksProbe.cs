@@ -9,5 +9,6 @@ internal sealed class NetworksProbe(ISwarmStore store) : IProblemProbe
     public TimeSpan Interval => TimeSpan.FromMinutes(1);
 
     public Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<Symptom>>([.. NetworkProblems.Of(store.Current)]);
+        Task.FromResult<IReadOnlyList<Symptom>>(
+            [.. NetworkProblems.Of(store.Current), .. OverlapProblems.Of(store.Current)]);
 }

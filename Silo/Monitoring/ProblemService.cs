@@ -4,20 +4,28 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Monitoring;
 
 /// <summary>The list of problems over gRPC.</summary>
-internal sealed class ProblemService(ISwarmStore store, ProblemList list, ProblemMonitor monitor)
+internal sealed class ProblemService(
+    ISwarmStore store, ProblemList list, ProblemMonitor monitor, RaftGroup group, ManagerOptions options)
     : Problems.ProblemsBase
 {
     public const int MaxProblems = 1000;
 
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(3);
+
     public override async Task<ListProblemsResponse> ListProblems(
         ListProblemsRequest request, ServerCallContext context)
     {
-        await monitor.Begun.WaitAsync(context.CancellationToken);
+        if (!await monitor.Begun.WithinAsync(StartWait, options.TimeProvider, context.CancellationToken))
+        {
+            return WithoutState();
+        }
+
         await monitor.WaitForCatchUpAsync(context.CancellationToken);
         var view = store.Current;
 
@@ -43,6 +51,15 @@ internal sealed class ProblemService(ISwarmStore store, ProblemList list, Proble
         }
 
         return chosen.Problems;
+    }
+
+    private ListProblemsResponse WithoutState()
+    {
+        var isJoining = group.Log is not null && store.Current.Find<Manager>(store.ManagerId) is null;
+        var symptom = ManagerProblems.WithoutState(options.AdvertiseRemoteApi.ToString(), isJoining);
+        var starting = new ProblemList(options.TimeProvider);
+        starting.Set(symptom.Kind, [symptom with { Since = group.StartedAt }]);
+        return new ListProblemsResponse { Problems = { starting.List() } };
     }
 
     private SwarmSummary Summarize(StoreView view)

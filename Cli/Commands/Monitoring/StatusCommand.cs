@@ -20,13 +20,8 @@ internal static class StatusCommand
         var command = new Command("status", Description) { stack, all };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var name = result.GetValue(stack) ?? "";
-            if (name.Length > 0)
-            {
-                await RequireStackAsync(globals.Client(result), name, cancellationToken);
-            }
-
-            var response = await ListAsync(globals.Connect(result), name, cancellationToken);
+            var asking = AskAsync(globals.Connect(result), result.GetValue(stack) ?? "", cancellationToken);
+            var response = await StatusDeadline.WaitAsync(asking, globals, cancellationToken);
             if (globals.IsJson(result))
             {
                 globals.WriteJson(response);
@@ -132,6 +127,19 @@ internal static class StatusCommand
         output.WriteLine($"Routes:    {summary.Routes}");
         output.WriteLine($"Channels:  {channels}");
         output.WriteLine();
+    }
+
+    private static async Task<ListProblemsResponse> AskAsync(
+        CallInvoker manager, string stack, CancellationToken cancellationToken)
+    {
+        var response = await ListAsync(manager, stack, cancellationToken);
+        var knowsServices = response.Summary is not null && !IsStale(response.Summary);
+        if (stack.Length > 0 && knowsServices)
+        {
+            await RequireStackAsync(new(manager), stack, cancellationToken);
+        }
+
+        return response;
     }
 
     // A misspelt name has no problems either.

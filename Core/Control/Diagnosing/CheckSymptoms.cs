@@ -20,7 +20,7 @@ public static class CheckSymptoms
     [
         .. managers.SelectMany(MachineSymptoms.Of),
         .. nodes.SelectMany(node => MachineSymptoms.Of(view, node)),
-        .. PathSymptoms.Of(managerId, managers, nodes),
+        .. PathSymptoms.Of(view, managerId, managers, nodes),
         .. ClockSymptoms.Of(managers, nodes),
         .. Differences(managers, nodes),
     ];

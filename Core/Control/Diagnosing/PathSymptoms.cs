@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Store;
 using static SwarmOrleans.Control.CheckSymptoms;
 
 namespace SwarmOrleans.Control;
@@ -16,13 +17,14 @@ internal static class PathSymptoms
         Remedy.Manual("set both interfaces to the path MTU, or allow ICMP so that path MTU discovery works");
 
     public static IEnumerable<Symptom> Of(
-        string managerId, IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> nodes) =>
-        BetweenManagers(managerId, managers)
-            .Concat(ToManagers(managers, nodes))
+        StoreView view, string managerId, IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> nodes) =>
+        BetweenManagers(view, managerId, managers)
+            .Concat(ToManagers(view, managers, nodes))
             .Concat(OfOverlay(nodes))
             .Select(symptom => symptom with { Delay = DeathDelay });
 
-    private static IEnumerable<Symptom> BetweenManagers(string managerId, IReadOnlyList<Examination> managers)
+    private static IEnumerable<Symptom> BetweenManagers(
+        StoreView view, string managerId, IReadOnlyList<Examination> managers)
     {
         // The list has these as unreachable managers.
         var listed = UnreachableFrom(managers.Where(manager => manager.NodeId == managerId));
@@ -31,7 +33,7 @@ internal static class PathSymptoms
             foreach (var path in source.Ways.Where(path => path.Problem.Length > 0 && !listed.Contains(path.NodeId)))
             {
                 var cause = $"unreachable from {source.Hostname} at {path.Addr}: {path.Problem}";
-                yield return ClosedPort(SubjectOf(path), cause, source.NodeId, source.Hostname, path);
+                yield return Unreachable(view, SubjectOf(path), cause, source.NodeId, source.Hostname, path);
             }
 
             foreach (var path in source.Ways.Where(path => path.LosesLongRequests))
@@ -43,7 +45,7 @@ internal static class PathSymptoms
     }
 
     private static IEnumerable<Symptom> ToManagers(
-        IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> nodes)
+        StoreView view, IReadOnlyList<Examination> managers, IReadOnlyList<NodeExamination> nodes)
     {
         // The fault of a manager is not one of its nodes.
         var faulty = UnreachableFrom(managers);
@@ -58,18 +60,26 @@ internal static class PathSymptoms
             foreach (var path in node.Managers.Where(path => path.Problem.Length > 0 && !faulty.Contains(path.NodeId)))
             {
                 var cause = $"cannot reach manager {path.Hostname} at {path.Addr}: {path.Problem}";
-                yield return ClosedPort(SubjectOf(node), cause, node.NodeId, node.Hostname, path);
+                yield return Unreachable(view, SubjectOf(node), cause, node.NodeId, node.Hostname, path);
             }
         }
     }
 
     // It matters only once another manager fails.
-    private static Symptom ClosedPort(ProblemObject subject, string cause, string sourceId, string source, Way path)
+    private static Symptom Unreachable(
+        StoreView view, ProblemObject subject, string cause, string sourceId, string source, Way path)
     {
         var remedy = Remedy.Manual($"allow TCP port {PortOf(path)} from {source} to {path.Hostname}");
-        return Advice(ProblemKinds.ManagerPort, subject, cause, remedy) with
+        var symptom = Advice(ProblemKinds.ManagerPort, subject, cause, remedy);
+        if (WrongAddresses.Explain(view.Find<Node>(sourceId), view.Find<Node>(path.NodeId), path.Addr) is { } reason)
         {
-            Id = $"{ProblemKinds.ManagerPort}/{sourceId}/{path.NodeId}",
+            var remedies = WrongAddresses.Remedies(source, path.Hostname, path.Addr);
+            symptom = Advice(ProblemKinds.ManagerAddress, subject, $"{cause}; {reason}", remedies);
+        }
+
+        return symptom with
+        {
+            Id = $"{symptom.Kind}/{sourceId}/{path.NodeId}",
             CausedBy = [ProblemIds.OfManager(path.NodeId), ProblemIds.OfManager(sourceId)],
         };
     }

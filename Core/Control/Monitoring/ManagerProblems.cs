@@ -19,6 +19,9 @@ public sealed record ManagerProbe(string ManagerId)
 
     /// <summary>Null if it did not answer, or has not looked at its backups yet.</summary>
     public BackupStatus? Backup { get; init; }
+
+    /// <summary>The managers that it has not added, if it is the leader.</summary>
+    public IReadOnlyList<JoinFailure> JoinFailures { get; init; } = [];
 }
 
 /// <summary>The problems of the managers: reachability, locks and backups. Pure.</summary>
@@ -39,6 +42,21 @@ public static class ManagerProblems
             // It qualifies this manager's answers, and is no reason for a notification.
             IsQuiet = true,
             CausedBy = NoLeader,
+        };
+    }
+
+    /// <summary>The problem of a manager that has no state to assess yet.</summary>
+    /// <param name="address">What it advertises.</param>
+    /// <param name="isJoining">Its log is open, and does not have it as a member.</param>
+    public static Symptom WithoutState(string address, bool isJoining)
+    {
+        var step = isJoining
+            ? "waits for a leader to add it to the Raft group"
+            : "is reading its state, or waits for the other managers";
+        return Starting() with
+        {
+            Cause = $"this manager, at {address}, {step}; it knows nothing of the swarm's health yet",
+            Candidates = [Remedy.Manual("ask another manager; if it lasts, the swarmd log here has the cause")],
         };
     }
 
@@ -88,10 +106,20 @@ public static class ManagerProblems
             // The others may well reach it.
             var cause = $"unreachable from {view.NodeName(askerId)} at {manager.Addr}: the manager does not answer";
             var connect = $"start swarmd on {subject.Name}, or let {view.NodeName(askerId)} connect to {manager.Addr}";
-            var remedy = view.Find<Node>(manager.Id) is { } node && TaskFacts.IsDown(node)
-                ? NodeRemedies.Start(view, node)
-                : Remedy.Manual(connect);
-            return new Symptom(ProblemKinds.ManagerUnreachable, Severity.Warning, subject, cause, remedy)
+            Remedy[] remedies = [Remedy.Manual(connect)];
+            var node = view.Find<Node>(manager.Id);
+            if (node is not null && TaskFacts.IsDown(node))
+            {
+                remedies = [NodeRemedies.Start(view, node)];
+            }
+            else if (WrongAddresses.NotOwned(node, manager.Addr) is { } reason)
+            {
+                cause += $"; {reason}";
+                var move = Remedy.Manual($"give {subject.Name} that address, or restart its swarmd with another");
+                remedies = [move, .. remedies];
+            }
+
+            return new Symptom(ProblemKinds.ManagerUnreachable, Severity.Warning, subject, cause, remedies)
             {
                 Delay = ProbeDelay,
                 IsFinding = true,

@@ -9,6 +9,7 @@ internal static class ProblemKinds
     public const string ManagerStarting = "manager-starting";
     public const string ManagerLocked = "manager-locked";
     public const string ManagerDegraded = "manager-degraded";
+    public const string PromotionIncomplete = "promotion-incomplete";
     public const string BackupFailed = "backup-failed";
     public const string BackupDamaged = "backup-damaged";
     public const string BackupConflict = "backup-conflict";
@@ -24,6 +25,7 @@ internal static class ProblemKinds
     public const string LoginExpiry = "login-expiry";
     public const string TokenExpiry = "token-expiry";
     public const string NetworkAddresses = "network-addresses";
+    public const string NetworkOverlap = "network-overlap";
     public const string NodeDown = "node-down";
     public const string NodeCertificate = "node-certificate";
     public const string DuplicateIdentity = "duplicate-identity";
@@ -71,6 +73,7 @@ internal static class ProblemKinds
     public const string PathMtu = "path-mtu";
     public const string MtuMismatch = "mtu-mismatch";
     public const string ManagerPort = "manager-port";
+    public const string ManagerAddress = "manager-address";
     public const string ClockSkew = "clock-skew";
     public const string SlowDisk = "slow-disk";
     public const string DiskFailed = "disk-failed";

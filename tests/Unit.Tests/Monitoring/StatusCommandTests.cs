@@ -73,8 +73,9 @@ public sealed class StatusCommandTests : CommandLineTest
     [Fact]
     public async Task UnknownStackOrAnOlderManager_IsAnError_NotACleanBill()
     {
-        await FailsAsync("stack shopp has no services", "status", "--stack", "shopp");
         await FailsAsync("upgrade its swarmd", "status");
+        OtherServices.Add(new Answer(new ListProblemsResponse { Summary = new() }));
+        await FailsAsync("stack shopp has no services", "status", "--stack", "shopp");
     }
 
     private sealed class Answer(ListProblemsResponse response) : Problems.ProblemsBase
