@@ -134,6 +134,28 @@ public sealed class Swarm
         });
     }
 
+    /// <summary>Runs <c>swarmd join</c>, which may fail, and starts swarmd when that calls systemctl.</summary>
+    /// <param name="host">A host without state.</param>
+    /// <param name="address">A manager's HOST:PORT.</param>
+    /// <param name="asManager">Chooses the token.</param>
+    public async Task<BufferedCommandResult> TryJoinCommandAsync(Host host, string address, bool asManager = false)
+    {
+        const string Request = "/run/lab-start-swarmd";
+        var tokens = await TokensAsync();
+        var token = asManager ? tokens.Manager : tokens.Worker;
+        await host.WriteAsync("bin/systemctl", $"#!/bin/sh\ntouch {Request}\n", executable: true);
+        var joining = host.TryAsync(host.Swarmd.Program, "join", "--token", token, address);
+        await Wait.UntilAsync("join calls systemctl", () => joining.IsCompleted || File.Exists(host.PathOf(Request)));
+        File.Delete(host.PathOf("bin/systemctl"));
+        if (File.Exists(host.PathOf(Request)))
+        {
+            File.Delete(host.PathOf(Request));
+            await host.Swarmd.StartAsync();
+        }
+
+        return await joining;
+    }
+
     internal void Dispose()
     {
         foreach (var host in _lab.Hosts.Append(_lab.Client))

@@ -57,7 +57,7 @@ public sealed class Swarmd
         string[] executor = UsesEngine && _host.Engine.Process.WasStarted
             ? ["--executor", "docker", "--docker-socket", "unix:///var/run/docker.sock"]
             : ["--executor", "process"];
-        if (flags.Contains("--expect-docker"))
+        if (Flags.Concat(flags).Contains("--expect-docker"))
         {
             executor = [];
         }
