@@ -7,6 +7,7 @@ using SwarmOrleans.Daemon.Consoles;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.Disks;
 using SwarmOrleans.EngineApi.Registries;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Raft;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo;
@@ -168,6 +169,19 @@ internal sealed partial class ManagerSupervisor(
         LogDemoted();
     }
 
+    private static List<HostSubnet> ReadOwnSubnets()
+    {
+        try
+        {
+            return [.. HostSubnet.Parse(MachineAddresses.Read(IPAddress.Any).Select(a => a.ToString()))];
+        }
+        catch (IOException)
+        {
+            // A manager with a configured address also runs in a sandbox without netlink.
+            return [];
+        }
+    }
+
     private ManagerOptions Options(RootCa? newCluster, bool force)
     {
         var own = options.AdvertiseRemoteApi.ToString();
@@ -184,6 +198,7 @@ internal sealed partial class ManagerSupervisor(
             OnUnreachable = addressing.ReportObstacle,
             ControlSocket = options.ControlSocket,
             ConsoleAddress = options.ConsoleAddress,
+            OwnSubnets = ReadOwnSubnets(),
             Hostname = options.Hostname,
             NewCluster = newCluster,
             ForceNewCluster = force,
