@@ -69,7 +69,8 @@ internal sealed class Examiner(ISwarmStore store, PeerChannels peers, Dispatcher
     private async Task<Way> MeasureAsync(Manager manager, CancellationToken cancellationToken)
     {
         var hostname = store.Current.Find<Node>(manager.Id)?.Description?.Hostname ?? "";
-        var path = new Way { NodeId = manager.Id, Hostname = hostname, Addr = manager.Addr };
+        var dialed = options.Security.Paths.Resolve(manager.Addr);
+        var path = new Way { NodeId = manager.Id, Hostname = hostname, Addr = dialed };
         try
         {
             await new WayProbe(options.TimeProvider).MeasureAsync(peers.To(manager.Addr), path, cancellationToken);

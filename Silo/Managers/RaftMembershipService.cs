@@ -23,20 +23,20 @@ public sealed class RaftMembershipService(GroupMembers members, ISwarmStore stor
         var failure = new JoinFailure { NodeId = nodeId, Addr = request.Addr, Source = source };
         try
         {
-            var response = await AdmitAsync(request, context);
+            var response = await AdmitAsync(nodeId, request, context);
             Failures?.Remove(nodeId);
             return response;
         }
         catch (RpcException e)
         {
             failure.Error = e.Status.Detail;
-            failure.IsUnreachable = failure.Error.StartsWith("could not connect", StringComparison.Ordinal);
+            failure.IsUnreachable = failure.Error.StartsWith(JoinAdvice.NotConnected, StringComparison.Ordinal);
             Failures?.Add(failure);
             throw;
         }
     }
 
-    private async Task<JoinResponse> AdmitAsync(JoinRequest request, ServerCallContext context)
+    private async Task<JoinResponse> AdmitAsync(string nodeId, JoinRequest request, ServerCallContext context)
     {
         if (ManagerCapabilities.AdmissionError(store.Current, request.Capabilities) is { } error)
         {
@@ -51,7 +51,6 @@ public sealed class RaftMembershipService(GroupMembers members, ISwarmStore stor
 
         try
         {
-            var nodeId = CallerContext.NodeIdOf(context, security);
             using var path = new JoinerPath(store, security, nodeId, address);
             await path.FindAsync(CallerContext.AddressOf(context), context.CancellationToken);
             var joined = await members.JoinAsync(nodeId, address, request.BootId, context.CancellationToken);

@@ -34,7 +34,17 @@ internal sealed class ManagersProbe(
         if (store.Leadership is { IsLeader: false, LeaderAddress: null })
         {
             var localTasks = await options.CountLocalTasks(cancellationToken);
-            symptoms.Add(QuorumProblems.Of(view, store.ManagerId, probes, localTasks));
+            var symptom = QuorumProblems.Of(view, store.ManagerId, probes, localTasks);
+            var address = options.AdvertiseRemoteApi.Address;
+
+            // A configured address may be that of a NAT router.
+            var belongsOnInterface = !options.IsAddressConfigured && !IPAddress.IsLoopback(address);
+            if (belongsOnInterface && probes.Count > 1 && NetworkCards.MtuOf(address) == 0)
+            {
+                symptom = QuorumProblems.WithoutAddress(symptom, options.Hostname, address.ToString());
+            }
+
+            symptoms.Add(symptom);
         }
 
         return symptoms;

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Cli.Commands.Monitoring;
 internal static class StatusDeadline
 {
     // With the start of the program, that is less than ten seconds.
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(7);
 
     /// <exception cref="CommandException">The time is up.</exception>
     public static async Task<T> WaitAsync<T>(Task<T> answer, GlobalOptions globals, CancellationToken cancellationToken)

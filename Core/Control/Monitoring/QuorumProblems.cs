@@ -31,6 +31,17 @@ public static class QuorumProblems
         return witness is null ? Lost(view, self, probes, running) : CutOff(view, self, witness, running);
     }
 
+    /// <summary>The same for a manager that waits for its address, which is no reason to give the others up.</summary>
+    public static Symptom WithoutAddress(Symptom symptom, string name, string address)
+    {
+        ArgumentNullException.ThrowIfNull(symptom);
+        return symptom with
+        {
+            Cause = $"no interface of {name} has its address {address}; {symptom.Cause}",
+            Candidates = [Remedy.Manual($"repair the network of {name}, so that it has {address} again")],
+        };
+    }
+
     // A follower names its leader for a moment after that one has stepped down.
     private static bool HasLeader(StoreView view, ManagerProbe witness, IReadOnlyList<ManagerProbe> probes)
     {
