@@ -10,10 +10,12 @@ namespace SwarmOrleans.Lab.Traffic;
 /// </summary>
 public sealed class PacketCapture
 {
-    // The capture ends when the file $1.stop appears, or with the lab.
+    // The capture ends when the file $1.stop appears, or with the lab. The kernel hands packets over after up to two
+    // seconds; with --immediate-mode, its buffer holds too few of them for a download.
     private const string Script = """
-        tcpdump -Z root --immediate-mode -U -B 65536 -ni "$2" -w "$1" "$3" 2> "$1.log" &
+        nice -n -10 tcpdump -Z root -U -B 65536 -ni "$2" -w "$1" "$3" 2> "$1.log" &
         while [ ! -e "$1.stop" ] && kill -0 $!; do sleep 0.1; done
+        sleep 2.5
         kill $!
         wait $!
         """;
