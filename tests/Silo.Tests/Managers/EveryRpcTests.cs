@@ -122,7 +122,6 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("RestoreControl", "GetRestore") => CallerRole.ReadOnly,
         ("RestoreControl", _) => CallerRole.Operator,
         ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
-        (_, "ProbePath") => Callers.Node,
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
