@@ -41,6 +41,8 @@ var cores = new Option<double[]>("--cores")
 };
 var releases = new Option<int>("--releases") { Description = "releases of the site", DefaultValueFactory = _ => 64 };
 var backups = new Option<int>("--backups") { Description = "backups among them", DefaultValueFactory = _ => 20 };
+var encrypts = new Option<bool>("--encrypt-traffic") { Description = "turn that cluster setting on" };
+Option[] outageOptions = [rounds, swarmd, encrypts];
 Option[] powerOnOptions = [swarmd, earlier, cores, rounds];
 Option[] memoryOptions = [swarmd, earlier, releases, backups];
 Option[] sessionOptions = [managers, agents, published, seconds, released, swarmd, noRestart, disk];
@@ -67,8 +69,8 @@ return await new RootCommand("Load programs: each starts what it measures, print
         FailoverLoad.RunAsync(
             given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds),
             given.GetValue(faults)!, given.GetValue(disk)!, report)),
-    Load("outages", "failed calls when a machine goes, beside swarm mode, as root", [rounds, swarmd], (given, report) =>
-        OutageLoad.RunAsync(given.GetValue(rounds), given.GetValue(swarmd), report)),
+    Load("outages", "failed calls when a machine goes, beside swarm mode, as root", outageOptions, (given, report) =>
+        OutageLoad.RunAsync(given.GetValue(rounds), given.GetValue(swarmd), given.GetValue(encrypts), report)),
     Load("power-on", "from power-on to serving, beside Docker Compose, as root", powerOnOptions, (given, report) =>
         PowerOnLoad.RunAsync(Products(given, "Compose"), given.GetValue(cores)!, given.GetValue(rounds), report)),
     Load("memory", "a manager's memory after use, beside swarm mode, as root", memoryOptions, (given, report) =>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the Debian package on Debian's own kernel, in emulated machines beside the hosts of ../networks/hosts.sh.
-#   tests/kernel/run.sh [PART...]    cgroups, neighbors, wireguard, nfs or reboot; without a name, all
+#   tests/kernel/run.sh [PART...]    cgroups, neighbors, wireguard, nfs, reboot or, as the last, traffic; without a name, all
 # As root, on Debian for x64. Also needs debootstrap, e2fsprogs, openssh-client, qemu-system-x86, tcpdump,
 # wireguard-go and wireguard-tools.
 #   PACKAGE=FILE    the package to test; by default it is built
@@ -19,6 +19,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/wireguard.sh"
 . "$here/nfs.sh"
 . "$here/reboot.sh"
+. "$here/traffic.sh"
 
 quoted() { sed 's/^/    | /'; }
 
@@ -31,11 +32,11 @@ start_lab() {
 
 finish() {
   [ "$1" = 0 ] || show_guests "$worker"
-  [ -n "${KEEP:-}" ] || power_off "$worker"
+  [ -n "${KEEP:-}" ] || { power_off "$worker"; power_off "$second"; }
   leave_lab "$1"
 }
 
-[ $# -gt 0 ] || set -- cgroups neighbors wireguard nfs reboot
+[ $# -gt 0 ] || set -- cgroups neighbors wireguard nfs reboot traffic
 for part; do [ "$(type -t "part_$part")" = function ] || { echo "run.sh: no part \"$part\"" >&2; exit 2; }; done
 [ -n "${PACKAGE:-}" ] || "$here/../../package" linux-x64 > /dev/null
 package=${PACKAGE:-$(find "$here/../../artifacts/packages" -name '*_amd64.deb' | sort -V | tail -n 1)}

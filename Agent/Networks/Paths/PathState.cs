@@ -21,7 +21,7 @@ internal sealed record PathState(PathRules Rules)
     public IPAddress? Alternative { get; init; }
 
     /// <summary>WireGuard replies to where a packet came from. VXLAN needs both directions.</summary>
-    public bool Works => Rules.IsTunnel ? Reaches || IsReached : Reaches && IsReached;
+    public bool Works => Rules.IsTunnel ? Reaches || (IsReached && Alternative is not null) : Reaches && IsReached;
 
     private NetworkNode Self => Rules.Self;
 

@@ -13,10 +13,10 @@ internal static class OutageLoad
     private static readonly int[] SecondsOff = [45, 5, 20, 10, 15];
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(3);
 
-    public static async Task RunAsync(int rounds, string? swarmd, Report report)
+    public static async Task RunAsync(int rounds, string? swarmd, bool encrypts, Report report)
     {
         var sides = await Task.WhenAll(
-            MeasureAsync(Ours, rounds, swarmd, report), MeasureAsync(Theirs, rounds, null, report));
+            MeasureAsync(Ours, rounds, swarmd, encrypts, report), MeasureAsync(Theirs, rounds, null, false, report));
         report.Row("calls", "failed", "worst round", "slowest, s", "event, product and path");
         var results = sides.SelectMany(side => side).OrderBy(result => result.Outage);
         foreach (var group in results.GroupBy(result => $"{result.Outage}, {result.Product}, {result.Path}"))
@@ -36,9 +36,15 @@ internal static class OutageLoad
     private static int FailedByName(List<Result> results) =>
         results.Where(r => r.Path == OutageSite.RoundRobin).Sum(r => r.Calls.Count(call => call.HasFailed));
 
-    private static async Task<List<Result>> MeasureAsync(string product, int rounds, string? swarmd, Report report)
+    private static async Task<List<Result>> MeasureAsync(
+        string product, int rounds, string? swarmd, bool encrypts, Report report)
     {
         await using var site = await OutageSite.StartAsync(isSwarmMode: product == Theirs, swarmd);
+        if (encrypts)
+        {
+            await site.EncryptTrafficAsync();
+        }
+
         var results = new List<Result>();
         for (var round = 0; round < rounds; round++)
         {

@@ -84,6 +84,8 @@ internal sealed class OutageSite(TestLab lab, bool isSwarmMode) : IAsyncDisposab
         });
     }
 
+    public Task EncryptTrafficAsync() => lab.Swarm.CtlAsync("cluster", "update", "default", "--encrypt-traffic");
+
     public ValueTask DisposeAsync() => lab.DisposeAsync();
 
     private Task<string> DockerAsync(params string[] arguments) =>
