@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using System.Security.Cryptography;
 
 namespace SwarmOrleans.Agent.Networks;
 
@@ -33,6 +34,9 @@ internal sealed class LinkProbe : IDisposable
     public LinkProbe(IPeerSocket socket, TimeProvider time)
     {
         (_socket, _time) = (socket, time);
+
+        // Every ICMP socket gets the replies to all others, so two instances must not use the same numbers.
+        _last = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _ = ReceiveAsync();
     }
 
