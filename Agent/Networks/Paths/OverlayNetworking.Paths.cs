@@ -13,7 +13,7 @@ public sealed partial class OverlayNetworking
 
     private readonly AsyncSignal _pathsWake = new();
     private ByteString _pathKey = ByteString.Empty;
-    private PathFinder? _paths;
+    private DataPathFinder? _paths;
 
     /// <summary>Waits a while for paths to all nodes that are up, and returns warnings about them.</summary>
     /// <param name="encryptsNetworks">The swarm needs WireGuard for its networks.</param>
@@ -96,7 +96,7 @@ public sealed partial class OverlayNetworking
             using var socket = new PathSocket(_pathsWake.Set);
             using var key = PathKey.Open(Files.PathKey);
             _pathKey = key.Public;
-            _paths = new PathFinder(_state, key, socket, Time, _options.Logger);
+            _paths = new DataPathFinder(_state, key, socket, Time, _options.Logger);
             await _paths.RunAsync(_pathsWake, cancellationToken);
         }
         catch (SocketException e)

@@ -40,6 +40,23 @@ public sealed class LinkProbeTests : IDisposable
         Assert.Equal(("no response within 2.4 s", null, 6), (way.Problem, way.RoundTrip, _links.Sent));
     }
 
+    [Fact]
+    public void ReplyToAnotherInstance_IsNotAnAnswer()
+    {
+        using var silent = _links.Join(3);
+        using var second = new LinkProbe(_links.Join(4), _thread.Time);
+        _ = second.MeasureAsync(Mesh.Hop(3), mtu: 1500, new Way(), TestContext.Current.CancellationToken);
+        _ = ReplyToTheFirstAsync();
+
+        Assert.NotEmpty(Measure(node: 5, TimeSpan.FromSeconds(3)).Problem);
+
+        async Task ReplyToTheFirstAsync()
+        {
+            var request = (await silent.ReceiveAsync())!.Value.Message;
+            await silent.SendAsync([LinkProbe.Reply, .. request[1..]], Mesh.Hop(1));
+        }
+    }
+
     public void Dispose()
     {
         _probe.Dispose();

@@ -18,7 +18,7 @@ internal sealed class PathMachine : IPathSocket, IDisposable
         Node.PathKey = _key.Public;
         Node.LocalAddresses.AddRange(addresses.Select(address => $"{address}/24"));
         State = new OverlayState(Node.Id, () => { });
-        Finder = new PathFinder(State, _key, this, time, NullLogger.Instance);
+        Finder = new DataPathFinder(State, _key, this, time, NullLogger.Instance);
     }
 
     /// <summary>As the managers list it.</summary>
@@ -26,7 +26,7 @@ internal sealed class PathMachine : IPathSocket, IDisposable
 
     public OverlayState State { get; }
 
-    public PathFinder Finder { get; }
+    public DataPathFinder Finder { get; }
 
     public Queue<PathPacket> Inbox { get; } = [];
 

@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>Probes one port at a peer's endpoints, and chooses among those that answer. Not thread-safe.</summary>
-internal sealed class PathSearch(PathRules rules, byte[] key, IPathSocket socket)
+internal sealed class DataPathSearch(PathRules rules, byte[] key, IPathSocket socket)
 {
     // VXLAN sends from other ports than its own, so its probes must open no NAT or firewall for the way back.
     private const int PlainSourcePort = 54789;

@@ -6,7 +6,7 @@ using SwarmOrleans.Security;
 namespace SwarmOrleans.Tests.Unit.Agent.Networks;
 
 /// <summary>Two machines with both networks, in virtual time (NET-19).</summary>
-public sealed class PathFinderTests : IDisposable
+public sealed class DataPathFinderTests : IDisposable
 {
     private readonly FakeTimeProvider _time = new();
     private readonly PathMachine _a;
@@ -14,7 +14,7 @@ public sealed class PathFinderTests : IDisposable
     private Func<PathPacket, bool> _isLost = _ => false;
     private int _sent;
 
-    public PathFinderTests()
+    public DataPathFinderTests()
     {
         _a = new PathMachine(1, _time, ["203.0.113.1", "10.0.0.1"]);
         _b = new PathMachine(2, _time, ["203.0.113.2", "10.0.0.2"]);

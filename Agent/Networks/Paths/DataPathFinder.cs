@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>Keeps a search for each peer and port, and gives the router the paths that they choose (NET-19).</summary>
-internal sealed partial class PathFinder(
+internal sealed partial class DataPathFinder(
     OverlayState state, PathKey key, IPathSocket socket, TimeProvider time, ILogger logger)
 {
     private const int MaxPacketsPerStep = 8192;
@@ -17,7 +17,7 @@ internal sealed partial class PathFinder(
 
     private readonly long _start = time.GetTimestamp();
     private readonly ConcurrentDictionary<(uint Number, bool IsTunnel), PathState> _states = [];
-    private Dictionary<(uint Number, bool IsTunnel), PathSearch> _searches = [];
+    private Dictionary<(uint Number, bool IsTunnel), DataPathSearch> _searches = [];
     private long _nodesVersion = -1;
 
     /// <summary>Null for a path that is not probed. Thread-safe.</summary>
@@ -119,7 +119,7 @@ internal sealed partial class PathFinder(
         }
     }
 
-    private PathSearch? Continue(PathSearch? earlier, PathRules rules)
+    private DataPathSearch? Continue(DataPathSearch? earlier, PathRules rules)
     {
         if (earlier?.Rules.Peer.PathKey == rules.Peer.PathKey)
         {
@@ -127,7 +127,7 @@ internal sealed partial class PathFinder(
             return earlier;
         }
 
-        return key.SharedWith(rules.Peer.PathKey) is { } shared ? new PathSearch(rules, shared, socket) : null;
+        return key.SharedWith(rules.Peer.PathKey) is { } shared ? new DataPathSearch(rules, shared, socket) : null;
     }
 
     [LoggerMessage(6320, LogLevel.Information, "reaching node {Node} at {Endpoint}")]
