@@ -51,7 +51,7 @@ internal sealed partial class DataPathFinder(
         FollowNodes();
         for (var i = 0; i < MaxPacketsPerStep && socket.Take() is { } packet; i++)
         {
-            if (PathProbe.Parse(packet.Payload) is { } probe)
+            if (DataPathProbe.Parse(packet.Payload) is { } probe)
             {
                 _searches.GetValueOrDefault((probe.Sender, probe.IsTunnel))?.Receive(probe, packet, now);
             }

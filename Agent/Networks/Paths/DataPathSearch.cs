@@ -42,7 +42,7 @@ internal sealed class DataPathSearch(PathRules rules, byte[] key, IPathSocket so
         }
     }
 
-    public void Receive(PathProbe probe, PathPacket packet, TimeSpan now)
+    public void Receive(DataPathProbe probe, PathPacket packet, TimeSpan now)
     {
         if (!probe.IsSignedIn(packet.Payload, key))
         {
@@ -111,7 +111,7 @@ internal sealed class DataPathSearch(PathRules rules, byte[] key, IPathSocket so
     private TimeSpan NextRound() =>
         _sentAt + (Best is { Misses: 0 } || _failedRounds > MaxMisses ? Interval : FirstRetry * (1 << _failedRounds));
 
-    private void Answer(PathProbe probe, PathPacket packet, TimeSpan now)
+    private void Answer(DataPathProbe probe, PathPacket packet, TimeSpan now)
     {
         var reply = (probe with { Sender = Rules.Self.Number, IsReply = true }).Sign(key);
         socket.Send(new PathPacket(packet.To, packet.From, reply));
@@ -178,7 +178,7 @@ internal sealed class DataPathSearch(PathRules rules, byte[] key, IPathSocket so
 
         candidate.Mtu = Math.Max(0, socket.MtuOf(source) - (source.IsIPv4() ? 0 : IPv6Overhead));
         var port = Rules.IsTunnel ? Rules.Self.PortOf(isTunnel: true) : PlainSourcePort;
-        var probe = new PathProbe(Rules.Self.Number, Rules.IsTunnel, candidate.Nonce)
+        var probe = new DataPathProbe(Rules.Self.Number, Rules.IsTunnel, candidate.Nonce)
         {
             IsDiagnostic = !candidate.IsAllowed,
         };

@@ -86,7 +86,7 @@ internal sealed class PathSocket : IPathSocket, IDisposable
         [
             .. Step(isIPv4 ? LoadHeaderLength : LoadIndex, 0),
             .. Step(LoadWordAfterIndex, UdpHeader),
-            .. Step(SkipUnlessEqual, PathProbe.Magic, skipped: 1),
+            .. Step(SkipUnlessEqual, DataPathProbe.Magic, skipped: 1),
             .. Step(Return, MaxPacket),
             .. Step(Return, 0),
         ];

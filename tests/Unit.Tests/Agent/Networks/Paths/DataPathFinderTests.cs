@@ -145,14 +145,14 @@ public sealed class DataPathFinderTests : IDisposable
     public void Probe_WithAnyBitChanged_IsRejected()
     {
         var key = new byte[32];
-        var probe = new PathProbe(7, IsTunnel: true, Nonce: 99);
-        Assert.Equal(probe, PathProbe.Parse(probe.Sign(key)));
+        var probe = new DataPathProbe(7, IsTunnel: true, Nonce: 99);
+        Assert.Equal(probe, DataPathProbe.Parse(probe.Sign(key)));
         for (var bit = 0; bit < probe.Sign(key).Length * 8; bit++)
         {
             var packet = probe.Sign(key);
             packet[bit / 8] ^= (byte)(1 << (bit % 8));
-            Assert.False(PathProbe.Parse(packet)?.IsSignedIn(packet, key) ?? false);
-            Assert.Null(PathProbe.Parse(packet.AsSpan(0, bit / 8)));
+            Assert.False(DataPathProbe.Parse(packet)?.IsSignedIn(packet, key) ?? false);
+            Assert.Null(DataPathProbe.Parse(packet.AsSpan(0, bit / 8)));
         }
     }
 

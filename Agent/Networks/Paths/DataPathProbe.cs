@@ -7,7 +7,7 @@ namespace SwarmOrleans.Agent.Networks;
 /// <param name="Sender">The number of the node that sends it.</param>
 /// <param name="IsTunnel">It tests the WireGuard port.</param>
 /// <param name="Nonce">A reply repeats it.</param>
-internal sealed record PathProbe(uint Sender, bool IsTunnel, ulong Nonce)
+internal sealed record DataPathProbe(uint Sender, bool IsTunnel, ulong Nonce)
 {
     /// <summary>"SOP1" is neither a VXLAN header nor a WireGuard message, so their devices drop it.</summary>
     public const uint Magic = 0x534f5031;
@@ -21,7 +21,7 @@ internal sealed record PathProbe(uint Sender, bool IsTunnel, ulong Nonce)
     public bool IsDiagnostic { get; init; }
 
     /// <summary>Null for another kind of packet. The result is not authenticated.</summary>
-    public static PathProbe? Parse(ReadOnlySpan<byte> packet)
+    public static DataPathProbe? Parse(ReadOnlySpan<byte> packet)
     {
         if (packet.Length != Length || BinaryPrimitives.ReadUInt32BigEndian(packet) != Magic)
         {
@@ -29,7 +29,7 @@ internal sealed record PathProbe(uint Sender, bool IsTunnel, ulong Nonce)
         }
 
         var sender = BinaryPrimitives.ReadUInt32BigEndian(packet[4..]);
-        return new PathProbe(sender, packet[16] == 1, BinaryPrimitives.ReadUInt64BigEndian(packet[8..]))
+        return new DataPathProbe(sender, packet[16] == 1, BinaryPrimitives.ReadUInt64BigEndian(packet[8..]))
         {
             IsReply = packet[17] == 1,
             IsDiagnostic = packet[18] == 1,
