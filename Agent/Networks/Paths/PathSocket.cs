@@ -105,8 +105,12 @@ internal sealed class PathSocket : IPathSocket, IDisposable
         var socket = new Socket(any.AddressFamily, SocketType.Raw, ProtocolType.Udp);
         _sockets.Add(socket);
         Filter(socket, any.IsIPv4());
-        socket.Bind(new IPEndPoint(any, 0));
+
+        // On [::], .NET's first receive sets an IPv4 option, which a raw IPv6 socket refuses. So that receive starts
+        // on a multicast address, which needs no interface. A raw socket can be bound again.
+        socket.Bind(new IPEndPoint(any.IsIPv4() ? any : IPAddress.Parse("ff0e::1"), 0));
         _ = ReceiveAsync(socket, new IPEndPoint(any, 0));
+        socket.Bind(new IPEndPoint(any, 0));
     }
 
     private async Task ReceiveAsync(Socket socket, IPEndPoint any)
