@@ -24,6 +24,14 @@ internal static class WrongAddresses
             return isElsewhere ? $"{address} is a loopback address" : null;
         }
 
+        // The node has tried that one too.
+        var hasPublicPath = manager is not null && manager.ReachedAt.Any(
+            text => IPEndPoint.TryParse(text, out var other) && AddressScope.IsPublic(other.Address));
+        if (hasPublicPath && !AddressScope.IsPublic(address))
+        {
+            return null;
+        }
+
         return NotOwned(manager, endPoint) ?? OutOfReach(source, address);
     }
 
