@@ -10,6 +10,7 @@ namespace SwarmOrleans.Control.Monitoring;
 public static class PromotionProblems
 {
     private static readonly TimeSpan JoinDelay = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>Their symptoms, with the causes that the leader's probe has.</summary>
     public static IEnumerable<Symptom> Of(StoreView view, IReadOnlyList<ManagerProbe> probes)
@@ -21,7 +22,8 @@ public static class PromotionProblems
             // A manager has a row during each attempt to add it. A node that is DOWN is listed as that.
             if (leader?.JoinFailures.FirstOrDefault(failure => failure.NodeId == node.Id) is { } failure)
             {
-                yield return Refused(view, node, leader.ManagerId, failure) with { IsFinding = true };
+                var refused = Refused(view, node, leader.ManagerId, failure);
+                yield return refused with { IsFinding = true, Delay = RefusalDelay };
             }
             else if (view.Find<Manager>(node.Id) is null && node.Status?.State == NodeStatus.Types.State.Ready)
             {
