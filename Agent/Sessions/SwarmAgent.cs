@@ -153,7 +153,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
                     throw new NodeRemovedException(((RpcException)e).Status.Detail);
                 }
 
-                LogSessionEnded(link.Address, e is RpcException rpc ? rpc.Status.Detail : e.Message);
+                LogSessionEnded(link.Address, ReasonOf(e));
                 options.Managers.ReportFailure(link);
                 options.OnSessionFailed?.Invoke(e);
             }
@@ -208,6 +208,13 @@ public sealed partial class SwarmAgent(AgentOptions options)
             WatchDescriptionAsync(description, ending.Token),
             WatchIdentityAsync(identity, ending.Token));
     }
+
+    private static string ReasonOf(Exception failure) => failure switch
+    {
+        RpcException { Status.Detail.Length: > 0 } rpc => rpc.Status.Detail,
+        RpcException { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => "no answer in time",
+        _ => failure.Message,
+    };
 
     private static async Task EndWithFirstAsync(CancellationTokenSource ending, params Task[] parts)
     {

@@ -14,6 +14,7 @@ internal sealed partial class AddressKeeper(
     StateDirectory state, Func<IReadOnlyList<HostAddress>> readAddresses, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
 
     private bool _wasAlone;
 
@@ -41,7 +42,7 @@ internal sealed partial class AddressKeeper(
         return address;
     }
 
-    /// <summary>Returns once the Raft log and an interface both have the address.</summary>
+    /// <summary>Runs until cancelled. Once the address has arrived, only its interface can replace it.</summary>
     /// <exception cref="AddressChangedException">The manager needs another.</exception>
     public async Task WatchAsync(IPAddress current, Func<int?> countManagers, CancellationToken cancellationToken)
     {
@@ -52,9 +53,10 @@ internal sealed partial class AddressKeeper(
             LogWaiting(current);
         }
 
+        var hasArrived = false;
         while (true)
         {
-            await Task.Delay(PollInterval, time, cancellationToken);
+            await Task.Delay(hasArrived ? IdleInterval : PollInterval, time, cancellationToken);
             if (TryReadAddresses() is not { } available)
             {
                 continue;
@@ -74,7 +76,8 @@ internal sealed partial class AddressKeeper(
 
             if (member.Address.Equals(current) && TryRemember(current, available))
             {
-                return;
+                hasArrived = true;
+                continue;
             }
 
             // A move that is under way has had its wait.
@@ -82,7 +85,7 @@ internal sealed partial class AddressKeeper(
             var hasWaited = isMoving
                 || StaysOffline(member with { Address = current }, available)
                 || time.GetElapsedTime(since) >= AddressChoice.Patience;
-            var next = ChoiceOf(member).Among(available, hasWaited);
+            var next = ChoiceOf(member).Among(available, hasWaited && !hasArrived);
             if (!next.Equals(current))
             {
                 throw new AddressChangedException(next);

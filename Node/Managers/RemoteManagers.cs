@@ -141,16 +141,19 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
 
     public void ReportFailure(IManagerLink link)
     {
+        var advertised = ((ManagerLink)link).Advertised;
         lock (_lock)
         {
-            _known.Observe(link.Address, ManagerWeights.Bad);
-            _failed = link.Address;
+            _known.Observe(advertised, ManagerWeights.Bad);
+            _failed = advertised;
         }
     }
 
     private sealed class ManagerLink(string address, string streamAddress, SecurityConfig security, GrpcChannel channel) : IManagerLink, IAuthorityLink
     {
-        public string Address => address;
+        public string Advertised { get; } = address;
+
+        public string Address { get; } = security.Paths.Resolve(address);
 
         public CallInvoker Invoker { get; } = channel.CreateCallInvoker();
 

@@ -82,7 +82,12 @@ public sealed partial class ManagerPathFinder(SecurityConfig security, ILogger l
     {
         var proof = await FindAsync(manager, search.Candidates, cancellationToken);
         _paths.ForgetDials(manager);
-        if (!search.Accept(manager, proof?.Path, Now))
+        if (proof is null)
+        {
+            _paths.NoteDown(manager);
+        }
+
+        if (!search.Accept(manager, proof?.Path, Now, _paths.WasUp(manager)))
         {
             return null;
         }

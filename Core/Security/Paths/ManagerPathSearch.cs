@@ -7,7 +7,7 @@ namespace SwarmOrleans.Security;
 /// <param name="mustProbe">Probes until one succeeds, even if the path is the best already.</param>
 internal sealed class ManagerPathSearch(List<string> candidates, bool mustProbe)
 {
-    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(5);
 
@@ -34,14 +34,14 @@ internal sealed class ManagerPathSearch(List<string> candidates, bool mustProbe)
     }
 
     /// <summary>Takes the best address that has answered, if any. True if it is the path from now on.</summary>
-    public bool Accept(KnownManager manager, string? answered, TimeSpan now)
+    /// <remarks>A path that was up, while both machines stayed up, has failed and is not just late.</remarks>
+    public bool Accept(KnownManager manager, string? answered, TimeSpan now, bool wasUp = false)
     {
         mustProbe &= answered is null;
         var isWorse = answered is not null && candidates.IndexOf(answered) > candidates.IndexOf(manager.Path);
-        if (isWorse && manager.IsProven)
+        if (isWorse && manager.IsProven && !wasUp)
         {
             _onlyWorseSince ??= now;
-            _backoff = TimeSpan.Zero;
             if (now - _onlyWorseSince < FallbackDelay)
             {
                 _nextAt = now + DialTimeout;
@@ -50,6 +50,7 @@ internal sealed class ManagerPathSearch(List<string> candidates, bool mustProbe)
         }
 
         _onlyWorseSince = null;
+        _backoff = isWorse ? TimeSpan.Zero : _backoff;
         _backoff = TimeSpan.FromTicks(Math.Clamp(2 * _backoff.Ticks, FirstBackoff.Ticks, MaxBackoff.Ticks));
         _nextAt = now + _backoff;
         return answered is not null;

@@ -17,6 +17,7 @@ public sealed class ManagerPaths(TimeProvider time)
     // By node ID.
     private readonly ConcurrentDictionary<string, long> _unansweredSince = new();
     private readonly ConcurrentDictionary<string, string> _observed = new();
+    private readonly ConcurrentDictionary<string, bool> _wasUp = new();
     private ImmutableArray<KnownManager> _all = [];
     private string[] _unclaimed = [];
     private string? _file;
@@ -69,6 +70,7 @@ public sealed class ManagerPaths(TimeProvider time)
         if (manager?.NodeId == nodeId)
         {
             _unansweredSince.TryRemove(nodeId, out _);
+            _wasUp[nodeId] = true;
             return true;
         }
 
@@ -86,7 +88,7 @@ public sealed class ManagerPaths(TimeProvider time)
         }
     }
 
-    /// <summary>Notes where a manager's connection came from. Behind one-to-one NAT, it can be dialed there.</summary>
+    /// <summary>Notes where a manager's packets came from. Behind NAT or after a move, it may listen there.</summary>
     public void NoteSource(string nodeId, IPAddress source)
     {
         if (_all.FirstOrDefault(m => m.NodeId == nodeId) is { IsConfigured: false } manager
@@ -116,8 +118,14 @@ public sealed class ManagerPaths(TimeProvider time)
 
     internal void ForgetDials(KnownManager manager) => _unansweredSince.TryRemove(manager.NodeId, out _);
 
+    /// <summary>The path has worked since this node started, and since the manager last answered nowhere.</summary>
+    internal bool WasUp(KnownManager manager) => _wasUp.ContainsKey(manager.NodeId);
+
+    internal void NoteDown(KnownManager manager) => _wasUp.TryRemove(manager.NodeId, out _);
+
     internal void Adopt(KnownManager manager, string path)
     {
+        _wasUp[manager.NodeId] = true;
         Change(all => [.. all.Select(m => IsSame(m) ? m.ProvenAt(path) : m)]);
 
         bool IsSame(KnownManager other) => other.NodeId == manager.NodeId && other.Address == manager.Address;

@@ -66,6 +66,22 @@ public sealed class LastingAddressTests : AddressLabTest
     }
 
     [Fact]
+    public async Task OnlyManagerThatIsRenumberedWhileItRuns_IsFoundByItsWorker()
+    {
+        await StartAsync(new LabOptions { Hosts = 2 });
+        await Swarm.CtlAsync(
+            "service", "create", "--name", "web", "--image", "tiny", "--no-resolve-image", "--publish", "8080:80",
+            "--mode", "global");
+        await Swarm.UntilRunningAsync("web", 2);
+
+        await ShellAsync(Hosts[0], "ip addr flush eth0; ip addr add 10.232.0.51/24 dev eth0");
+
+        await UntilAdvertisedAsync(Hosts[0], "10.232.0.51:4242");
+        await UntilLoggedAsync(Hosts[1], "with manager 10.232.0.51:4242 established");
+        await Swarm.UntilReadyAsync(Hosts);
+    }
+
+    [Fact]
     public async Task Worker_KeepsAnAddressThatHasWorked_WhenItsManagerAdvertisesAWrongOne()
     {
         await StartAsync(new LabOptions { Hosts = 2, Engines = false });

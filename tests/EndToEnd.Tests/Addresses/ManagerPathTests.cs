@@ -81,6 +81,20 @@ public sealed class ManagerPathTests : AddressLabTest
     }
 
     [Fact]
+    public async Task PrivateLinkThatFails_IsLeftForThePublicOne()
+    {
+        await StartHostsAsync(Uplink.TwoInterfaces, Uplink.TwoInterfaces);
+        await CreateAsync();
+        await JoinAsync(Hosts[1], "10.0.0.10:4242");
+        await RequireWorkingAsync();
+
+        await ShellAsync(Hosts[0], "iptables -I INPUT -i eth1 -j DROP");
+
+        await UntilLoggedAsync(Hosts[1], $"with manager {Hosts[0].Swarmd.Address} established");
+        await RequireWorkingAsync();
+    }
+
+    [Fact]
     public async Task DefaultListener_ServesBothFamilies_AndWorksWithIPv6Disabled()
     {
         await StartHostsAsync(Uplink.DualStack, Uplink.IPv6Only, Uplink.TwoInterfaces);

@@ -111,11 +111,20 @@ public sealed class ManagerPathsTests : IDisposable
     }
 
     [Fact]
+    public void WorsePath_IsTakenAtOnce_IfNeitherMachineHasRestarted()
+    {
+        var manager = new KnownManager("m", Public, Public).ProvenAt(Private);
+        var search = new ManagerPathSearch([Private, Public], mustProbe: false);
+
+        Assert.True(search.Accept(manager, Public, TimeSpan.Zero, wasUp: true));
+    }
+
+    [Fact]
     public void BestPath_IsProbedOnlyAfterAnUnansweredDial_AndAnOnlyOneNever()
     {
         var manager = new KnownManager("m", Private, Private).ProvenAt(Private);
         var search = new ManagerPathSearch([Private, Public], mustProbe: false);
-        var unanswered = TimeSpan.FromSeconds(5);
+        var unanswered = TimeSpan.FromSeconds(2);
 
         Assert.Null(search.DueIn(manager, null, TimeSpan.Zero));
         Assert.Equal(TimeSpan.Zero, search.DueIn(manager, unanswered, TimeSpan.Zero));
