@@ -80,6 +80,12 @@ internal sealed partial class AddressKeeper(
                 continue;
             }
 
+            // The group may reach it on another interface, and need its vote.
+            if (hasArrived && !member.IsAlone)
+            {
+                continue;
+            }
+
             // A move that is under way has had its wait.
             var isMoving = !member.Address.Equals(current) && available.Any(a => a.Address.Equals(current));
             var hasWaited = isMoving
