@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -23,6 +24,9 @@ public sealed class OverlayOptions
 
     /// <summary>UDP port at <see cref="Address"/>; 0 for the cluster's.</summary>
     public uint Port { get; init; }
+
+    /// <summary>Gets a node's ID and address when the path to it changes.</summary>
+    public Action<string, IPAddress>? OnPeerAddress { get; init; }
 
     /// <summary>Clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

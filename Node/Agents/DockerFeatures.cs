@@ -196,6 +196,7 @@ internal sealed class DockerFeatures(
             Address = usesApiAddress ? options.AdvertiseRemoteApi.Address.ToString() : options.DataPathAddress,
             IsAddressDetected = usesApiAddress && options.DetectsAddress,
             JoinAddress = JoinRecord.Load(state.Path)?.Ip ?? "",
+            OnPeerAddress = security.Paths.NoteSource,
             Port = options.DataPathPort,
             StateDirectory = state.Path,
             Logger = loggers.CreateLogger<OverlayNetworking>(),

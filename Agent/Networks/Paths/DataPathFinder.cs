@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 
@@ -19,6 +20,9 @@ internal sealed partial class DataPathFinder(
     private readonly ConcurrentDictionary<(uint Number, bool IsTunnel), PathState> _states = [];
     private Dictionary<(uint Number, bool IsTunnel), DataPathSearch> _searches = [];
     private long _nodesVersion = -1;
+
+    /// <inheritdoc cref="OverlayOptions.OnPeerAddress" />
+    public Action<string, IPAddress>? OnPeerAddress { get; init; }
 
     /// <summary>Null for a path that is not probed. Thread-safe.</summary>
     public PathState? StateOf(uint number, bool isTunnel) => _states.GetValueOrDefault((number, isTunnel));
@@ -83,6 +87,10 @@ internal sealed partial class DataPathFinder(
         if (path.Endpoint != rules.Current.Endpoint)
         {
             LogPath(logger, rules.Peer.Hostname, path.Endpoint);
+            if (path.Target() is { } target)
+            {
+                OnPeerAddress?.Invoke(rules.Peer.Id, target.Address);
+            }
         }
     }
 

@@ -96,7 +96,10 @@ public sealed partial class OverlayNetworking
             using var socket = new PathSocket(_pathsWake.Set);
             using var key = PathKey.Open(Files.PathKey);
             _pathKey = key.Public;
-            _paths = new DataPathFinder(_state, key, socket, Time, _options.Logger);
+            _paths = new DataPathFinder(_state, key, socket, Time, _options.Logger)
+            {
+                OnPeerAddress = _options.OnPeerAddress,
+            };
             await _paths.RunAsync(_pathsWake, cancellationToken);
         }
         catch (SocketException e)
