@@ -25,6 +25,7 @@ internal sealed class PathSocket : IPathSocket, IDisposable
     private readonly Channel<PathPacket> _received = Channel.CreateBounded<PathPacket>(MaxQueued);
     private readonly List<Socket> _sockets = [];
     private readonly Action _arrived;
+    private string? _failure;
 
     /// <exception cref="SocketException">The kernel refused.</exception>
     public PathSocket(Action arrived)
@@ -41,7 +42,16 @@ internal sealed class PathSocket : IPathSocket, IDisposable
 
     public int MtuOf(IPAddress address) => HostNetwork.MtuOf(NetworkNamespace.Host, address);
 
-    public PathPacket? Take() => _received.Reader.TryRead(out var packet) ? packet : null;
+    /// <exception cref="NetworkException">A socket has failed since the last call.</exception>
+    public PathPacket? Take()
+    {
+        if (Interlocked.Exchange(ref _failure, null) is { } failure)
+        {
+            throw new NetworkException(failure);
+        }
+
+        return _received.Reader.TryRead(out var packet) ? packet : null;
+    }
 
     public void Send(PathPacket packet)
     {
@@ -130,7 +140,8 @@ internal sealed class PathSocket : IPathSocket, IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // It is closed. A socket that is not connected gets no ICMP errors.
+            // A socket that is not connected gets no ICMP errors, so this one lasts.
+            _failure = $"cannot receive on {any.Address}: {e.Message}";
         }
     }
 
