@@ -55,7 +55,9 @@ public sealed class ManagerPathTests : AddressLabTest
         Assert.Equal("10.0.0.12", (await Swarm.NodeAsync(Hosts[2])).Status.Addr);
         foreach (var host in Hosts)
         {
-            var connections = await host.RunAsync("ss", "-Htn", "state", "established", "dport = 4242");
+            // While its manager starts, an agent may dial its own machine.
+            var toOthers = $"dport = 4242 and not dst {host.Address}";
+            var connections = await host.RunAsync("ss", "-Htn", "state", "established", toOthers);
             Assert.DoesNotContain("203.0.113.", connections, StringComparison.Ordinal);
         }
     }
