@@ -55,7 +55,9 @@ public sealed class ManagerPathTests : AddressLabTest
         Assert.Equal("10.0.0.12", (await Swarm.NodeAsync(Hosts[2])).Status.Addr);
         foreach (var host in Hosts)
         {
-            var connections = await host.RunAsync("ss", "-Htn", "state", "established", "dport = 4242");
+            // While its manager starts, an agent may dial its own machine.
+            var toOthers = $"dport = 4242 and not dst {host.Address}";
+            var connections = await host.RunAsync("ss", "-Htn", "state", "established", toOthers);
             Assert.DoesNotContain("203.0.113.", connections, StringComparison.Ordinal);
         }
     }
@@ -78,6 +80,20 @@ public sealed class ManagerPathTests : AddressLabTest
                 $"{manager} publishes its public address",
                 async () => (await Swarm.NodeAsync(manager)).ReachedAt.SequenceEqual([manager.Swarmd.Address]));
         }
+    }
+
+    [Fact]
+    public async Task PrivateLinkThatFails_IsLeftForThePublicOne()
+    {
+        await StartHostsAsync(Uplink.TwoInterfaces, Uplink.TwoInterfaces);
+        await CreateAsync();
+        await JoinAsync(Hosts[1], "10.0.0.10:4242");
+        await RequireWorkingAsync();
+
+        await ShellAsync(Hosts[0], "iptables -I INPUT -i eth1 -j DROP");
+
+        await UntilLoggedAsync(Hosts[1], $"with manager {Hosts[0].Swarmd.Address} established");
+        await RequireWorkingAsync();
     }
 
     [Fact]
