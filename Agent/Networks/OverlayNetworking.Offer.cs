@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Networks;
@@ -9,12 +10,14 @@ public sealed partial class OverlayNetworking
 {
     private const int MaxAddresses = 16;
 
+    private static readonly TimeSpan KeyRetryInterval = TimeSpan.FromSeconds(10);
+
     private readonly Lock _openingLock = new();
     private Task _opening = Task.CompletedTask;
     private FileStream? _hostLock;
     private ByteString _key = ByteString.Empty;
     private string _hostProblem = "";
-    private int? _wireGuardPrograms;
+    private long? _keySoughtAt;
 
     /// <summary>What the host lacks for overlay networking; empty if nothing, or if it is not expected here.</summary>
     public string HostProblem => _hostProblem;
@@ -29,7 +32,7 @@ public sealed partial class OverlayNetworking
         lock (_openingLock)
         {
             _opening = Refusal.Length > 0 && _opening.IsCompleted ? Task.Run(OpenAsync, CancellationToken.None) : _opening;
-            if (_opening.IsCompleted && _key.IsEmpty && _wireGuardPrograms < CountWireGuardPrograms())
+            if (_opening.IsCompleted && IsKeyDue())
             {
                 _opening = Task.Run(FindKeyAsync, CancellationToken.None);
             }
@@ -55,7 +58,9 @@ public sealed partial class OverlayNetworking
     /// <summary>Takes the host's overlay networking, which only one agent can hold.</summary>
     internal bool TryHoldHost() => Environment.IsPrivilegedProcess && (_hostLock ??= HostNetwork.TryLock(HostNames.AgentLock)) is not null;
 
-    private static int CountWireGuardPrograms() => ((string[])["wg", "wireguard-go"]).Count(Shell.Has);
+    // The tools, the kernel module or wireguard-go may have been installed.
+    private bool IsKeyDue() =>
+        _key.IsEmpty && _keySoughtAt is { } last && Time.GetElapsedTime(last) > KeyRetryInterval && Shell.Has("wg");
 
     private async Task OpenAsync()
     {
@@ -78,8 +83,9 @@ public sealed partial class OverlayNetworking
 
     private async Task FindKeyAsync()
     {
-        _wireGuardPrograms = CountWireGuardPrograms();
-        _key = await EncryptionKey.FindAsync(Files.Key, _shell, _options.Logger);
+        var logger = _keySoughtAt is null ? _options.Logger : NullLogger.Instance;
+        _keySoughtAt = Time.GetTimestamp();
+        _key = await EncryptionKey.FindAsync(Files.Key, _shell, logger);
     }
 
     [LoggerMessage(6302, LogLevel.Information, "overlay networking is unavailable on this node: {Reason}")]

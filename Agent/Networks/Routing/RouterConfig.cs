@@ -17,7 +17,8 @@ internal sealed class RouterConfig(RouterSelf self)
     public int LocalTasks { get; set; }
 
     /// <summary>False if the node has no task on an overlay network and no tunnel, and no port is published.</summary>
-    public bool IsNeeded => LocalTasks > 0 || !Ports.IsEmpty || !Peers.IsEmpty || Parts.Find(ProxyAccess.Part) is not null;
+    public bool IsNeeded =>
+        LocalTasks > 0 || !Ports.IsEmpty || !Peers.IsEmpty || Parts.Find(ProxyAccess.Part) is not null;
 
     /// <summary>Devices, neighbours and routes. A part replaces an earlier one with the same key.</summary>
     public Claims<string, RouterPart> Parts { get; } = new();

@@ -47,7 +47,7 @@ public static class TrafficProblems
                 Severity.Critical,
                 ProblemObjects.OfNode(node.Id, node.DisplayName()),
                 "it lacks WireGuard, so no traffic passes between its tasks and other nodes",
-                Remedy.Manual($"{TrafficRules.Install}, and restart swarmd"),
+                Remedy.Manual(TrafficRules.Install),
                 turnOff);
         }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
+using SwarmOrleans.Security;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -31,6 +32,23 @@ public static class TrafficRules
         .Select(text => IPEndPoint.TryParse(text, out var endpoint) ? endpoint.Address.ToString() : null)
         .OfType<string>()
         .Distinct();
+
+    /// <summary>Where routes reach a worker's host. It stays private while the session uses a public network.</summary>
+    public static string HostAddressOf(Node node)
+    {
+        var offer = node.Description?.NetworkOffer;
+        if (!AddressScope.IsPublic(node.Status.Addr)
+            || !IPAddress.TryParse(offer?.JoinAddress, out var joined)
+            || AddressScope.IsPublic(joined))
+        {
+            return node.Status.Addr;
+        }
+
+        return offer.LocalAddresses
+            .OrderByDescending(text => IPNetwork.TryParse(text, out var subnet) && subnet.Contains(joined))
+            .Select(text => text.Split('/')[0])
+            .FirstOrDefault(address => !AddressScope.IsPublic(address), "");
+    }
 
     /// <summary>Why a node must not register; null if it may.</summary>
     public static string? SessionRefusal(StoreView view, Node node, NodeDescription? description)

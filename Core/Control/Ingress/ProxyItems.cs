@@ -74,7 +74,7 @@ public static class ProxyItems
 
         var isOverlay = transport == RouteTransport.Overlay;
         var isMapped = !isOverlay && !node.Description.RunsProcesses() && !task.Networks.Any(n => n.Network.DriverName() == NetworkFacts.Host);
-        var address = isOverlay ? task.Networks.FirstOrDefault(n => n.Network.IsIngress())?.Addresses.FirstOrDefault()?.Split('/')[0] : view.Find<Manager>(node.Id)?.Addr ?? node.Status.Addr;
+        var address = isOverlay ? task.Networks.FirstOrDefault(n => n.Network.IsIngress())?.Addresses.FirstOrDefault()?.Split('/')[0] : view.Find<Manager>(node.Id)?.Addr ?? TrafficRules.HostAddressOf(node);
         return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(view, service, task, isMapped) is not { } ports ? null : new ProxyBackend
         {
             ServiceId = service.Id,

@@ -73,6 +73,19 @@ public sealed class TrafficSwitchTests : MonitoredTest
         Assert.Null(TrafficRules.SessionRefusal(View, new Node { NetworkNumber = 5 }, bare));
     }
 
+    [Theory]
+    [InlineData("10.0.0.1", "10.0.0.2")]
+    [InlineData("203.0.113.1", "203.0.113.2")]
+    [InlineData("", "203.0.113.2")]
+    public void RouteToAHost_StaysOnTheNetworkOfTheJoin(string joined, string expected)
+    {
+        var node = View.Find<Node>("b")!.Clone();
+        node.Description.NetworkOffer.JoinAddress = joined;
+        node.Description.NetworkOffer.LocalAddresses.AddRange(["203.0.113.2/24", "192.168.0.2/24", "10.0.0.2/24"]);
+
+        Assert.Equal(expected, TrafficRules.HostAddressOf(node));
+    }
+
     private void Save(TrafficEncryption state) =>
         Change<Cluster>(View.Cluster!.Id, cluster => cluster.TrafficEncryption = state);
 }
