@@ -10,7 +10,7 @@ internal static class SchedulingServices
     public static void AddScheduling(this IServiceCollection services)
     {
         services.AddLeaderLoop(
-            (store, s) => new AllocatorLoop(store) { OwnSubnets = s.Get<ManagerOptions>().OwnSubnets });
+            (store, s) => new AllocatorLoop(store) { OwnSubnets = s.GetService<ManagerOptions>()?.OwnSubnets ?? [] });
         services.AddLeaderLoop((store, s) => new SchedulerLoop(store, s.Time(), s.GetService<DecisionJournal>()));
         services.AddLeaderLoop((store, s) => new ConstraintEnforcerLoop(store, s.Time()));
         services.AddLeaderLoop((store, _) => new ReaperLoop(store));
