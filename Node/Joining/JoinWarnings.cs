@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Security;
 
 namespace SwarmOrleans.Daemon.Joining;
 
@@ -42,6 +43,12 @@ internal static class JoinWarnings
             var traffic = encryptsNetworks ? "traffic of routes and published ports" : "overlay traffic";
             yield return $"{traffic} goes unencrypted to the public address {publicPath}; "
                 + "run: swarmctl cluster update default --encrypt-traffic";
+        }
+        else if (description.NetworkOffer is null && AddressScope.IsPublic(node.Status?.Addr))
+        {
+            // Without overlay networking, the node knows neither its paths nor the setting.
+            yield return "unless the swarm has --encrypt-traffic, "
+                + $"overlay traffic crosses the public address {node.Status?.Addr} unencrypted";
         }
     }
 }
