@@ -39,9 +39,9 @@ public sealed class CheckoutTests : LabTest
         await RunAsync(Server, $"{Up} -d --no-build");
         Assert.Equal("1\n", await ReadAsync("/version"));
         Assert.Contains($"{second} (web built from {first})", await RunAsync(Server, "swarmctl compose history"));
-        Assert.DoesNotContain("Building", await RunAsync(Client, $"{Up} -d"));
 
         Assert.Contains("Building web", await RunAsync(Server, $"{Up} -d"));
+        Assert.DoesNotContain("Building", await RunAsync(Client, $"{Up} -d"));
         Assert.Equal("2\n", await ReadAsync("/version"));
 
         await CommitAsync("echo text > README");
