@@ -20,12 +20,10 @@ public static class StreamDialer
         ArgumentNullException.ThrowIfNull(security);
         using var timeout = new CancellationTokenSource(ConnectTimeout, security.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        IDisposable owner = socket;
+        IDisposable? owner = null;
         try
         {
-            await socket.ConnectAsync(security.Paths.EndPointOf(address), either.Token);
-            var tls = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            var tls = new SslStream(await TcpDialer.ConnectAsync(security.Paths.EndPointOf(address), either.Token));
             owner = tls;
             await tls.AuthenticateAsClientAsync(security.ClientOptions(new SslApplicationProtocol(Protocol)), either.Token);
             var stream = NodeStream.Over(tls, peer, security.Time, tls.Dispose);
@@ -35,7 +33,7 @@ public static class StreamDialer
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException or NodeStreamException)
         {
-            owner.Dispose();
+            owner?.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
             throw new NodeStreamException($"cannot reach {peer} through the manager at {address}: {(timeout.IsCancellationRequested ? "timed out" : e.Message)}", isTransient: true, e);
         }
