@@ -36,7 +36,8 @@ internal sealed class TrafficFlag(GlobalOptions globals)
 
         var state = await new TrafficControl.TrafficControlClient(globals.Connect(result)).SetTrafficEncryptionAsync(
             new SetTrafficEncryptionRequest { Enabled = enabled }, cancellationToken: cancellationToken);
-        await globals.Error.WriteLineAsync($"Traffic between nodes is {(enabled ? "encrypted" : "not encrypted")}.");
+        var outcome = enabled ? "encrypted" : "not encrypted, except on encrypted networks";
+        await globals.Error.WriteLineAsync($"Traffic between nodes is {outcome}.");
         foreach (var warning in state.Warnings)
         {
             await globals.Error.WriteLineAsync($"Warning: {warning}");
