@@ -12,7 +12,7 @@ cleanup() {
 trap cleanup EXIT
 
 # Packages of one version are never read again: each run has its own.
-version=0.3.0-test$(date +%s)
+version=0.4.0-test$(date +%s)
 VERSION=$version ./package nuget > /dev/null
 mv artifacts/packages/*"$version.nupkg" "$work"
 cat > "$work/nuget.config" << CONFIG

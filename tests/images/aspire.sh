@@ -7,7 +7,7 @@ export LAB=${LAB:-/tmp/swarm-aspire}
 root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/images/client.sh"
 . "$root/tests/networks/real-stack/stand-ins.sh"
-dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")") registry=127.0.0.1:25000 version=0.3.0-test$(date +%s)
+dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")") registry=127.0.0.1:25000 version=0.4.0-test$(date +%s)
 export NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false ASPIRE_CLI_TELEMETRY_OPTOUT=1 DOTNET_ROOT=$dotnet_root
 
 serve_base_image() {
@@ -30,7 +30,7 @@ new_machine() {
   machine=$lab/$1
   mkdir -p "$machine/home"
   cp -r "$root/examples/guestbook" "$machine/"
-  sed -i "s/\"0.3.0\"/\"$version\"/" "$machine"/guestbook/Guestbook.AppHost/*.csproj
+  sed -i "s/\"0.4.0\"/\"$version\"/" "$machine"/guestbook/Guestbook.AppHost/*.csproj
   echo "<configuration><packageSources><add key=\"swarm\" value=\"$lab/packages\" /></packageSources></configuration>" > "$machine/guestbook/nuget.config"
   for project in Api Migration Web; do dotnet restore "$machine/guestbook/$project" -r linux-x64 -v q; done
   dotnet restore "$machine/guestbook/Guestbook.AppHost" -v q
