@@ -12,10 +12,10 @@ internal static class ControlSocket
 
     public static CallInvoker Connect(string path) => Over(UnixSocketHandler.To(path));
 
-    public static CallInvoker Over(SocketsHttpHandler handler, bool isTls = false)
+    public static CallInvoker Over(HttpMessageHandler handler, bool isTls = false)
     {
         // A call says itself which trace it belongs to.
-        handler.ActivityHeadersPropagator = null;
+        (handler as SocketsHttpHandler)?.ActivityHeadersPropagator = null;
         return CallTraces.Around(GrpcChannel.ForAddress(isTls ? $"https://{LoginConnector.ServerName}" : "http://localhost", new GrpcChannelOptions
         {
             MaxReceiveMessageSize = null,

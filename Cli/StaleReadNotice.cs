@@ -6,7 +6,7 @@ namespace SwarmOrleans.Cli;
 /// <summary>Allows stale reads while the cluster has no leader, and prints a warning.</summary>
 internal sealed class StaleReadNotice(TextWriter error) : Interceptor
 {
-    private const string Header = "swarm-stale-read";
+    public const string Header = "swarm-stale-read";
 
     private bool _hasWarned;
 

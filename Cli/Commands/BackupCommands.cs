@@ -21,34 +21,39 @@ internal static class BackupCommands
         {
             var path = result.GetValue(file)!;
             var request = new BackupRequest { Passphrase = await ReadAsync(result.GetValue(passphrase), cancellationToken), AllowStale = result.GetValue(stale) };
-            using var call = new Backups.BackupsClient(globals.Connect(result)).Backup(request, cancellationToken: cancellationToken);
-            var partial = path + ".part";
-            try
-            {
-                await using (var stream = LocalFiles.CreatePrivate(partial))
-                {
-                    await foreach (var part in call.ResponseStream.ReadAllAsync(cancellationToken))
-                    {
-                        await stream.WriteAsync(part.Content.Memory, cancellationToken);
-                    }
-
-                    stream.Flush(flushToDisk: true);
-                }
-
-                DurableFile.Move(partial, Path.GetFullPath(path));
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                throw new CommandException($"{path}: {e.Message}");
-            }
-            finally
-            {
-                File.Delete(partial);
-            }
-
+            await SaveAsync(globals.Connect(result), request, path, cancellationToken);
             globals.Output.WriteLine($"{path}: {new FileInfo(path).Length} bytes");
         });
         return command;
+    }
+
+    public static async Task SaveAsync(
+        CallInvoker manager, BackupRequest request, string path, CancellationToken cancellationToken)
+    {
+        using var call = new Backups.BackupsClient(manager).Backup(request, cancellationToken: cancellationToken);
+        var partial = path + ".part";
+        try
+        {
+            await using (var stream = LocalFiles.CreatePrivate(partial))
+            {
+                await foreach (var part in call.ResponseStream.ReadAllAsync(cancellationToken))
+                {
+                    await stream.WriteAsync(part.Content.Memory, cancellationToken);
+                }
+
+                stream.Flush(flushToDisk: true);
+            }
+
+            DurableFile.Move(partial, Path.GetFullPath(path));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandException($"{path}: {e.Message}");
+        }
+        finally
+        {
+            File.Delete(partial);
+        }
     }
 
     public static Command Restore(GlobalOptions globals)
@@ -140,7 +145,7 @@ internal static class BackupCommands
 
     private static Option<string?> PassphraseOption(string more) => new("--passphrase-file") { Description = $"file that holds the passphrase; {more}" };
 
-    private static async Task<string> ReadAsync(string? file, CancellationToken cancellationToken)
+    public static async Task<string> ReadAsync(string? file, CancellationToken cancellationToken)
     {
         try
         {

@@ -13,6 +13,7 @@ internal static class ClusterCommands
     {
         List(globals), Inspect(globals), Update(globals), JoinCommandLine.Create(globals), LockingCommands.UnlockKey(globals), LockingCommands.Unlock(globals),
         BackupCommands.Backup(globals), BackupCommands.Restore(globals), ClusterStatusCommand.Create(globals),
+        Machines.MachineCommands.Create(globals), Machines.MachineCommands.Upgrade(globals),
     };
 
     private static Command List(GlobalOptions globals)

@@ -38,6 +38,12 @@ internal static class LockingCommands
         {
             using var input = new StreamReader(globals.OpenInput());
             var key = (await input.ReadLineAsync(cancellationToken))?.Trim() ?? "";
+            if (globals.Manager.SelectedContext(result) is { IsSsh: true, Endpoints.Count: > 1 } context)
+            {
+                await Contexts.ContextUnlock.RunAsync(context, key, globals.Output, cancellationToken);
+                return;
+            }
+
             await new Locking.LockingClient(globals.Connect(result)).UnlockAsync(new UnlockRequest { UnlockKey = key }, cancellationToken: cancellationToken);
         });
         return command;

@@ -18,6 +18,7 @@ internal static class NodeCommands
     {
         List(globals),
         Inspect(globals),
+        Machines.MachineCommands.Add(globals),
         Drain(globals),
         SetAvailability(globals, "pause", Availability.Pause, "was already paused", "Stop scheduling new tasks on nodes"),
         SetAvailability(globals, "activate", Availability.Active, "is already active", "Resume scheduling tasks on nodes"),

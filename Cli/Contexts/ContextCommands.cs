@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net.Sockets;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Commands;
@@ -18,7 +19,7 @@ internal static class ContextCommands
     private static Command New(GlobalOptions globals)
     {
         var name = new Argument<string>("NAME");
-        var endpoints = new Argument<string[]>("ENDPOINT") { Description = "ssh://[USER@]HOST[:PORT][/SOCKET], or manager addresses as HOST[:PORT]", Arity = ArgumentArity.OneOrMore };
+        var endpoints = new Argument<string[]>("ENDPOINT") { Description = "managers, all as ssh://[USER@]HOST[:PORT][/SOCKET] or all as HOST[:PORT]", Arity = ArgumentArity.OneOrMore };
         var login = new Option<string?>("--login") { Description = "directory from swarmctl login create, for manager addresses; its files are copied", HelpName = "DIRECTORY" };
         var use = new Option<bool>("--use") { Description = "also make it the current context" };
         var command = new Command("create", "Create a context that connects by ssh or mTLS") { name, endpoints, login, use };
@@ -54,7 +55,7 @@ internal static class ContextCommands
         return command;
     }
 
-    private static void MakeCurrent(GlobalOptions globals, ParseResult result, string name)
+    public static void MakeCurrent(GlobalOptions globals, ParseResult result, string name)
     {
         ContextStore.OfUser().Use(name);
         if (globals.Manager.HasSocket(result) || globals.Manager.NamedContext(result) is not null)
@@ -100,6 +101,11 @@ internal static class ContextCommands
                 await using var stream = new NetworkStream(socket);
                 await Task.WhenAny(globals.OpenInput().CopyToAsync(stream, cancellationToken), stream.CopyToAsync(StandardStreams.OpenOutput(), cancellationToken));
             }
+            catch (SocketException e)
+                when (e.SocketErrorCode == SocketError.AccessDenied && !Environment.IsPrivilegedProcess)
+            {
+                await DialAsRootAsync(path, cancellationToken);
+            }
             catch (Exception e) when (e is SocketException or ArgumentException)
             {
                 throw new CommandException($"cannot connect to {path}: {(e is SocketException { SocketErrorCode: SocketError.AddressNotAvailable } ? "no such socket" : e.Message)}; "
@@ -107,5 +113,16 @@ internal static class ContextCommands
             }
         });
         return command;
+    }
+
+    private static async Task DialAsRootAsync(string path, CancellationToken cancellationToken)
+    {
+        const string Script = "exec sudo -n swarmctl --socket \"$0\" context dial-stdio";
+        using var sudo = Process.Start("/bin/sh", ["-c", Script, path]);
+        await sudo.WaitForExitAsync(cancellationToken);
+        if (sudo.ExitCode != 0)
+        {
+            throw new CommandException($"cannot connect to {path} as {Environment.UserName} or with passwordless sudo");
+        }
     }
 }

@@ -15,6 +15,8 @@ internal sealed partial class ContextStore(string root)
 
     public string Current => Guarded(() => File.Exists(CurrentFile) && File.ReadAllText(CurrentFile).Trim() is { Length: > 0 } name ? name : Default);
 
+    public string Root => root;
+
     private string CurrentFile => Path.Combine(root, "current-context");
 
     private string Contexts => Path.Combine(root, "contexts");
@@ -22,6 +24,15 @@ internal sealed partial class ContextStore(string root)
     public static ContextStore OfUser() => new(Environment.GetEnvironmentVariable("SWARM_CONFIG") is { Length: > 0 } path
         ? path
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify), "swarmctl"));
+
+    public static void CheckName(string name)
+    {
+        if (!Name().IsMatch(name))
+        {
+            throw new CommandException(
+                "NAME: must have 1 to 64 letters, digits or any of . _ -, and begin with a letter or digit");
+        }
+    }
 
     public List<SwarmContext> List() => Guarded(() =>
         (Directory.Exists(Contexts) ? Directory.GetDirectories(Contexts) : []).Select(d => Path.GetFileName(d)).Where(Exists).Order(StringComparer.Ordinal).Select(Get).ToList());
@@ -32,11 +43,7 @@ internal sealed partial class ContextStore(string root)
 
     public void Create(SwarmContext context) => Guarded(() =>
     {
-        if (!Name().IsMatch(context.Name))
-        {
-            throw new CommandException("NAME: must have 1 to 64 letters, digits or any of . _ -, and begin with a letter or digit");
-        }
-
+        CheckName(context.Name);
         if (context.Name == Default || Exists(context.Name))
         {
             throw new CommandException($"context {context.Name} already exists");
@@ -51,7 +58,7 @@ internal sealed partial class ContextStore(string root)
             file.Write(content);
         }
 
-        File.WriteAllLines(Path.Combine(directory, EndpointsFile), context.Endpoints);
+        SetEndpoints(context.Name, context.Endpoints);
     });
 
     public void Use(string name) => Guarded(() =>
@@ -68,7 +75,25 @@ internal sealed partial class ContextStore(string root)
         : Get(name).Directory,
         recursive: true));
 
-    private bool Exists(string name) => Name().IsMatch(name) && File.Exists(Path.Combine(Contexts, name, EndpointsFile));
+    public void SetEndpoints(string name, IEnumerable<string> endpoints) => Write(name, EndpointsFile, endpoints);
+
+    /// <summary>The lines of a context's file; none if it is missing.</summary>
+    public string[] Read(string name, string file) => Guarded(() =>
+    {
+        var path = Path.Combine(Contexts, name, file);
+        return File.Exists(path) ? File.ReadAllLines(path) : [];
+    });
+
+    /// <summary>Replaces a context's file, whole or not at all.</summary>
+    public void Write(string name, string file, IEnumerable<string> lines) => Guarded(() =>
+    {
+        var directory = Directory.CreateDirectory(Path.Combine(Contexts, name)).FullName;
+        var temporary = Path.Combine(directory, $".{file}.{Environment.ProcessId}");
+        File.WriteAllLines(temporary, lines);
+        File.Move(temporary, Path.Combine(directory, file), overwrite: true);
+    });
+
+    public bool Exists(string name) => Name().IsMatch(name) && File.Exists(Path.Combine(Contexts, name, EndpointsFile));
 
     private void Guarded(Action access) => Guarded(() =>
     {

@@ -27,6 +27,19 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
     /// <summary>The context that the flag or the environment names.</summary>
     public string? NamedContext(ParseResult result) => result.GetValue(Context) ?? Variable("SWARM_CONTEXT");
 
+    /// <summary>Null for a socket.</summary>
+    public SwarmContext? SelectedContext(ParseResult result)
+    {
+        if (connect is not null || HasSocket(result))
+        {
+            return null;
+        }
+
+        var store = ContextStore.OfUser();
+        var name = NamedContext(result) ?? store.Current;
+        return name == ContextStore.Default ? null : store.Get(name);
+    }
+
     /// <summary>One connection per command, since ssh may ask for a passphrase.</summary>
     public CallInvoker Connect(ParseResult result, TextWriter error)
     {
@@ -45,7 +58,7 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
             error.WriteLine($"Warning: context {ignored} is ignored: --socket or SWARM_SOCKET selects {result.GetValue(Socket)}");
         }
 
-        _context = !HasSocket(result) && ContextStore.OfUser() is var store && (NamedContext(result) ?? store.Current) is not ContextStore.Default and var name ? store.Get(name) : null;
+        _context = SelectedContext(result);
         _connected = (result, _context is null ? ControlSocket.Connect(result.GetValue(Socket)!) : ControlSocket.Over(_context.CreateHandler(error), isTls: !_context.IsSsh));
         return _connected.Value.Manager;
     }

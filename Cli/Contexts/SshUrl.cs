@@ -6,9 +6,54 @@ namespace SwarmOrleans.Cli.Contexts;
 /// <summary>Parses <c>ssh://[USER@]HOST[:PORT][/SOCKET]</c>. No part can become an option of ssh or syntax of the remote shell.</summary>
 internal static partial class SshUrl
 {
-    /// <summary>The arguments of <c>ssh</c>.</summary>
+    private const string Scheme = "ssh://";
+
+    /// <summary>The arguments of <c>ssh</c> that connect to the control socket.</summary>
     /// <exception cref="FormatException">The URL is invalid.</exception>
-    public static string[] ArgumentsOf(string url)
+    public static string[] ArgumentsOf(string url, bool usesSudo = false)
+    {
+        string[] program = usesSudo ? ["sudo", "-n", "swarmctl"] : ["swarmctl"];
+        return [.. LoginOf(url), .. program, .. Option(Parse(url), "--socket", "socket"), "context", "dial-stdio"];
+    }
+
+    /// <summary>The arguments of <c>ssh</c> before the remote command.</summary>
+    /// <exception cref="FormatException">The URL is invalid.</exception>
+    public static string[] LoginOf(string url)
+    {
+        var match = Parse(url);
+        return
+        [
+            "-T", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=15", "-o", "RemoteCommand=none",
+            "-o", "ClearAllForwardings=yes", .. Option(match, "-l", "user"), .. Option(match, "-p", "port"),
+            "--", match.Groups["host"].Value,
+        ];
+    }
+
+    /// <summary>The URL of a destination, which may lack the scheme.</summary>
+    /// <exception cref="CommandException">The destination is invalid.</exception>
+    public static string Of(string destination)
+    {
+        var url = Scheme + NameOf(destination);
+        try
+        {
+            Parse(url);
+            return url;
+        }
+        catch (FormatException)
+        {
+            throw new CommandException(
+                $"\"{destination}\" must be [USER@]HOST[:PORT], with letters, digits and . _ - in each part, "
+                + "and an IPv6 address in brackets");
+        }
+    }
+
+    public static string NameOf(string url) =>
+        url.StartsWith(Scheme, StringComparison.Ordinal) ? url[Scheme.Length..] : url;
+
+    private static string[] Option(Match match, string flag, string part) =>
+        match.Groups[part].Success ? [flag, match.Groups[part].Value] : [];
+
+    private static Match Parse(string url)
     {
         var match = Pattern().Match(url);
         if (!match.Success || (match.Groups["port"] is { Success: true } port && int.Parse(port.Value, CultureInfo.InvariantCulture) is 0 or > ushort.MaxValue))
@@ -16,13 +61,7 @@ internal static partial class SshUrl
             throw new FormatException($"\"{url}\" must be ssh://[USER@]HOST[:PORT][/SOCKET], with letters, digits and . _ - in each part");
         }
 
-        return
-        [
-            "-T", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=15", .. Option("-l", "user"), .. Option("-p", "port"),
-            "--", match.Groups["host"].Value, "swarmctl", .. Option("--socket", "socket"), "context", "dial-stdio",
-        ];
-
-        string[] Option(string flag, string part) => match.Groups[part].Success ? [flag, match.Groups[part].Value] : [];
+        return match;
     }
 
     [GeneratedRegex(@"\Assh://((?<user>\w[\w.@-]*)@)?((?<host>\w[\w.-]*)|\[(?<host>[0-9a-fA-F:.]+)\])(:(?<port>[0-9]{1,5}))?(/|(?<socket>/[\w./-]+))?\z")]

@@ -4,7 +4,7 @@ namespace SwarmOrleans.Cli.Contexts;
 
 /// <summary>A named way to reach a swarm.</summary>
 /// <param name="Name">The name.</param>
-/// <param name="Endpoints">One ssh:// URL, or manager addresses for mTLS.</param>
+/// <param name="Endpoints">ssh:// URLs, or manager addresses for mTLS.</param>
 /// <param name="Directory">Where the client certificate is.</param>
 internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints, string Directory)
 {
@@ -13,8 +13,8 @@ internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints
     public bool IsSsh => Endpoints.Any(e => e.StartsWith("ssh://", StringComparison.Ordinal));
 
     /// <summary>Validates the context. The handler connects on first use.</summary>
-    /// <param name="warnings">Told if the client certificate expires soon.</param>
-    public SocketsHttpHandler CreateHandler(TextWriter? warnings = null)
+    /// <param name="warnings">Told if the client certificate expires soon, or a host key is not accepted.</param>
+    public HttpMessageHandler CreateHandler(TextWriter? warnings = null)
     {
         try
         {
@@ -32,8 +32,8 @@ internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints
                 return connector.CreateHandler();
             }
 
-            var arguments = Endpoints is [var url] ? SshUrl.ArgumentsOf(url) : throw new FormatException("an ssh:// endpoint must be the only one");
-            return new SocketsHttpHandler { UseProxy = false, EnableMultipleHttp2Connections = true, ConnectCallback = (_, _) => new(new SshStream(arguments)) };
+            var managers = Endpoints.Select(url => new SshManager(url)).ToList();
+            return new SshFailover(managers, warnings ?? TextWriter.Null, TimeProvider.System);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {

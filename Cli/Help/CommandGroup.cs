@@ -31,8 +31,8 @@ internal sealed record CommandGroup(string Title, IReadOnlyList<(string Name, st
         ]),
         new("Cluster commands",
         [
-            ("node", "List, drain, promote and remove nodes"),
-            ("cluster", "Show join commands, and change cluster settings"),
+            ("node", "Add, list, drain, promote and remove nodes"),
+            ("cluster", "Create and upgrade a swarm, and change its settings"),
             ("notify", "Send notifications about problems"),
         ]),
         new("Debugging commands",

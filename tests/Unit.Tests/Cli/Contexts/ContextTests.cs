@@ -29,7 +29,7 @@ public sealed class ContextTests : IDisposable
     [Theory]
     [InlineData("../up", "ssh://m1", "NAME: must")]
     [InlineData("default", "ssh://m1", "already exists")]
-    [InlineData("a", "ssh://m1 m2", "must be the only one")]
+    [InlineData("a", "ssh://m1 m2", "must be ssh://")]
     [InlineData("a", "ssh://m1:70000", "must be ssh://")]
     [InlineData("a", "tcp://m1:2376", "must be HOST or HOST:PORT")]
     [InlineData("a", "m1 [::1]:4242", "ca.pem")]

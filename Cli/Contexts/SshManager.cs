@@ -1,0 +1,92 @@
+using System.Net;
+using Grpc.Core;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Contexts;
+
+/// <summary>One manager of an ssh context.</summary>
+internal interface ISshManager
+{
+    string Name { get; }
+
+    /// <exception cref="HttpRequestException">ssh has failed, or the control socket is not there.</exception>
+    Task ConnectAsync(bool mayPrompt);
+
+    /// <summary>False also if the manager is locked.</summary>
+    Task<bool> HasLeaderAsync();
+
+    Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken);
+}
+
+/// <summary>HTTP/2 to a control socket, through the system's ssh.</summary>
+internal sealed class SshManager : ISshManager
+{
+    private readonly string _url;
+    private readonly CallInvoker _calls;
+    private readonly HttpMessageInvoker _invoker;
+    private string[] _arguments;
+    private string[] _options = [];
+
+    /// <exception cref="FormatException">The URL is invalid.</exception>
+    public SshManager(string url)
+    {
+        _url = url;
+        _arguments = SshUrl.ArgumentsOf(url);
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            EnableMultipleHttp2Connections = true,
+            ConnectCallback = (_, _) => new(new SshStream([.. _options, .. _arguments])),
+        };
+        _invoker = new HttpMessageInvoker(handler);
+        _calls = ControlSocket.Over(handler);
+    }
+
+    public string Name => SshUrl.NameOf(_url);
+
+    public async Task ConnectAsync(bool mayPrompt)
+    {
+        _options = mayPrompt ? [] : ["-o", "BatchMode=yes"];
+        try
+        {
+            await PingAsync();
+        }
+        catch (HttpRequestException e) when (IsDenied(e))
+        {
+            _arguments = SshUrl.ArgumentsOf(_url, usesSudo: true);
+            await PingAsync();
+        }
+    }
+
+    public async Task<bool> HasLeaderAsync()
+    {
+        var client = new Contracts.Control.ControlClient(_calls);
+        var headers = new Metadata { { StaleReadNotice.Header, "allowed" } };
+        using var call = client.ListClustersAsync(new ListClustersRequest(), headers);
+        try
+        {
+            await call;
+            return call.GetTrailers().Get(StaleReadNotice.Header) is null;
+        }
+        catch (RpcException)
+        {
+            return false;
+        }
+    }
+
+    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        _invoker.SendAsync(request, cancellationToken);
+
+    // The words of a swarmctl before 0.4.0, which does not call sudo itself.
+    private static bool IsDenied(Exception error) =>
+        error.GetBaseException().Message.Contains("denied; the host must be a manager", StringComparison.Ordinal);
+
+    // Any response proves the connection. Unlike a call, this request can be sent again.
+    private async Task PingAsync()
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "http://localhost/");
+        request.Version = HttpVersion.Version20;
+        request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        using var response = await SendAsync(request, CancellationToken.None);
+    }
+}
