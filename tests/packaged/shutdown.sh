@@ -26,11 +26,8 @@ send_traffic() {
 
 trap 'remove_machines $?' EXIT
 package=${1:?PACKAGE.deb}
-prepare_debian bookworm "$package"
-create_hosts
-name_server "$(address "$user")"
+create_lab
 make_image
-mkdir "$lab/checkout"
 cp "$package" "$lab/checkout/package.deb"
 cat > "$lab/checkout/compose.yaml" <<END
 name: shop
@@ -49,8 +46,8 @@ services:
 END
 
 for host in 0 1; do
-  boot $host "m$((host + 1))"
-  run_on $host apt-get install ./package.deb docker.io iproute2 nftables > /dev/null
+  boot $host docker
+  install_on $host ./package.deb iproute2 nftables
   engine $host import - "$image" < "$lab/image.tar" > /dev/null
 done
 run_on 0 systemctl enable --quiet --now swarmd
@@ -77,10 +74,8 @@ until_true 60 "both replicas have answered" prints '^2$' sh -c "sort -u '$lab/an
 began=$SECONDS
 run_on 1 systemctl poweroff || true
 wait "$(cat "$lab/nspawn1.pid")" || true
-rm "$lab/nspawn1.pid"
-for cgroup in $(cgroups_of 1); do find "$cgroup" -depth -type d -delete; done
 echo "  it took $((SECONDS - began)) s"
-stop_host 1
+power_off 1
 sleep 5
 rm "$lab/sending"
 wait $traffic
