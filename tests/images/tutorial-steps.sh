@@ -1,16 +1,20 @@
 # shellcheck shell=bash disable=SC2154 # hosts.sh sets the variables.
 # The tutorial's commands, and the ACME CA and S3 server that they use. Source it after hosts.sh.
-# The caller sets $root to the repository, and defines run_on HOST COMMAND...
-declare -A host_of=([m1]=0 [m2]=1 [m3]=2 [laptop]=$user)
+# The caller sets $root to the repository, and defines on_laptop COMMAND...
+page=$root/docs/getting-started/tutorial.md
 at=$(address "$user")
 target=s3:http://$at:8333/bucket
 
 start_pebble() {
-  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -addext "subjectAltName=IP:$at" -keyout "$lab/pebble.key" -out "$lab/pebble.pem" 2> /dev/null
-  jq -n --arg at "$at" --arg lab "$lab" '{pebble: {listenAddress: "\($at):14000", managementListenAddress: "\($at):15000",
-    certificate: "\($lab)/pebble.pem", privateKey: "\($lab)/pebble.key", httpPort: 80, tlsPort: 443}}' > "$lab/pebble.json"
-  detach "$user" "$lab/pebble.pid" "$lab/pebble.log" env PEBBLE_VA_NOSLEEP=1 pebble -config "$lab/pebble.json" -dnsserver "$at:53"
-  until_true 30 "Pebble answers" on "$user" curl -fsS --cacert "$lab/pebble.pem" -o "$lab/roots.pem" "https://$at:15000/roots/0"
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -addext "subjectAltName=IP:$at" \
+    -keyout "$lab/pebble.key" -out "$lab/pebble.pem" 2> /dev/null
+  jq -n --arg at "$at" --arg lab "$lab" '{pebble: {listenAddress: "\($at):14000", httpPort: 80, tlsPort: 443,
+    managementListenAddress: "\($at):15000", certificate: "\($lab)/pebble.pem", privateKey: "\($lab)/pebble.key"}}' \
+    > "$lab/pebble.json"
+  detach "$user" "$lab/pebble.pid" "$lab/pebble.log" \
+    env PEBBLE_VA_NOSLEEP=1 pebble -config "$lab/pebble.json" -dnsserver "$at:53"
+  until_true 30 "Pebble answers" \
+    on "$user" curl -fsS --cacert "$lab/pebble.pem" -o "$lab/roots.pem" "https://$at:15000/roots/0"
 }
 
 start_storage() {
@@ -25,22 +29,20 @@ start_storage() {
   cp "$lab"/safe/* "$lab/checkout/"
   jq -n '{identities: [{name: "backups", credentials: [{accessKey: "tutorial", secretKey: "tutorial-secret"}],
     actions: ["Admin", "Read", "Write", "List"]}]}' > "$lab/s3.json"
-  detach "$user" "$lab/storage.pid" "$lab/storage.log" weed server -dir="$lab/storage" -ip="$at" -s3 -s3.config="$lab/s3.json" \
-    -volume.max=100 -master.volumeSizeLimitMB=1024 -master.raftHashicorp
+  detach "$user" "$lab/storage.pid" "$lab/storage.log" weed server -dir="$lab/storage" -ip="$at" \
+    -s3 -s3.config="$lab/s3.json" -volume.max=100 -master.volumeSizeLimitMB=1024 -master.raftHashicorp
 }
 
-# Runs the page's next block on the hosts that its first line names. As a reader would, it pastes the join command that was printed.
-block=0 commands=0
+# Runs the page's next block.
+block=0
 follow() {
-  local text hosts host
+  local text
   block=$((block + 1))
-  text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$root/docs/getting-started/tutorial.md")
-  read -ra hosts <<< "$(sed -n '1s/^# on //p' <<< "$text" | tr -d ,)"
-  commands=$((commands + $(grep -vc '^#' <<< "$text")))
+  text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$page")
+  is "block $block is for the laptop" "$text" '# on laptop*'
   text=${text/YOUR_EMAIL/ops@shop.test}
   text=${text/s3:https:\/\/storage.example.com\/bucket/$target}
-  [[ $text != *'swarmd join'* ]] || text=$(grep '^echo .* | swarmd join' "$lab/terminal.log")
-  for host in "${hosts[@]}"; do
-    run_on "${host_of[$host]}" bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"
-  done
+  on_laptop bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"
 }
+
+followed_all() { is "every block was run" "$(grep -c '^```sh$' "$page")" $block; }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Follows docs/getting-started/tutorial.md word for word, on the test hosts of ../networks/hosts.sh without a swarm. As root.
+# Forms a swarm by the manual steps on the test hosts of ../networks/hosts.sh, which have no systemd, and then follows
+# docs/getting-started/tutorial.md word for word from its third block. As root.
 # Stand-ins: apt and systemctl, the images that come from a registry, and Pebble as the ACME CA. ssh and sshd are real.
 # The S3 server is SeaweedFS. At the end, all three machines are destroyed, and the site is recovered from the backup.
 # PROGRAMS names a folder with the package's swarmd and swarmctl; CORES and MEMORY limit the three machines.
@@ -22,21 +23,25 @@ mkdir -p /run/bin && ln -sf "$swarmd" "$swarmctl" /run/bin/
 SCRIPT
   cat > "$lab/bin/systemctl" <<SCRIPT
 #!/bin/sh
-setsid $(sed -n 's|^ExecStart=/usr/bin/||p' "$root/deploy/debian/swarmd.service") >> "$lab/agent\$(hostname | tr -d h).log" 2>&1 < /dev/null &
+setsid $(sed -n 's|^ExecStart=/usr/bin/||p' "$root/deploy/debian/swarmd.service") \
+  >> "$lab/agent\$(hostname | tr -d h).log" 2>&1 < /dev/null &
 echo \$! > "$lab/agent\$(hostname | tr -d h).pid"
 SCRIPT
-  printf '#!/bin/sh\nexec /usr/bin/ssh -F none -i %s -o BatchMode=yes -o UserKnownHostsFile=%s "$@"\n' "$lab/client.key" "$lab/known_hosts" > "$lab/bin/ssh"
+  printf '#!/bin/sh\nexec /usr/bin/ssh -F none -i %s -o BatchMode=yes -o UserKnownHostsFile=%s "$@"\n' \
+    "$lab/client.key" "$lab/known_hosts" > "$lab/bin/ssh"
   chmod +x "$lab"/bin/*
 }
 
 start_sshd() {
   local key
   for key in host client; do ssh-keygen -q -t ed25519 -N '' -f "$lab/$key.key"; done
-  printf '%s\n' "root:*:0:0::$lab:/bin/sh" sshd:x:990:65534::/run/sshd:/bin/false nobody:x:65534:65534::/:/bin/false > "$lab/passwd"
+  printf '%s\n' "root:*:0:0::$lab:/bin/sh" sshd:x:990:65534::/run/sshd:/bin/false nobody:x:65534:65534::/:/bin/false \
+    > "$lab/passwd"
   on 0 mount --bind "$lab/passwd" /etc/passwd
   on 0 mkdir -p /run/sshd
   detach 0 "$lab/sshd.pid" "$lab/sshd.log" "$(command -v sshd)" -De -f /dev/null -h "$lab/host.key" \
-    -o "AuthorizedKeysFile $lab/client.key.pub" -o 'StrictModes no' -o "SetEnv PATH=/run/bin:/usr/bin DOTNET_ROOT=${DOTNET_ROOT:-}"
+    -o "AuthorizedKeysFile $lab/client.key.pub" -o 'StrictModes no' \
+    -o "SetEnv PATH=/run/bin:/usr/bin DOTNET_ROOT=${DOTNET_ROOT:-}"
   echo "m1 $(cat "$lab/host.key.pub")" > "$lab/known_hosts"
 }
 
@@ -59,11 +64,15 @@ replace() {
   on "$1" apt install swarmorleans
 }
 
-certificate() { on "$user" openssl s_client -connect "$(address 1):443" -servername counter.example.com < /dev/null 2> /dev/null | openssl x509 -noout -fingerprint; }
+certificate() {
+  on "$user" openssl s_client -connect "$(address 1):443" -servername counter.example.com < /dev/null 2> /dev/null |
+    openssl x509 -noout -fingerprint
+}
 web_images() {
   local host
   for host in 0 1 2; do
-    engine $host ps -q --filter label=com.docker.swarm.service.name=counter_web | xargs -r docker -H "unix://$lab/engine$host/socket" inspect --format '{{.Image}}'
+    engine $host ps -q --filter label=com.docker.swarm.service.name=counter_web |
+      xargs -r docker -H "unix://$lab/engine$host/socket" inspect --format '{{.Image}}'
   done | sort -u
 }
 
@@ -72,7 +81,7 @@ oom_kills() {
     awk '$1 == "oom_kill" { kills += $2 } END { print kills }'
 }
 
-run_on() { on "$1" env -C "$lab/checkout" "${@:2}"; }
+on_laptop() { on "$user" env -C "$lab/checkout" "$@"; }
 
 trap 'leave_lab $?' EXIT
 hosts_up
@@ -87,12 +96,18 @@ start_sshd
 start_pebble
 start_storage
 
-follow; follow
+for host in 0 1 2 "$user"; do on "$host" apt install swarmorleans; done
+on 0 systemctl enable --now swarmd
 until_true 60 "m1 is ready" ready 1
 swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca "$lab/pebble.pem" > /dev/null
 swarm ingress disable > /dev/null
-follow; follow
+swarm cluster update default --encrypt-traffic
+join=$(swarm cluster join-command manager --pipe)
+for host in 1 2; do on $host bash -eo pipefail -c "$join"; done
 until_true 60 "three managers" managers 3
+on_laptop swarmctl context create prod ssh://root@m1 --use
+
+block=2
 follow; follow
 until_true 60 "the certificate is there" on "$user" curl -fsS https://counter.example.com/health
 follow
@@ -100,16 +115,15 @@ is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
 echo hunter2 | swarm secret create token > /dev/null
 until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
 follow
-is "every block was run" "$(grep -c '^```sh$' "$root/docs/getting-started/tutorial.md")" $block
-is "the page has $commands commands" $((commands <= 12)) 1
+followed_all
 
 began=$SECONDS
 echo '// The second release.' >> "$lab/checkout/examples/counter/server.js"
 first_image=$(web_images)
-run_on "$user" env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
+on_laptop env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
   swarmctl compose -f examples/counter/compose.yaml up --build
 is "the release runs a new image" "$(web_images)" "!($first_image)"
-run_on "$user" env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
+on_laptop env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
   swarmctl compose -f examples/counter/compose.yaml rollback
 is "the rollback runs the first image" "$(web_images)" "$first_image"
 swarm backup run
@@ -130,7 +144,8 @@ rm -rf "$lab/checkout" "$SWARM_CONFIG"
 for host in 0 1 2; do replace $host; done
 
 began=$SECONDS
-on 0 swarmd recover "$target" --password-file "$lab/safe/backup.password" --env-file "$lab/safe/backup.env" 2>&1 | tee "$lab/recover.log"
+on 0 swarmd recover "$target" --password-file "$lab/safe/backup.password" --env-file "$lab/safe/backup.env" 2>&1 |
+  tee "$lab/recover.log"
 join=$(grep -m 1 -o 'swarmd join --token .*' "$lab/recover.log")
 for host in 1 2; do on $host bash -exc "$join"; done
 until_true 300 "the site is back" on "$user" curl -fsS -m 10 -o "$lab/visit" https://counter.example.com

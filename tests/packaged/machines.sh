@@ -96,12 +96,12 @@ cgroups_of() { # HOST
 }
 
 # A host without a disk gets a copy of the image.
-boot() { # HOST [fresh|docker] [NSPAWN-FLAG...]
+boot() { # HOST [fresh|docker|FOLDER] [NSPAWN-FLAG...]
   local machine=$lab/machine$1 name cgroup
   name=$(name_of "$1")
   [ -e "$lab/host$1.pid" ] || start_host "$1"
   if [ ! -d "$machine" ]; then
-    cp -a "$debian/${2:-fresh}" "$machine"
+    env -C "$debian" cp -a "${2:-fresh}" "$machine"
     echo "$name" > "$machine/etc/hostname"
     printf '%s\n' '127.0.0.1 localhost' "127.0.1.1 $name" > "$machine/etc/hosts"
     echo "nameserver $(address "$user")" > "$machine/etc/resolv.conf"
@@ -112,7 +112,8 @@ boot() { # HOST [fresh|docker] [NSPAWN-FLAG...]
       echo $BASHPID > "$cgroup/cgroup.procs"
     done
     # Without the last argument, Debian 13 does not boot on a host with cgroup v1.
-    SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network exec setsid systemd-nspawn --boot --directory "$machine" \
+    SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network \
+      exec setsid systemd-nspawn --boot --directory "$machine" \
       --machine "${lab##*/}-$name" --register=no --keep-unit --capability=all --resolv-conf=off --console=passive \
       --bind "$lab/checkout:/srv/checkout" --bind-ro "$debian/mirror:/srv/mirror" "${@:3}" \
       --network-namespace-path="/run/netns/$machines-$1" SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
@@ -153,7 +154,7 @@ power_off() { # HOST
   [ ! -e "$lab/host$1.pid" ] || stop_host "$1"
 }
 
-reset_machine() { # HOST [fresh|docker]
+reset_machine() { # HOST [fresh|docker|FOLDER]
   power_off "$1"
   rm -rf "$lab/machine$1"
   boot "$@"

@@ -38,7 +38,8 @@ services:
     command:
       - sh
       - -c
-      - printf '#!/bin/sh\\nsleep 8; echo; hostname\\n' > /www/cgi-bin/slow; chmod +x /www/cgi-bin/slow; exec /bin/serve
+      - printf '#!/bin/sh\\nsleep 8; echo; hostname\\n' > /www/cgi-bin/slow;
+        chmod +x /www/cgi-bin/slow; exec /bin/serve
     ports: ["8080:80"]
     deploy:
       replicas: 2

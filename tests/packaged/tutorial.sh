@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Follows docs/getting-started/tutorial.md word for word with the real package, apt, systemd and the suite's Docker.
 # Stand-ins: the images that come from a registry, Pebble as the ACME CA, and SeaweedFS as the S3 server. As root.
-# Usage: [BARE=1] tests/packaged/tutorial.sh SUITE PACKAGE.deb
-# With BARE, m3 installs the package with --no-install-recommends, and the rest only after it has joined.
+# Usage: [SUITE=trixie] tests/packaged/tutorial.sh PACKAGE.deb
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 LAB=$(mktemp -d /tmp/packaged-XXXX)
@@ -10,56 +9,83 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/networks/hosts.sh"
 . "$root/tests/networks/real-stack/stand-ins.sh"
 . "$root/tests/packaged/machines.sh"
+. "$root/tests/packaged/swarm.sh"
 . "$root/tests/images/tutorial-steps.sh"
 export no_proxy=$at
 
+# As unattended upgrades do after a first boot. It ends 30 seconds after the setup has begun.
+hold_dpkg_lock() { # HOST
+  # shellcheck disable=SC2016 # These are Perl's variables.
+  run_on "$1" systemd-run --quiet --unit lock-holder perl -MFcntl -e '
+    open my $file, ">", "/var/lib/dpkg/lock-frontend" or die;
+    fcntl $file, F_SETLKW, my $whole = pack "s x30", F_WRLCK or die;
+    sleep 1 until -e "/run/systemd/transient/swarmorleans-setup.service";
+    sleep 30'
+  until_true 30 "dpkg is locked on $(name_of "$1")" prints 'Could not get lock' run_on "$1" apt-get check
+}
+
+docker_process() { run_on "$1" systemctl show --property MainPID docker; }
+
 trap 'remove_machines $?' EXIT
-package=${2:?PACKAGE.deb}
-prepare_debian "${1:?SUITE}" "$package"
-create_hosts
-mkdir "$lab/checkout"
+package=${1:?PACKAGE.deb}
+create_lab
 cp -r "$root/examples" "$package" "$lab/checkout/"
-name_server "$at" --host-record="m1,$(address 0)" --host-record="counter.example.com,$(address 1)"
 start_pebble
 start_storage
-for name in m1 m2 m3 laptop; do
-  boot "${host_of[$name]}" $name
-done
-install -D -m 644 "$lab/roots.pem" "$lab/machine$user/usr/local/share/ca-certificates/pebble.crt"
 cp "$lab/pebble.pem" "$lab/checkout/"
+boot 0
+boot 1 docker
+boot 2
+boot_laptop docker
+install -D -m 644 "$lab/roots.pem" "$lab/machine$user/usr/local/share/ca-certificates/pebble.crt"
+quietly run_on "$user" update-ca-certificates
+echo "  Debian $(run_on 1 cat /etc/debian_version), Docker $(engine 1 version -f '{{.Server.Version}}')"
 
 echo '== install'
-[ -z "${BARE:-}" ] || run_on 2 apt install --no-install-recommends "./${package##*/}" > /dev/null
 follow
-run_on $user update-ca-certificates > /dev/null
-echo "  Debian $(cat "$debian/etc/debian_version"), Docker $(engine 0 version -f '{{.Server.Version}}')"
 
-echo '== create and join'
+echo '== a dry run'
+before=$(installations 0 1 2)
+ctl cluster create prod admin@m{1,2,3} --package "${package##*/}" --dry-run
+is "changes no machine" "$(diff <(echo "$before") <(installations 0 1 2))" ''
+is "saves no context" "$(on_laptop swarmctl context ls)" '!(*prod*)'
+
+echo '== create'
+docker_before=$(docker_process 1)
+hold_dpkg_lock 2
+began=$SECONDS
 follow
-until_true 120 "m1 is ready" ready 1
-swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca pebble.pem > /dev/null
-swarm ingress disable > /dev/null
-follow
-follow
-if [ -n "${BARE:-}" ]; then
-  is "join names what m3 lacks" "$(tail -n 3 "$lab/terminal.log")" '*no Docker engine*'
-  is "node ls too" "$(swarm node ls)" '*Nodes without Docker: 1 of 3*'
-  run_on 2 apt install --install-recommends docker.io iproute2 nftables restic wireguard-tools > /dev/null
-fi
-until_true 120 "no node lacks anything" fails prints 'Nodes without' swarm node ls
-until_true 120 "three managers" managers 3
+echo "  it took $((SECONDS - began)) s"
+is_one_swarm 3
+is "m3 has waited for dpkg" "$(cat "$lab/terminal.log")" '*m3: *lock of dpkg*'
+is "no node lacks anything" "$(swarm node ls)" '!(*Nodes without*)'
+is "m2 has kept its running Docker" "$(docker_process 1)" "$docker_before"
 
 echo '== deploy'
+swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca pebble.pem > /dev/null
+swarm ingress disable > /dev/null
 import_images 0 1 2 "$user"
 follow
 follow
-until_true 120 "the certificate is there" run_on "$user" curl -fsS https://counter.example.com/health
+until_true 120 "the certificate is there" on_laptop curl -fsS https://counter.example.com/health
 follow
 is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
-is "the network is encrypted" "$(swarm network inspect counter_default)" '*ncrypted*'
+is "traffic is encrypted" "$(swarm cluster inspect default --output json | jq .trafficEncryption.enabled)" true
 
 echo '== back up'
 until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
 follow
 is "the database has a backup" "$(swarm backup ls | shown)" '*counter_db*'
-is "every block was run" "$(grep -c '^```sh$' "$root/docs/getting-started/tutorial.md")" $block
+followed_all
+shows_no_secret
+
+echo '== m1 is dead'
+ctl context create by-hand ssh://admin@m{1,2,3}
+power_off 0
+until_true 120 "the others have noticed" prints ' m1 .* UNREACHABLE' run_on 1 swarmctl node ls
+for context in prod by-hand; do
+  ctl context use $context
+  began=$SECONDS
+  ctl node ls
+  echo "  it took $((SECONDS - began)) s"
+done
