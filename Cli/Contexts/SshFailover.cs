@@ -11,8 +11,8 @@ internal sealed class SshFailover(IReadOnlyList<ISshManager> managers, TextWrite
 {
     public static readonly TimeSpan AttemptDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the others get once all are being tried, and a manager without a leader answers.</summary>
-    public static readonly TimeSpan LeaderDelay = TimeSpan.FromSeconds(2);
+    // How long the others get once all are being tried, and a manager without a leader answers.
+    private static readonly TimeSpan LeaderDelay = TimeSpan.FromSeconds(2);
 
     // A frozen manager accepts the connection, and never answers.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(40);

@@ -129,7 +129,7 @@ internal static class MachineChecks
 
             if (other.Facts.Hostname.Equals(machine.Facts.Hostname, StringComparison.OrdinalIgnoreCase))
             {
-                return $"{other.Name} has the host name {other.Facts.Hostname} too; run: hostnamectl set-hostname NAME";
+                return $"{other.Name} has the host name {other.Facts.Hostname} too; use hostnamectl set-hostname";
             }
         }
 

@@ -19,7 +19,7 @@ internal static class MachineCommands
             Description = $"{DestinationHelp}; of three or more, the first three become managers, else the first",
             Arity = ArgumentArity.OneOrMore,
         };
-        var package = new Option<string>("--package") { Description = PackageHelp, HelpName = "PATH", Required = true };
+        var package = RequiredPackage();
         var encrypts = new Option<bool?>("--encrypt-traffic")
         {
             Description = "encrypt the traffic between nodes, the default; =false to disable",
@@ -63,7 +63,7 @@ internal static class MachineCommands
         {
             Description = "ssh destinations of the nodes that the context does not know yet",
         };
-        var package = new Option<string>("--package") { Description = PackageHelp, HelpName = "PATH", Required = true };
+        var package = RequiredPackage();
         var key = new Option<string?>("--unlock-key-file")
         {
             Description = "file that holds the unlock key; required with autolock",
@@ -96,6 +96,9 @@ internal static class MachineCommands
         });
     }
 
+    private static Option<string> RequiredPackage() =>
+        new("--package") { Description = PackageHelp, HelpName = "PATH", Required = true };
+
     private static Command WithAction(
         Command command, GlobalOptions globals, Func<ParseResult, MachineRun, Task<int>> action)
     {
@@ -118,7 +121,7 @@ internal static class MachineCommands
             }
             catch (Exception) when (cancellationToken.IsCancellationRequested)
             {
-                throw new CommandException("interrupted; a running installation goes on. Repeat the command to resume");
+                throw new CommandException("interrupted; a running installation goes on. Repeat this to resume");
             }
             catch (RpcException e)
             {

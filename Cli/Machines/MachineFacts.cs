@@ -34,6 +34,9 @@ internal sealed class MachineFacts(Fields fields, DateTimeOffset now)
 
     public Membership? Identity { get; } = Membership.Of(fields["certificate"]);
 
+    /// <summary>Its identity is from a join, so it has not created its swarm.</summary>
+    public bool HasJoined => fields["joined"] == "yes";
+
     public bool HasDamagedCertificate => Identity is null && fields["certificate"].Length > 0;
 
     public bool HasPackage => fields["package-status"] is not ("" or "not-installed" or "config-files");

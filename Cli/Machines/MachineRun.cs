@@ -28,6 +28,8 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
     public Func<string[], CallInvoker> OpenSwarm { get; init; } =
         urls => ControlSocket.Over(new SwarmContext("", urls, "").CreateHandler());
 
+    public Func<string, CancellationToken, Task<OutsideView>> Resolve { get; init; } = OutsideView.OfAsync;
+
     /// <summary>Why <see cref="ConnectAsync"/> has failed, by URL.</summary>
     public Dictionary<string, string> Unreachable { get; } = [];
 

@@ -53,8 +53,9 @@ internal sealed class RootShell(Stream connection) : IRootShell
         var greeting = await _output.ReadLineAsync(cancellationToken);
         if (greeting != "ready")
         {
+            var text = greeting?.EndsWith("ready", StringComparison.Ordinal) == true ? greeting[..^5] : greeting;
             throw new IOException(
-                $"the login prints \"{greeting}\"; a shell's startup files must be silent without a terminal");
+                $"the login prints \"{text}\"; a shell's startup files must be silent without a terminal");
         }
 
         await SendAsync(Script("inspect.sh") + Script("change.sh"), cancellationToken);

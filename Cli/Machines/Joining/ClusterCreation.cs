@@ -62,11 +62,11 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
         var founder = Founder;
         var clusterId = founder?.Facts.Identity?.ClusterId ?? "";
         List<string> obstacles = [.. run.Unreachable.Values];
-        var hasMembers = _machines.Exists(machine => machine.Facts.Identity is not null);
-        if (founder is null && obstacles.Count > 0 && (hasMembers || run.Contexts.Exists(name)))
+        if (founder is null && obstacles.Count > 0)
         {
-            // Only the missing machine may know that this is the same swarm.
-            return obstacles;
+            // Only the missing machine may know that the members are of the same swarm.
+            var newcomers = _machines.FindAll(machine => machine.Facts.Identity is null);
+            return [.. obstacles, .. MachineChecks.Setup(newcomers, _packages, "")];
         }
 
         if (run.Contexts.Exists(name) && (clusterId.Length == 0 || clusterId != _inventory.ClusterId))

@@ -17,7 +17,12 @@ internal sealed record CreationRecord(string Name, string ClusterId = "", bool I
             return false;
         }
 
-        return record.ClusterId.Length == 0 || record.ClusterId == facts.Identity?.ClusterId;
+        if (record.ClusterId.Length == 0)
+        {
+            return !facts.HasJoined;
+        }
+
+        return record.ClusterId == facts.Identity?.ClusterId;
     }
 
     public override string ToString() => $"{Name},{ClusterId},{(IsFinished ? "finished" : "begun")}";

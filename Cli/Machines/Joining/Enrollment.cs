@@ -128,17 +128,24 @@ internal sealed class Enrollment(MachineRun run, SwarmAccess swarm, Inventory in
     private async Task<List<string>> FindManagersAsync(Machine machine)
     {
         var candidates = new List<List<string>>();
-        var managers = (await swarm.NodesAsync()).Where(node => node.ManagerStatus is not null);
+        var managers = (await swarm.NodesAsync()).FindAll(node => node.ManagerStatus is not null);
         var unassigned = inventory.Endpoints.Except(inventory.Urls.Values).ToList();
         foreach (var manager in managers.OrderByDescending(node => node.ManagerStatus.Leader))
         {
             var urls = inventory.Urls.TryGetValue(manager.Id, out var own) ? [own] : unassigned;
-            var views = await Task.WhenAll(urls.Select(url => OutsideView.OfAsync(url, run.Stopping)));
+            var views = await Task.WhenAll(urls.Select(url => run.Resolve(url, run.Stopping)));
             candidates.Add(JoinAddresses.Of(manager, views.SelectMany(view => view.Addresses)));
         }
 
         var all = candidates.SelectMany(addresses => addresses).Distinct().ToList();
         var open = await machine.AskAsync(["reachable", .. all]);
+        foreach (var manager in managers.Where(node => open.Contains($"own {node.ManagerStatus.Addr}")))
+        {
+            machine.Say(
+                $"Warning: manager {Lookup.NameOf(manager)} is listed as {manager.ManagerStatus.Addr}, an address that "
+                + "this machine has too; it needs another address of that manager");
+        }
+
         var best = candidates.Select(addresses => addresses.Find(open.Contains)).OfType<string>().Distinct().ToList();
         if (best.Count == 0)
         {

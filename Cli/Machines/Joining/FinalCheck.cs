@@ -15,7 +15,7 @@ internal static class FinalCheck
     {
         await run.OnAllAsync(machines, async machine =>
         {
-            var view = await OutsideView.OfAsync(machine.Url, run.Stopping);
+            var view = await run.Resolve(machine.Url, run.Stopping);
             foreach (var port in WebPorts)
             {
                 if (await view.IsBlockedAsync(port, run.Time))

@@ -51,6 +51,10 @@ requirements() {
 
 set -- "$package"
 if [ "$(dpkg --audit)$(ls /var/lib/dpkg/updates)" ]; then
+  if [ "$mode" = download ]; then
+    # A repair can restart services, so it waits for this node's turn.
+    exec touch succeeded
+  fi
   # What this cannot repair, the installation replaces.
   step 'completing an interrupted dpkg' dpkg --configure --pending --force-confold || true
   for name in $(dpkg-query -W -f '${db:Status-Abbrev}${binary:Package}\n' | sed -n 's/^i\(H.\|.R\)//p'); do

@@ -103,9 +103,13 @@ join_swarm() { # TOKEN ADDRESS...
   token=$1
   shift
   systemctl stop swarmd
+  forget creation
+  forget upgrade
   state=$(option '--state-dir|-d' /var/lib/swarmd)
   [ "$state" = /var/lib/swarmd ] || set -- --state-dir "$state" "$@"
-  printf '%s\n' "$token" | DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd timeout 400 swarmd join --token - "$@"
+  export DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd SYSTEMD_LOG_LEVEL=warning
+  printf '%s\n' "$token" | timeout 400 swarmd join --token - "$@" ||
+    fail 'The join has not completed. Options of swarmd belong in /etc/default/swarmd there.'
   start_swarmd
 }
 

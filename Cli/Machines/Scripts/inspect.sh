@@ -45,6 +45,7 @@ inspect() {
   fact join-option "$(options | grep -Ex -m 1 -e '--(join-addr|join-token|standby)')"
   fact state "$state"
   fact certificate "$(base64 -w 0 "$state/certificates/swarm-node.crt")"
+  fact joined "$([ -e "$state/join.json" ] && echo yes)"
   fact package-status "$(package_field swarmorleans db:Status-Status)"
   fact package-want "$(package_field swarmorleans db:Status-Want)"
   fact version "$(package_field swarmorleans Version)"
@@ -72,11 +73,14 @@ installed_copy() { base64 -w 65536 $packages/installed.deb; }
 service_state() { systemctl show --property ActiveState,InvocationID,NRestarts swarmd; }
 service_log() { journalctl --quiet --no-pager --output cat --unit swarmd --lines 8 | cut -c 1-300; }
 
-# Prints the addresses that accept a TCP connection and are not this machine's own.
+# Prints the addresses that accept a TCP connection, and marks this machine's own.
 reachable() { # IP:PORT...
   for address; do
     host=$(printf %s "${address%:*}" | tr -d '[]')
-    ! ip route get "$host" 2> /dev/null | grep -q '^local ' || continue
+    if ip route get "$host" 2> /dev/null | grep -q '^local '; then
+      echo "own $address"
+      continue
+    fi
     # shellcheck disable=SC2016 # bash expands them.
     timeout 4 bash -c ': < "/dev/tcp/$0/$1"' "$host" "${address##*:}" 2> /dev/null && echo "$address" &
   done

@@ -103,7 +103,8 @@ internal sealed class ClusterUpgrade(
             await run.Output.WriteLineAsync($"Would save a state backup in {UpgradeBackup.FolderOf(run)}");
             foreach (var machine in plan.Pending)
             {
-                machine.Say($"would upgrade from {machine.Facts.Upgrade?.From ?? machine.Facts.Installed} to {Target}");
+                var from = machine.Facts.Upgrade?.From ?? machine.Facts.Installed;
+                machine.Say($"would upgrade from {from} to {Target}");
             }
 
             return;
@@ -161,7 +162,8 @@ internal sealed class ClusterUpgrade(
         }
 
         var obstacles = MachineChecks.Installation(failed.Facts, packages, MachineChecks.UpgradeBytes)
-            .Concat(machines.Select(machine => UpgradePlan.Downgrade(packages[0], "", machine.Facts)).OfType<string>());
+            .Concat(machines.Select(machine => UpgradePlan.Downgrade(packages[0], "", machine.Facts)))
+            .OfType<string>();
         MachineRun.Refuse(obstacles.Distinct().Select(obstacle => $"{failed.Name}: {obstacle}"));
         var verb = run.IsDryRun ? "would repair" : "repairing";
         failed.Say($"{verb} its unfinished upgrade first, since the swarm does not answer");

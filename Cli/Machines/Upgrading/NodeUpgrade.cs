@@ -44,7 +44,18 @@ internal sealed class NodeUpgrade(
     public async Task RepairAsync()
     {
         await InstallAsync();
-        await WatchAsync(() => swarm.WaitAsync(TimeSpan.Zero));
+        await WatchAsync(FindOutageAsync);
+    }
+
+    private async Task<string?> FindOutageAsync()
+    {
+        var outage = await swarm.WaitAsync(TimeSpan.Zero);
+        if (options.UnlockKey is null && outage?.Contains("is locked", StringComparison.Ordinal) == true)
+        {
+            throw new CommandException("--unlock-key-file: is required with autolock");
+        }
+
+        return outage;
     }
 
     private async Task InstallAsync()

@@ -65,7 +65,7 @@ internal sealed class UpgradePlan
         }
 
         var newer = ran.Find(package.Build.IsOlderThan);
-        return newer is null ? null : $"it has {newer}, so {package.Build} is a downgrade, which may not open its state";
+        return newer is null ? null : $"it has {newer}, so {package.Build} is a downgrade and may not open its state";
     }
 
     private void Add(Node node, Machine? machine)

@@ -19,9 +19,10 @@ internal static class UpgradeTargets
 
         var clusterId = await ClusterIdAsync(machines, inventory, selected);
         var members = machines.FindAll(machine => machine.Facts.Identity?.ClusterId == clusterId);
+        var hasManager = members.Exists(machine => machine.Facts.Identity!.Role == NodeRole.Manager);
         MachineRun.Refuse(
             from machine in machines.Except(members)
-            where given.Contains(machine.Url)
+            where given.Contains(machine.Url) || !hasManager
             select machine.Facts.Identity is { } other
                 ? $"{machine.Name}: it is a member of swarm {other.ClusterId}, not of {clusterId}; check --context"
                 : $"{machine.Name}: it is not a member of a swarm");
@@ -32,7 +33,7 @@ internal static class UpgradeTargets
             where clones.Count() > 1
             select $"{string.Join(" and ", clones)} have the same node identity; leave the clone out");
 
-        if (!members.Exists(machine => machine.Facts.Identity!.Role == NodeRole.Manager))
+        if (!hasManager)
         {
             MachineRun.Refuse([.. run.Unreachable.Values, "ssh has reached no manager; give each node's USER@HOST"]);
         }
@@ -41,7 +42,8 @@ internal static class UpgradeTargets
     }
 
     // The swarm is asked last, because it may be down after a failed upgrade.
-    private static async Task<string> ClusterIdAsync(List<Machine> machines, Inventory inventory, SwarmAccess? selected)
+    private static async Task<string> ClusterIdAsync(
+        List<Machine> machines, Inventory inventory, SwarmAccess? selected)
     {
         if (inventory.ClusterId.Length > 0)
         {

@@ -10,7 +10,7 @@ public sealed class SshContextTests(SharedLab shared) : SharedLabTest(shared)
     {
         await StartAsync("ssh", "ssh-keygen", "sshd");
         var sshd = await StartSshdAsync(Hosts[0]);
-        await CtlAsync("context create tunnel ssh://root@h0");
+        await CtlAsync("context create tunnel ssh://root@h1 ssh://root@h0");
         await Client.UntilPrintsAsync("swarmctl --context tunnel node ls", " h2 ");
 
         await CtlAsync("--context tunnel service create --name box --constraint node.hostname==h2 tiny");
@@ -24,13 +24,34 @@ public sealed class SshContextTests(SharedLab shared) : SharedLabTest(shared)
         await sshd.StopAsync();
     }
 
+    [Fact]
+    public async Task ClusterCreate_NamesEachUnfitMachine_AndSavesNoContext()
+    {
+        await StartAsync("ssh", "ssh-keygen", "sshd", "dpkg-deb");
+        var sshd = await StartSshdAsync(Hosts[0]);
+        await Client.UntilPrintsAsync("ssh root@h0 echo ready", "ready");
+        await Client.ShellAsync("""
+            install -d -m 755 empty-package/DEBIAN
+            printf '%s\n' 'Package: swarmorleans' 'Version: 0.4.0' 'Architecture: all' > empty-package/DEBIAN/control
+            dpkg-deb --build empty-package
+            """);
+
+        var output = await Client.ShellFailsAsync(
+            "swarmctl cluster create unfit root@h0 root@h1 --package empty-package.deb --dry-run 2>&1", status: 255);
+
+        Assert.Matches("root@h0: .* lacks a running systemd", output);
+        Assert.Matches("root@h1: .*Connection refused", output);
+        Assert.DoesNotContain("unfit", await CtlAsync("context ls"));
+        await sshd.StopAsync();
+    }
+
     // The server has its own keys, and its own /etc/passwd in a private mount namespace.
     private async Task<HostProcess> StartSshdAsync(Host host)
     {
         var files = Directory.CreateDirectory(Path.Combine(Lab.Directory, "ssh")).FullName;
         await host.ShellAsync($"""
             cd {files}
-            for key in host client; do ssh-keygen -q -t ed25519 -N '' -f $key; done
+            for key in host client; do [ -e $key ] || ssh-keygen -q -t ed25519 -N '' -f $key; done
             echo "{host} $(cat host.pub)" > known_hosts
             printf '%s\n' 'root:*:0:0::{Host.Home}:/bin/sh' sshd:x:990:65534::/run/sshd:/bin/false > passwd
             mkdir -p /run/sshd

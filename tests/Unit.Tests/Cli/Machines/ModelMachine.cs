@@ -1,0 +1,145 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using SwarmOrleans.Cli.Machines;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Tests.Unit.CommandLine;
+
+/// <summary>What the steps do to a machine. The scripts themselves run in tests/packaged.</summary>
+internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
+{
+    private string _owner = "";
+    private string _staged = "";
+
+    public string Name => name;
+
+    public Dictionary<string, string> Facts { get; } = new()
+    {
+        ["architecture"] = "amd64",
+        ["systemd"] = "yes",
+        ["glibc"] = "2.36",
+        ["free"] = "9000000",
+        ["boot"] = name,
+        ["hostname"] = name,
+    };
+
+    public NodeRole? Role { get; private set; }
+
+    public string Reported { get; private set; } = "";
+
+    public bool IsUp { get; set; }
+
+    public bool IsLocked { get; private set; }
+
+    public bool HasSsh { get; set; } = true;
+
+    public bool Serves => IsUp && !IsLocked;
+
+    public async Task<bool> RunAsync(
+        string[] words, Func<string, Task> onLine, Stream? input, CancellationToken cancellationToken)
+    {
+        swarm.CountStep();
+        if (words is ["as_owner", var owner, .. var step])
+        {
+            return owner == _owner && await RunAsync(step, onLine, input, cancellationToken);
+        }
+
+        if (input is not null)
+        {
+            _staged = ModelSwarm.BuildIn(await new StreamReader(input).ReadToEndAsync(cancellationToken));
+        }
+
+        Apply(words);
+        foreach (var line in Answer(words))
+        {
+            await onLine(line);
+        }
+
+        return true;
+    }
+
+    public void Enroll(NodeRole role, string cluster)
+    {
+        Assert.Null(Role);
+        Role = role;
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var subject = $"CN={name}, OU=swarm-{Enrollment.Describe(role)}, O={cluster}";
+        using var certificate = new CertificateRequest(subject, key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
+        Facts["certificate"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(certificate.ExportCertificatePem()));
+    }
+
+    public void Dispose()
+    {
+    }
+
+    private string[] Answer(string[] words) => words[0] switch
+    {
+        "inspect" =>
+        [
+            .. Facts.Select(fact => $"{fact.Key}={fact.Value}"),
+            $"time={swarm.Time.GetUtcNow().ToUnixTimeSeconds()}",
+            IsUp ? "service=active" : "service=failed",
+        ],
+        "describe_package" => Encoding.ASCII.GetString(Convert.FromBase64String(words[1])).Split('\n'),
+        "service_state" => [IsUp ? "ActiveState=active" : "ActiveState=failed"],
+        "reachable" => words[1..],
+        _ => [],
+    };
+
+    private void Apply(string[] words)
+    {
+        switch (words)
+        {
+            case ["claim", var owner]:
+                _owner = owner;
+                break;
+            case ["record", var record, var text]:
+                Facts[record] = text;
+                break;
+            case ["forget", var record]:
+                Facts.Remove(record);
+                break;
+            case ["run_apt", _, not "download", var digest]:
+                Install(digest);
+                break;
+            case ["start_swarmd"] when Role is null:
+                swarm.Events.Add($"{name} founds");
+                Enroll(NodeRole.Manager, ModelSwarm.Id);
+                Start();
+                break;
+            case ["join_swarm", var token, ..]:
+                Enroll(Enum.Parse<NodeRole>(token), ModelSwarm.Id);
+                Start();
+                break;
+            case ["unlock", var key]:
+                IsLocked &= key != swarm.Key?.Text;
+                break;
+        }
+    }
+
+    private void Install(string digest)
+    {
+        Facts["package-status"] = "installed";
+        Facts["docker"] = "/usr/sbin/dockerd";
+        Facts["version"] = _staged;
+        Facts["digest"] = digest;
+        if (Role is not null)
+        {
+            Assert.All(swarm.Managers.Where(other => other != this), other => Assert.True(other.Serves));
+            swarm.Events.Add($"{name} restarts");
+            Start();
+        }
+    }
+
+    private void Start()
+    {
+        IsUp = Facts["version"] != ModelSwarm.Broken;
+        IsLocked = swarm.Key is not null && Role == NodeRole.Manager;
+        if (IsUp)
+        {
+            Reported = Facts["version"];
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using SwarmOrleans.Contracts;
+using static SwarmOrleans.Tests.Unit.CommandLine.ClusterCreationTests;
+
+namespace SwarmOrleans.Tests.Unit.CommandLine;
+
+public sealed class ClusterUpgradeTests
+{
+    [Fact]
+    public async Task Backup_ThenFollowers_ThenTheLeader_ThenWorkers()
+    {
+        using var swarm = await StartAsync(4);
+        swarm.IsDryRun = true;
+        await swarm.UpgradeAsync("0.5.0");
+        Assert.Empty(swarm.Events);
+
+        swarm.IsDryRun = false;
+        await swarm.UpgradeAsync("0.5.0");
+        await swarm.UpgradeAsync("0.5.0");
+        Assert.Equal(["backup", "m2 restarts", "m3 restarts", "m1 restarts", "m4 restarts"], swarm.Events);
+        await RefusesAsync("0.4.0 is a downgrade", swarm.UpgradeAsync("0.4.0"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task KilledAfterAnyStep_WithAutolock_ARepetitionRestartsNoNodeTwice(int size)
+    {
+        var wasKilled = true;
+        for (var steps = 0; wasKilled; steps++)
+        {
+            using var swarm = await StartAsync(size);
+            swarm.Key = UnlockKey.Create();
+            wasKilled = await swarm.KillAfterAsync(steps, () => swarm.UpgradeAsync("0.5.0", swarm.Key));
+            await swarm.UpgradeAsync("0.5.0", swarm.Key);
+
+            Assert.Equal(size, swarm.Events.Count(entry => entry != "backup"));
+            Assert.All(swarm.Machines, machine => Assert.True(machine is { Serves: true, Reported: "0.5.0" }));
+            Assert.DoesNotContain(swarm.Key.Text, swarm.Output.ToString());
+        }
+    }
+
+    [Theory]
+    [InlineData(1, "0.5.0", "does not answer")]
+    [InlineData(3, "0.5.0", "has quorum")]
+    [InlineData(3, "0.4.0", "has quorum")]
+    public async Task BrokenPackage_StopsAfterOneManager_WhichAnotherRepairs(int size, string next, string state)
+    {
+        using var swarm = await StartAsync(size);
+        await RefusesAsync($"The swarm {state}", swarm.UpgradeAsync(ModelSwarm.Broken));
+        await RefusesAsync("does not start", swarm.UpgradeAsync(ModelSwarm.Broken));
+        Assert.Single(swarm.Machines, machine => !machine.IsUp);
+
+        await RefusesAsync("downgrade", swarm.UpgradeAsync("0.3.0"));
+        await swarm.UpgradeAsync(next);
+        Assert.All(swarm.Machines, machine => Assert.True(machine.Serves && machine.Reported == next));
+    }
+
+    [Fact]
+    public async Task NewProblem_StopsARepetitionToo_UnlessIgnored()
+    {
+        using var swarm = await StartAsync(3);
+        var old = new Problem { Id = "a", Kind = "crash-loop", Object = new() };
+        var caused = new Problem { Id = "b", Kind = "no-overlay", Object = new() };
+        swarm.Problems = () => swarm.Events.Contains("m2 restarts") ? [old, caused] : [old];
+
+        await RefusesAsync("--ignore-problem no-overlay", swarm.UpgradeAsync("0.5.0"));
+        await RefusesAsync("Not upgraded: m2, m3, m1", swarm.UpgradeAsync("0.5.0"));
+        Assert.Equal(0, await swarm.UpgradeAsync("0.5.0", null, "no-overlay"));
+    }
+
+    [Fact]
+    public async Task MissingManagerOrWrongKey_ChangesNothing()
+    {
+        using var swarm = await StartAsync(3);
+        swarm.Key = UnlockKey.Create();
+        await RefusesAsync("is required", swarm.UpgradeAsync("0.5.0"));
+        await RefusesAsync("not this swarm's", swarm.UpgradeAsync("0.5.0", UnlockKey.Create()));
+
+        swarm.Machines[2].IsUp = false;
+        await RefusesAsync("manager m3", swarm.UpgradeAsync("0.5.0", swarm.Key));
+        Assert.Empty(swarm.Events);
+    }
+
+    [Fact]
+    public async Task UnreachableWorker_IsNamed_AfterTheOthersAreUpgraded()
+    {
+        using var swarm = await StartAsync(2);
+        swarm.Machines[1].HasSsh = false;
+
+        await RefusesAsync(@"not upgraded:\s+m2", swarm.UpgradeAsync("0.5.0"));
+        Assert.Equal("0.5.0", swarm.Machines[0].Reported);
+        Assert.Contains("interrupts quorum", swarm.Output.ToString());
+    }
+
+    private static async Task<ModelSwarm> StartAsync(int size)
+    {
+        var swarm = new ModelSwarm(size);
+        await swarm.CreateAsync();
+        swarm.Events.Clear();
+        return swarm;
+    }
+}
