@@ -11,19 +11,21 @@ bare_end() {
 }
 
 # megabits SERVICE TARGET
-megabits() { inside "$worker" "$1" "iperf3 -f m -O 1 -t 5 -c $2" | awk '/receiver/ { print $7 }'; }
+megabits() { inside "$worker" "$1" "iperf3 -f m -O 1 -t 4 -c $2" | awk '/receiver/ { print $7 }'; }
 
 compare_throughput() {
   local host ours bare
   for host in $worker $second; do
     (umask 077 && wg genkey > "$lab/key$host")
     serve_on "$host" "bare$host" --network host
+    # Four emulated CPUs would wait for each other's locks on a host with two cores.
+    guest "$host" sh -c 'echo 0 > /sys/devices/system/cpu/cpu1/online'
   done
   bare_end "$worker" $second
   bare_end $second "$worker"
   inside $second bare$second 'iperf3 -sD'
   inside $second far 'iperf3 -sD'
-  for _ in 1 2 3 4 5 6 7; do
+  for _ in {1..11}; do
     ours=$(megabits plain-guest far)
     bare=$(megabits "bare$worker" 192.0.2.$second)
     awk "BEGIN { printf \"  %.2f: $ours Mbit/s by virtual IP, $bare over bare WireGuard\\n\", $ours / $bare }"
