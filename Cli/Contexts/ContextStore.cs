@@ -84,14 +84,16 @@ internal sealed partial class ContextStore(string root)
         return File.Exists(path) ? File.ReadAllLines(path) : [];
     });
 
+    public void Write(string name, string file, IEnumerable<string> lines) =>
+        Guarded(() => Replace(Directory.CreateDirectory(Path.Combine(Contexts, name)).FullName, file, lines));
+
     /// <summary>Replaces a context's file, whole or not at all.</summary>
-    public void Write(string name, string file, IEnumerable<string> lines) => Guarded(() =>
+    public static void Replace(string directory, string file, IEnumerable<string> lines)
     {
-        var directory = Directory.CreateDirectory(Path.Combine(Contexts, name)).FullName;
         var temporary = Path.Combine(directory, $".{file}.{Environment.ProcessId}");
         File.WriteAllLines(temporary, lines);
         File.Move(temporary, Path.Combine(directory, file), overwrite: true);
-    });
+    }
 
     public bool Exists(string name) => Name().IsMatch(name) && File.Exists(Path.Combine(Contexts, name, EndpointsFile));
 

@@ -4,6 +4,9 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Contexts;
 
+/// <summary>What a manager says of itself. A locked or starting one has an error instead of a cluster ID.</summary>
+internal sealed record ManagerProbe(string ClusterId, bool HasLeader, string Error = "");
+
 /// <summary>One manager of an ssh context.</summary>
 internal interface ISshManager
 {
@@ -12,8 +15,7 @@ internal interface ISshManager
     /// <exception cref="HttpRequestException">ssh has failed, or the control socket is not there.</exception>
     Task ConnectAsync(bool mayPrompt);
 
-    /// <summary>False also if the manager is locked.</summary>
-    Task<bool> HasLeaderAsync();
+    Task<ManagerProbe> ProbeAsync();
 
     Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken);
 }
@@ -58,19 +60,23 @@ internal sealed class SshManager : ISshManager
         }
     }
 
-    public async Task<bool> HasLeaderAsync()
+    public async Task<ManagerProbe> ProbeAsync()
     {
         var client = new Contracts.Control.ControlClient(_calls);
         var headers = new Metadata { { StaleReadNotice.Header, "allowed" } };
         using var call = client.ListClustersAsync(new ListClustersRequest(), headers);
         try
         {
-            await call;
-            return call.GetTrailers().Get(StaleReadNotice.Header) is null;
+            if ((await call).Clusters is not [var cluster, ..])
+            {
+                return new ManagerProbe("", HasLeader: false, "the manager is starting");
+            }
+
+            return new ManagerProbe(cluster.Id, HasLeader: call.GetTrailers().Get(StaleReadNotice.Header) is null);
         }
-        catch (RpcException)
+        catch (RpcException e)
         {
-            return false;
+            return new ManagerProbe("", HasLeader: false, e.Status.Detail);
         }
     }
 

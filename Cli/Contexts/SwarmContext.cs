@@ -5,7 +5,7 @@ namespace SwarmOrleans.Cli.Contexts;
 /// <summary>A named way to reach a swarm.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Endpoints">ssh:// URLs, or manager addresses for mTLS.</param>
-/// <param name="Directory">Where the client certificate is.</param>
+/// <param name="Directory">Where its files are, such as the client certificate.</param>
 internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints, string Directory)
 {
     private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(30);
@@ -13,7 +13,7 @@ internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints
     public bool IsSsh => Endpoints.Any(e => e.StartsWith("ssh://", StringComparison.Ordinal));
 
     /// <summary>Validates the context. The handler connects on first use.</summary>
-    /// <param name="warnings">Told if the client certificate expires soon, or a host key is not accepted.</param>
+    /// <param name="warnings">Told if the client certificate expires soon, or a manager is not trusted.</param>
     public HttpMessageHandler CreateHandler(TextWriter? warnings = null)
     {
         try
@@ -33,7 +33,8 @@ internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints
             }
 
             var managers = Endpoints.Select(url => new SshManager(url)).ToList();
-            return new SshFailover(managers, warnings ?? TextWriter.Null, TimeProvider.System);
+            var pin = new ClusterPin(Directory);
+            return new SshFailover(new ManagerRace(managers, pin, warnings ?? TextWriter.Null, TimeProvider.System));
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {

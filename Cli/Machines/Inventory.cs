@@ -17,7 +17,6 @@ internal sealed class Inventory
         _context = context;
         var exists = context is not null && store.Exists(context);
         var fields = new Fields(exists ? store.Read(context!, FileName) : [], '=');
-        ClusterId = fields["cluster"];
         PackagePath = fields["package"];
         foreach (var line in fields.All("node"))
         {
@@ -28,6 +27,7 @@ internal sealed class Inventory
         }
 
         var stored = exists ? store.Get(context!) : null;
+        ClusterId = new ClusterPin(stored?.Directory ?? "").Id;
         UsesSsh = stored?.IsSsh != false;
         Endpoints = stored is { IsSsh: true } ? [.. stored.Endpoints] : [];
     }
@@ -86,7 +86,8 @@ internal sealed class Inventory
         }
 
         var lines = Urls.Select(entry => $"node={entry.Key} {entry.Value}");
-        _store.Write(_context, FileName, [$"cluster={ClusterId}", $"package={PackagePath}", .. lines]);
+        _store.Write(_context, ClusterPin.FileName, [ClusterId]);
+        _store.Write(_context, FileName, [$"package={PackagePath}", .. lines]);
         if (UsesSsh && Endpoints.Count > 0)
         {
             _store.SetEndpoints(_context, Endpoints);

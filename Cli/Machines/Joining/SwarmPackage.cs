@@ -62,7 +62,9 @@ internal sealed class SwarmPackage(MachineRun run, Inventory inventory, List<Nod
                 continue;
             }
 
-            if (source.Facts.Architecture == architecture && source.Facts.Installed.IsReportedAs(_running))
+            var isManager = nodes.Exists(node => node.Id == source.NodeId && node.ManagerStatus is not null);
+            var hasBuild = source.Facts.Installed.IsReportedAs(_running);
+            if (isManager && source.Facts.Architecture == architecture && hasBuild)
             {
                 source.Say("fetching its package");
                 _download = Directory.CreateTempSubdirectory("swarmctl-");

@@ -27,6 +27,11 @@ internal static class UpgradeTargets
                 ? $"{machine.Name}: it is a member of swarm {other.ClusterId}, not of {clusterId}; check --context"
                 : $"{machine.Name}: it is not a member of a swarm");
 
+        foreach (var former in machines.Except(members))
+        {
+            former.Say("left alone, since it is no longer a member of this swarm");
+        }
+
         members = [.. members.DistinctBy(machine => machine.Facts.BootId)];
         MachineRun.Refuse(
             from clones in members.GroupBy(machine => machine.NodeId, machine => machine.Name)

@@ -7,6 +7,7 @@ public sealed class SshFailoverTests
 {
     private readonly FakeTimeProvider _time = new();
     private readonly StringWriter _warnings = new();
+    private readonly ClusterPin _pin = new("");
 
     [Theory]
     [InlineData("well well", "0")]
@@ -38,17 +39,30 @@ public sealed class SshFailoverTests
     {
         await AskAsync(Connect([new("a", "Host key verification failed."), new("b", "well")]));
 
-        Assert.Contains("host key of a", _warnings.ToString());
+        Assert.Contains("a is skipped: ssh does not accept its host key", _warnings.ToString());
     }
 
-    private HttpMessageInvoker Connect(List<Endpoint> managers) => new(new SshFailover(managers, _warnings, _time));
+    [Theory]
+    [InlineData("foreign", "another swarm")]
+    [InlineData("locked", "is locked")]
+    public async Task ManagerThatMayBeOfAnotherSwarm_GetsNoCall(string state, string cause)
+    {
+        await AskAsync(Connect([new("a", "well"), new("b", "well")]));
+
+        Assert.Equal("b", await AskAsync(Connect([new("a", state), new("b", "leaderless")])));
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(Connect([new("a", state)])));
+        Assert.Contains(cause, error.Message);
+    }
+
+    private HttpMessageInvoker Connect(List<Endpoint> managers) =>
+        new(new SshFailover(new ManagerRace(managers, _pin, _warnings, _time)));
 
     private async Task<string?> AskAsync(HttpMessageInvoker client)
     {
         var call = client.SendAsync(new HttpRequestMessage(), TestContext.Current.CancellationToken);
         while (!call.IsCompleted)
         {
-            _time.Advance(SshFailover.AttemptDelay);
+            _time.Advance(ManagerRace.AttemptDelay);
             await Task.Yield();
         }
 
@@ -64,12 +78,17 @@ public sealed class SshFailoverTests
         public Task ConnectAsync(bool mayPrompt) => State switch
         {
             "dead" => new TaskCompletionSource().Task,
-            "password" when !mayPrompt => throw new HttpRequestException("Permission denied (password)."),
-            "well" or "leaderless" or "password" => Task.CompletedTask,
-            _ => throw new HttpRequestException(State),
+            "password" when !mayPrompt => Task.FromException(new HttpRequestException("Permission denied (password)")),
+            "well" or "foreign" or "locked" or "leaderless" or "password" => Task.CompletedTask,
+            _ => Task.FromException(new HttpRequestException(State)),
         };
 
-        public Task<bool> HasLeaderAsync() => Task.FromResult(State != "leaderless");
+        public Task<ManagerProbe> ProbeAsync() => Task.FromResult(State switch
+        {
+            "foreign" => new ManagerProbe("theirs", HasLeader: true),
+            "locked" => new ManagerProbe("", HasLeader: false, "node is locked"),
+            _ => new ManagerProbe("ours", HasLeader: State != "leaderless"),
+        });
 
         public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken stop)
         {

@@ -22,7 +22,7 @@ public sealed class ClusterUpgradeTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(4)]
+    [InlineData(3)]
     public async Task KilledAfterAnyStep_WithAutolock_ARepetitionRestartsNoNodeTwice(int size)
     {
         var wasKilled = true;
