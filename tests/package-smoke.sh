@@ -13,8 +13,8 @@ export PATH=$work/root/usr/bin:$PATH DOTNET_BUNDLE_EXTRACT_BASE_DIR=$work/cache 
 if dotnet=$(command -v dotnet); then mount -t tmpfs tmpfs "$(dirname "$(realpath "$dotnet")")"; fi
 
 start() { # STATE [OPTION...]
-  swarmd -d "$work/$1" --hostname m1 --executor process --listen-remote-api 127.0.0.1:4242 --listen-control-api "$SWARM_SOCKET" \
-    --stop-tasks-on-exit "${@:2}" > "$work/$1.log" 2>&1 &
+  swarmd -d "$work/$1" --hostname m1 --executor process --listen-remote-api 127.0.0.1:4242 \
+    --listen-control-api "$SWARM_SOCKET" --stop-tasks-on-exit "${@:2}" > "$work/$1.log" 2>&1 &
   daemon=$!
   # Until it leads, a manager may answer from a part of its log.
   await "the node on state $1" grep -q 'node is ready' "$work/$1.log"
@@ -35,12 +35,35 @@ while read -r command; do
   compgen -G "$work/root/usr/share/man/man[18]/${command// /-}.[18].gz" > /dev/null || fail "no man page for $command"
   [[ $command == *' '* ]] || continue
   typed="${command% *} "
-  "${command%% *}" "[suggest:${#typed}]" "$typed" | grep -x -- "${command##* }" > /dev/null || fail "no completion for $command"
+  "${command%% *}" "[suggest:${#typed}]" "$typed" | grep -x -- "${command##* }" > /dev/null ||
+    fail "no completion for $command"
 done <<< "$commands"
 for bundled in Microsoft.NETCore.App.Runtime DotNext.Net.Cluster YamlDotNet xterm.js; do
   grep -q "^$bundled" "$work/root/usr/share/doc/swarmorleans/THIRD-PARTY-NOTICES" || fail "no license of $bundled"
 done
 echo 'ok: man pages, completions and licenses'
+
+# Docker Desktop needs docker-ce-cli, which conflicts with Debian's engine. This apt sees only stand-ins.
+stand_in() { printf '%s\n' "Package: $1" 'Version: 99' 'Architecture: all' "${@:2}" ''; }
+plan_installation() { APT_CONFIG=$work/apt/config LC_ALL=C apt-get --simulate install "$(realpath "$1")"; }
+installed='Status: install ok installed'
+mkdir -p "$work"/apt/{etc/apt/{apt.conf,preferences,sources.list}.d,var/{cache/apt,lib/apt/lists/partial}}
+echo "Dir \"$work/apt\"; Dir::State::status \"$work/apt/status\";" > "$work/apt/config"
+echo "deb [trusted=yes] file:$work/apt ./" > "$work/apt/etc/apt/sources.list"
+{
+  stand_in docker.io 'Filename: docker.io.deb' 'Size: 1'
+  stand_in docker-ce 'Filename: docker-ce.deb' 'Size: 1' 'Depends: docker-ce-cli' 'Conflicts: docker.io'
+} > "$work/apt/Packages"
+dpkg-deb -f "$1" Depends | tr , '\n' |
+  while read -r name _; do stand_in "$name" "$installed"; done > "$work/apt/status"
+APT_CONFIG=$work/apt/config apt-get update > "$work/apt.log" 2>&1 || fail 'the stand-ins for apt'
+prints 2 '^Inst (docker.io|swarmorleans) ' plan_installation "$1" || fail 'a machine without Docker gets none'
+{
+  stand_in docker-ce-cli "$installed" 'Conflicts: docker.io'
+  stand_in docker-desktop "$installed" 'Depends: docker-ce-cli'
+} >> "$work/apt/status"
+prints 0 '^(Remv|Inst docker)' plan_installation "$1" || fail 'the package displaces Docker Desktop'
+echo 'ok: Docker Desktop stays'
 
 start new --listen-docker-api "unix://$work/docker.sock" --listen-web 127.0.0.1:4280 --listen-metrics 127.0.0.1:9324
 echo hidden | swarmctl secret create password > /dev/null
@@ -61,9 +84,12 @@ prints 1 '^swarm_manager_leader' get http://127.0.0.1:9324/metrics || fail 'metr
 echo routed > "$work/index.html"
 swarmctl ingress enable > /dev/null || fail 'ingress proxy'
 swarmctl ingress ca > "$work/ca.pem"
-swarmctl service create --name page --image none --route page.localhost:8080 --command busybox --args httpd --args -fp8080 --workdir "$work" > /dev/null
-await 'a route, through its redirect to HTTPS' prints 1 routed get --cacert "$work/ca.pem" --connect-to ::127.0.0.1: http://page.localhost
-await 'the metrics of the route' prints 1 '^swarm_route_requests_total.*page.localhost' get http://127.0.0.1:9324/metrics
+swarmctl service create --name page --image none --route page.localhost:8080 \
+  --command busybox --args httpd --args -fp8080 --workdir "$work" > /dev/null
+await 'a route, through its redirect to HTTPS' \
+  prints 1 routed get --cacert "$work/ca.pem" --connect-to ::127.0.0.1: http://page.localhost
+await 'the metrics of the route' \
+  prints 1 '^swarm_route_requests_total.*page.localhost' get http://127.0.0.1:9324/metrics
 prints 0 root ps -o user= -p "$(cat "$work/new/worker/proxy.pid")" || fail 'the ingress proxy runs as root'
 stop
 echo 'ok: new swarm'
@@ -74,7 +100,8 @@ for archive in "$(dirname "$0")"/Testing/States/format-*.tar.gz; do
   tar -C "$work/$format" -xzf "$archive"
   start "$format"
   prints 5 ' (large|lost|once|web|worker) ' swarmctl service ls || fail "services of $format"
-  read_secret "$(sed -n 's/^Secret .*"name": "password".*"data": "\([^"]*\)".*/\1/p' "${archive%.tar.gz}.txt" | base64 -d)"
+  read_secret "$(sed -n 's/^Secret .*"name": "password".*"data": "\([^"]*\)".*/\1/p' \
+    "${archive%.tar.gz}.txt" | base64 -d)"
   swarmctl service update web --replicas 1 --args 4711 > /dev/null
   await "the updated task on $format" pgrep -fx 'sleep 4711'
   stop
