@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Upgrades three managers with apt, under traffic through a route to examples/counter and its database, and restores a
-# backup from before. As root.
-# Usage: tests/packaged/upgrade.sh OLD.deb NEW.deb
+# Upgrades three managers and a worker with "cluster upgrade", under traffic through a route to examples/counter and
+# its database, and restores a backup from before. As root.
+# Usage: [BY_HAND=1] tests/packaged/upgrade.sh OLD.deb NEW.deb
+# With BY_HAND, it runs apt on each machine instead.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 LAB=$(mktemp -d /tmp/packaged-XXXX)
@@ -9,6 +10,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/networks/hosts.sh"
 . "$root/tests/networks/real-stack/stand-ins.sh"
 . "$root/tests/packaged/machines.sh"
+. "$root/tests/packaged/swarm.sh"
 domain=counter.internal
 
 visit() { # HOST
@@ -19,7 +21,7 @@ visit() { # HOST
 send_traffic() {
   local host deadline=$((SECONDS + 1200))
   while [ -e "$lab/sending" ] && [ $SECONDS -lt $deadline ]; do
-    for host in 0 1 2; do
+    for host in 0 1 2 3; do
       visit $host >> "$lab/visits" 2>> "$lab/failures" || true
     done
     sleep 0.2
@@ -28,7 +30,7 @@ send_traffic() {
 
 containers() {
   local host id
-  for host in 0 1 2; do
+  for host in 0 1 2 3; do
     for id in $(engine $host ps -q); do
       engine $host inspect -f '{{.Name}} {{.State.StartedAt}}' "$id"
     done
@@ -39,34 +41,60 @@ deploy() {
   run_on 0 env DOMAIN=$domain DB_PASSWORD=secret swarmctl compose -f examples/counter/compose.yaml up
 }
 
+upgrade_by_hand() {
+  local host
+  for host in 0 1 2 3; do
+    install_on $host ./new.deb
+    until_true 180 "$(name_of $host) has the new version" prints "$(name_of $host)" nodes_with new.deb
+    until_true 180 "three managers" managers 3
+  done
+}
+
+# The laptop has no context.
+upgrade_from_laptop() {
+  local installed leader began
+  installed=$(installations 0 1 2 3)
+  upgrade new.deb --dry-run
+  is "a dry run changes no machine" "$(diff <(echo "$installed") <(installations 0 1 2 3))" ''
+  is "and saves no backup" "$(state_backups)" ''
+
+  leader=$(leader) began=$SECONDS
+  upgrade new.deb
+  echo "  it took $((SECONDS - began)) s"
+  is "all nodes have the new version" "$(nodes_with new.deb)" 'm1 m2 m3 m4'
+  is "the leader was the last manager, and the worker followed" "$(restart_order)" "m? m? $leader m4"
+  is "the laptop has a state backup" "$(state_backups | grep -c .)" 1
+
+  installed=$(installations 0 1 2 3)
+  upgrade new.deb
+  is "a downgrade is refused" "$({ upgrade old.deb || echo refused; } | shown)" '*downgrade*refused'
+  is "neither it nor a repetition changes a machine" "$(diff <(echo "$installed") <(installations 0 1 2 3))" ''
+  shows_no_secret
+}
+
+state_backups() { on_laptop find /home/ana -type f -name '*.backup' -size +0; }
+
+restart_order() {
+  local host
+  for host in 0 1 2 3; do
+    echo "$(run_on $host systemctl show --value --property ExecMainStartTimestampMonotonic swarmd) $(name_of $host)"
+  done | sort -n | cut -d ' ' -f 2 | xargs
+}
+
 trap 'remove_machines $?' EXIT
 old=${1:?OLD.deb}
-new=${2:?NEW.deb}
-prepare_debian bookworm "$new"
-create_hosts
-name_server "$(address "$user")"
-mkdir "$lab/checkout"
+create_lab
+prepare_laptop "$old" "${2:?NEW.deb}"
 cp -r "$root/examples" "$lab/checkout/"
 # The earlier release has no presets.
 sed -i 's/backup: postgres/backup: pause/' "$lab/checkout/examples/counter/compose.yaml"
-cp "$old" "$lab/checkout/old.deb"
-cp "$new" "$lab/checkout/new.deb"
 
 echo '== the earlier release'
-for host in 0 1 2; do
-  boot $host "m$((host + 1))"
-  run_on $host apt-get install ./old.deb docker.io iproute2 nftables restic > /dev/null
-done
-import_images
-run_on 0 systemctl enable --quiet --now swarmd
-until_true 120 "m1 is ready" ready 1
-for host in 1 2; do
-  run_on $host sh -c "$(swarm cluster join-command manager)"
-done
-until_true 120 "three managers" managers 3
+form_by_hand old.deb
+import_images 0 1 2 3
 swarm ingress enable
 deploy
-for host in 0 1 2; do
+for host in 0 1 2 3; do
   until_true 120 "the route works on host $host" visit $host
 done
 backed_up=''
@@ -76,19 +104,16 @@ if dpkg --compare-versions "$(dpkg-deb -f "$old" Version)" ge 0.2.0; then
   echo secret > "$lab/checkout/password"
   swarm backup enable /srv/checkout/target --password-file password
 fi
+swarm service create --name everywhere --mode global --image node:22-alpine --command sleep --args 1d --detach=false
 before=$(containers)
-is "three containers" "$(wc -l <<< "$before")" 3
+is "seven containers" "$(wc -l <<< "$before")" 7
 
 echo '== upgrade'
 touch "$lab/sending"
 send_traffic &
 traffic=$!
-for host in 0 1 2; do
-  run_on $host apt-get install ./new.deb > /dev/null
-  until_true 180 "host $host has the new version" \
-    prints "swarmd Version *: $(dpkg-deb -f "$new" Version)" swarm node inspect "m$((host + 1))"
-  until_true 180 "three managers" managers 3
-done
+if [ -n "${BY_HAND:-}" ]; then upgrade_by_hand; else upgrade_from_laptop; fi
+is_one_swarm 4
 # Longer than the grace period of a node.
 sleep 40
 rm "$lab/sending"
