@@ -109,7 +109,7 @@ internal static class ContextCommands
             catch (Exception e) when (e is SocketException or ArgumentException)
             {
                 throw new CommandException($"cannot connect to {path}: {(e is SocketException { SocketErrorCode: SocketError.AddressNotAvailable } ? "no such socket" : e.Message)}; "
-                    + "the host must be a manager, and the user needs access to its control socket");
+                    + "the host must be a manager whose swarmd runs, and the user needs access to its control socket");
             }
         });
         return command;

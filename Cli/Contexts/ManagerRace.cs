@@ -6,7 +6,7 @@ internal sealed class ManagerRace(
 {
     public static readonly TimeSpan AttemptDelay = TimeSpan.FromSeconds(1);
 
-    private const string Foreign = "it now belongs to another swarm; remove the context, and create it again";
+    private const string Foreign = "it now belongs to another swarm; create the context again without it";
 
     // How long the others get once all are being tried, and a manager without a leader answers.
     private static readonly TimeSpan LeaderDelay = TimeSpan.FromSeconds(2);

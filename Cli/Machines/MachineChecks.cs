@@ -69,8 +69,8 @@ internal static class MachineChecks
 
         if (identity.ClusterId != clusterId)
         {
-            return $"it is a member of another swarm, {identity.ClusterId}. To delete its state, run there: "
-                + "systemctl disable --now swarmd; swarmd leave";
+            return $"it is a member of another swarm, {identity.ClusterId}. To extend that swarm, use "
+                + "swarmctl context create and swarmctl node add; to reuse the machine, first retire it there";
         }
 
         if (!facts.HasPackage)

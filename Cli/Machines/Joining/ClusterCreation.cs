@@ -71,9 +71,10 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
 
         if (run.Contexts.Exists(name) && (clusterId.Length == 0 || clusterId != _inventory.ClusterId))
         {
-            obstacles.Add(
-                $"context {name} already exists, and none of these machines has created its swarm. "
-                + "Use swarmctl node add, choose another NAME, or remove the context");
+            var isSameSwarm = _machines.Exists(machine => machine.Facts.Identity?.ClusterId == _inventory.ClusterId);
+            obstacles.Add(isSameSwarm
+                ? $"swarm {name} already exists; add machines with: swarmctl --context {name} node add USER@HOST"
+                : $"context {name} already exists, for other machines; use swarmctl node add, or another NAME");
             clusterId = _inventory.ClusterId;
         }
 
