@@ -65,8 +65,8 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
         if (founder is null && obstacles.Count > 0)
         {
             // Only the missing machine may know that the members are of the same swarm.
-            var newcomers = _machines.FindAll(machine => machine.Facts.Identity is null);
-            return [.. obstacles, .. MachineChecks.Setup(newcomers, _packages, "")];
+            var member = _machines.Find(machine => machine.Facts.Identity is not null)?.Facts.Identity;
+            return [.. obstacles, .. MachineChecks.Setup(_machines, _packages, member?.ClusterId ?? "")];
         }
 
         if (run.Contexts.Exists(name) && (clusterId.Length == 0 || clusterId != _inventory.ClusterId))
