@@ -45,4 +45,9 @@ follow() {
   on_laptop bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"
 }
 
-followed_all() { is "every block was run" "$(grep -c '^```sh$' "$page")" $block; }
+followed_all() {
+  local commands
+  is "every block was run" "$(grep -c '^```sh$' "$page")" $block
+  commands=$(awk '/^```/ { inside = $0 == "```sh"; next } inside' "$page" | grep -vc '^#')
+  is "the page has $commands commands" $((commands <= 12)) 1
+}
