@@ -19,7 +19,11 @@ internal static class ContextCommands
     private static Command New(GlobalOptions globals)
     {
         var name = new Argument<string>("NAME");
-        var endpoints = new Argument<string[]>("ENDPOINT") { Description = "managers, all as ssh://[USER@]HOST[:PORT][/SOCKET] or all as HOST[:PORT]", Arity = ArgumentArity.OneOrMore };
+        var endpoints = new Argument<string[]>("ENDPOINT")
+        {
+            Description = "managers, all as ssh://[USER@]HOST[:PORT][/SOCKET] or all as HOST[:PORT]",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var login = new Option<string?>("--login") { Description = "directory from swarmctl login create, for manager addresses; its files are copied", HelpName = "DIRECTORY" };
         var use = new Option<bool>("--use") { Description = "also make it the current context" };
         var command = new Command("create", "Create a context that connects by ssh or mTLS") { name, endpoints, login, use };

@@ -24,7 +24,7 @@ internal static partial class SshUrl
         return
         [
             "-T", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=15", "-o", "RemoteCommand=none",
-            "-o", "ClearAllForwardings=yes", .. Option(match, "-l", "user"), .. Option(match, "-p", "port"),
+            .. Option(match, "-l", "user"), .. Option(match, "-p", "port"),
             "--", match.Groups["host"].Value,
         ];
     }

@@ -28,7 +28,8 @@ internal sealed class RootShell(Stream connection) : IRootShell
     /// <exception cref="IOException">ssh or sudo has failed.</exception>
     public static async Task<IRootShell> OpenAsync(string url, CancellationToken cancellationToken)
     {
-        var shell = new RootShell(new SshStream([.. SshUrl.LoginOf(url), Start]));
+        // The connection to the control socket runs beside this one, and would bind the same ports.
+        var shell = new RootShell(new SshStream(["-o", "ClearAllForwardings=yes", .. SshUrl.LoginOf(url), Start]));
         try
         {
             await shell.LoadAsync(cancellationToken);
