@@ -21,6 +21,8 @@ internal sealed class MachineFacts(Fields fields, DateTimeOffset now)
 
     public bool HasDocker => fields["docker"].Length > 0;
 
+    public bool HasTools => fields["tools"] == "yes";
+
     public bool HasSnapDocker => fields["docker"].StartsWith("/snap/", StringComparison.Ordinal);
 
     public bool IsInDockerSwarm => fields["docker-swarm"] is not ("" or "inactive");

@@ -28,7 +28,8 @@ internal sealed class Enrollment(MachineRun run, SwarmAccess swarm, Inventory in
         }
 
         var package = Package.For(machine.Facts, packages)!;
-        if (machine.Facts.Digest.Length == 0 || !machine.Facts.Has(package) || !machine.Facts.HasDocker)
+        var isEquipped = machine.Facts is { Digest.Length: > 0, HasDocker: true, HasTools: true };
+        if (!isEquipped || !machine.Facts.Has(package))
         {
             await machine.StageAsync(package);
             await machine.RunAptAsync("setup", package);
@@ -54,12 +55,15 @@ internal sealed class Enrollment(MachineRun run, SwarmAccess swarm, Inventory in
         }
 
         var own = nodes.Find(node => node.Id == machine.NodeId);
-        var isClone = NodeHealth.IsReady(own) && own!.Description?.Hostname != hostname;
-        if (own is null || isClone)
+        if (own is null)
         {
-            var cause = own is null ? "was removed from the swarm" : $"has the identity of node {Lookup.NameOf(own)}";
-            yield return $"{machine.Name}: it {cause}. To add it as a new node, first run there: "
+            yield return $"{machine.Name}: it was removed from the swarm. To add it as a new node, first run there: "
                 + "systemctl disable --now swarmd; swarmd leave";
+        }
+        else if (NodeHealth.IsReady(own) && own.Description?.Hostname != hostname)
+        {
+            yield return $"{machine.Name}: it has the identity of node {Lookup.NameOf(own)}, but the host name "
+                + $"{hostname}. If you have renamed it, it is a member already; a clone needs its own identity";
         }
     }
 

@@ -40,6 +40,7 @@ inspect() {
   fact hostname "$(option --hostname "$(uname -n)")"
   fact free "$(df -Pk /usr /var/lib /var/cache | sed 1d | tr -s ' ' | cut -d ' ' -f 4 | sort -n | head -n 1)"
   fact docker "$(command -v dockerd || ls /snap/bin/docker)"
+  fact tools "$(has ip && has nft && has wg && has restic && echo yes)"
   fact docker-swarm "$(docker_swarm_state)"
   fact port-taken "$(grep -hE '^ *[0-9]+: [0-9A-F]+:1092 [0:]+ 0A ' /proc/net/tcp /proc/net/tcp6 | head -n 1)"
   fact join-option "$(options | grep -Ex -m 1 -e '--(join-addr|join-token|standby)')"

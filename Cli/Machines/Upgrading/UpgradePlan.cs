@@ -84,7 +84,9 @@ internal sealed class UpgradePlan
             return;
         }
 
-        if (_packages[0].Build.IsReportedAs(reported) && !NeedsInstallation(machine?.Facts))
+        // A node that has reported the build and then died may have an unfinished upgrade.
+        var isVerifiable = machine is not null || NodeHealth.IsReady(node);
+        if (isVerifiable && _packages[0].Build.IsReportedAs(reported) && !NeedsInstallation(machine?.Facts))
         {
             return;
         }

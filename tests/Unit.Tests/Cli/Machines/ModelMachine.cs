@@ -102,6 +102,11 @@ internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
                 Facts.Remove(record);
                 break;
             case ["run_apt", _, not "download", var digest]:
+                if (words[2] == "setup")
+                {
+                    Facts["tools"] = "yes";
+                }
+
                 Install(digest);
                 break;
             case ["start_swarmd"] when Role is null:

@@ -106,6 +106,31 @@ public sealed class ClusterCreationTests
             JoinAddresses.Of(manager, [IPAddress.Loopback, IPAddress.Parse("2001:db8::1")]));
     }
 
+    [Fact]
+    public async Task RenamedMember_IsNotToldToDeleteItsState()
+    {
+        using var swarm = new ModelSwarm(1);
+        await swarm.CreateAsync();
+        swarm.Machines[0].Facts["hostname"] = "renamed";
+
+        await RefusesAsync("^(?s)(?!.*swarmd leave).*member already", swarm.AddAsync("m1", NodeRole.Manager));
+    }
+
+    [Fact]
+    public async Task MachineThatHasOnlyThePackage_GetsTheTools()
+    {
+        using var swarm = new ModelSwarm(2);
+        await swarm.CreateAsync("m1");
+        foreach (var fact in "package-status version digest docker".Split(' '))
+        {
+            swarm.Machines[1].Facts[fact] = swarm.Machines[0].Facts[fact];
+        }
+
+        await swarm.AddAsync("m2", NodeRole.Worker);
+
+        Assert.Contains("tools", swarm.Machines[1].Facts);
+    }
+
     internal static async Task RefusesAsync(string pattern, Task command) =>
         Assert.Matches(pattern, (await Assert.ThrowsAsync<CommandException>(() => command)).Message);
 }

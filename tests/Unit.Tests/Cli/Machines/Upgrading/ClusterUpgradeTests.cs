@@ -92,6 +92,19 @@ public sealed class ClusterUpgradeTests
         Assert.Contains("interrupts quorum", swarm.Output.ToString());
     }
 
+    [Fact]
+    public async Task WorkerThatDiesAfterReportingTheBuild_FailsARepetitionToo()
+    {
+        using var swarm = await StartAsync(2);
+        var caused = new Problem { Id = "a", Kind = "no-overlay", Object = new() };
+        swarm.Problems = () => swarm.Events.Contains("m2 restarts") ? [caused] : [];
+        await RefusesAsync("Not upgraded: m2", swarm.UpgradeAsync("0.5.0"));
+        swarm.Machines[1].IsUp = false;
+        swarm.Machines[1].HasSsh = false;
+
+        await RefusesAsync(@"not upgraded:\s+m2", swarm.UpgradeAsync("0.5.0"));
+    }
+
     private static async Task<ModelSwarm> StartAsync(int size)
     {
         var swarm = new ModelSwarm(size);
