@@ -3,6 +3,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using SwarmOrleans.Cli.Commands;
 using SwarmOrleans.Cli.Commands.Exec;
+using SwarmOrleans.Cli.Commands.History;
 using SwarmOrleans.Cli.Commands.Monitoring;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Stacks;
@@ -53,6 +54,7 @@ public sealed class SwarmctlCommand
         _root.Add(AccessCommands.Create(globals));
         _root.Add(GrantCommands.Create(globals));
         _root.Add(AuditCommand.Create(globals));
+        _root.Add(new TimelineCommand(globals).Create());
         _root.Add(RaftToolCommand.Create());
         Help.HelpPages.AddTo(_root);
     }

@@ -26,6 +26,8 @@ internal sealed class WarningNotice(TextWriter error) : Interceptor
             RemoveStackResponse stack => stack.Warnings,
             ListLocalVolumesResponse volumes => volumes.Warnings,
             ListAuditRecordsResponse audit => audit.Warnings,
+            EventList events => events.Warnings,
+            DeleteSavedLogsResponse deleted => deleted.Warnings,
             _ => [],
         })
         {

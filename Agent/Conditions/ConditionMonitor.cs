@@ -23,6 +23,7 @@ public sealed partial class ConditionMonitor
     private readonly PressureTracker _tracker = new();
     private readonly Lock _lock = new();
     private bool _hasAdopted;
+    private volatile WatchedDirectory[] _watched = [];
     private int _samplesWithoutContainers;
     private bool _hasSeenContainers;
     private int _samplesWithHiddenContainers;
@@ -59,6 +60,12 @@ public sealed partial class ConditionMonitor
             Message = $"the engine {state}: {fault}",
         };
     }
+
+    /// <summary>Its usage in thousandths; null if no disk can be measured.</summary>
+    internal int? MeasureFullestDisk() => _watched
+        .Select(directory => FileSystemUsage.Of(directory.Path))
+        .Where(disk => disk?.TotalBytes > 0)
+        .Max(disk => (int?)(1000 - (1000.0 * disk!.FreeBytes / disk.TotalBytes)));
 
     internal NodeConditionReport Report()
     {
@@ -110,7 +117,8 @@ public sealed partial class ConditionMonitor
             await Task.Delay(Interval, _time, cancellationToken);
             SampleContainers(tasks);
             var ofEngine = _engine is null ? [] : await _engine.FindDirectoriesAsync(cancellationToken);
-            var readings = Sampler.Sample([.. ofEngine, .. _directories]);
+            _watched = [.. ofEngine, .. _directories];
+            var readings = Sampler.Sample(_watched);
 
             // BuildKit's cache is beside the images, whose directory comes last.
             var disk = readings.FindLastIndex(

@@ -24,7 +24,9 @@ internal sealed class InPlacePolicy(
     private static readonly TimeSpan EngineStopTime = TimeSpan.FromSeconds(15);
 
     private ContainerLifecycle _lifecycle =
-        task.Status.Current.Container?.Lifecycle ?? new() { Phase = Phase.Starting };
+        task.Status.Current.Container?.Lifecycle
+        ?? new() { Phase = Phase.Starting, EarlierFailures = task.Assigned().EarlierFailures };
+
     private GuardDecision _decision = GuardDecision.Admitted;
     private IDisposable? _watch;
     private PortStatus? _ports;

@@ -60,6 +60,7 @@ internal static class RestartRules
         if (isStable)
         {
             next.ConsecutiveFailures = 0;
+            next.EarlierFailures = 0;
         }
 
         return next;
@@ -114,7 +115,7 @@ internal static class RestartRules
 
             var wasStable = container.FinishedAt - container.StartedAt >= StableTime;
             CountFailure(next, policy, container.FinishedAt, wasStable);
-            delay = Backoff(policy, next.ConsecutiveFailures);
+            delay = BackoffOf(next, policy);
         }
 
         next.Phase = Phase.Restarting;
@@ -134,7 +135,7 @@ internal static class RestartRules
 
         var next = lifecycle.Clone();
         CountFailure(next, policy, now, wasStable: false);
-        next.RestartAt = (now + Backoff(policy, next.ConsecutiveFailures)).ToTimestamp();
+        next.RestartAt = (now + BackoffOf(next, policy)).ToTimestamp();
         return next;
     }
 
@@ -146,6 +147,7 @@ internal static class RestartRules
             Phase = Phase.Restarting,
             RestartAt = null,
             ConsecutiveFailures = 0,
+            EarlierFailures = 0,
             Attempts = 0,
         };
         next.AttemptTimes.Clear();
@@ -156,7 +158,7 @@ internal static class RestartRules
     public static TimeSpan RemainingDelay(ContainerLifecycle lifecycle, RestartPolicy? policy, DateTimeOffset now)
     {
         var remaining = lifecycle.RestartAt?.ToDateTimeOffset() - now ?? TimeSpan.Zero;
-        return remaining > Backoff(policy, lifecycle.ConsecutiveFailures) ? TimeSpan.Zero : remaining;
+        return remaining > BackoffOf(lifecycle, policy) ? TimeSpan.Zero : remaining;
     }
 
     /// <summary>The policy's delay, doubled for each further failure in a row.</summary>
@@ -187,6 +189,9 @@ internal static class RestartRules
             _ => "",
         };
     }
+
+    private static TimeSpan BackoffOf(ContainerLifecycle lifecycle, RestartPolicy? policy) =>
+        Backoff(policy, lifecycle.EarlierFailures + lifecycle.ConsecutiveFailures);
 
     private static string StopReasonOf(ContainerExit? exit)
     {
@@ -226,6 +231,7 @@ internal static class RestartRules
     private static void CountFailure(ContainerLifecycle next, RestartPolicy? policy, DateTimeOffset at, bool wasStable)
     {
         next.ConsecutiveFailures = wasStable ? 1 : next.ConsecutiveFailures + 1;
+        next.EarlierFailures = wasStable ? 0 : next.EarlierFailures;
         next.Failures++;
         next.Attempts++;
         if (policy is { MaxAttempts: > 0, Window: not null })

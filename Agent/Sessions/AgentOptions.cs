@@ -26,8 +26,11 @@ public sealed class AgentOptions
     /// </summary>
     public string FilesDirectory { get; init; } = "";
 
-    /// <summary>Where the logs of replaced containers are saved; empty to save none.</summary>
+    /// <summary>The directory below which logs are saved; empty to save none.</summary>
     public string LogDirectory { get; init; } = "";
+
+    /// <summary>Takes saved logs when a disk is short; null for a budget of the agent's own.</summary>
+    public Disks.DiskBudget? Disks { get; init; }
 
     /// <summary>Mounts cluster volumes; null if the executor has no mounts.</summary>
     public VolumeMounter? ClusterVolumes { get; init; }

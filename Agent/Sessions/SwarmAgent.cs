@@ -55,9 +55,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         var worker = new Worker(_executor, options.Database, inputs, options.TimeProvider, _reporter)
         {
             Logger = options.Logger,
-            SavedLogs = options.LogDirectory.Length > 0
-                ? new SavedLogs(options.LogDirectory, options.TimeProvider, options.Logger)
-                : null,
+            Archive = _archive,
+            LegacyLogs = _archive is null ? null : new(Path.Combine(options.LogDirectory, "saved-logs")),
         };
         if (options.Executor.GuardedEngine is { } engine)
         {
@@ -69,6 +68,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         _worker = worker;
         using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var mounting = options.ClusterVolumes?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
+        var archiving = _archive?.RunAsync(stopLoops.Token) ?? Task.CompletedTask;
+        options.Usage?.MeasureDisk = options.Conditions is { } monitor ? monitor.MeasureFullestDisk : null;
         var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
         var watching = options.Conditions?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
         if (!options.DisablesExec)
@@ -117,6 +118,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
             stopLoops.Cancel();
             await EndedAsync(mounting);
+            await EndedAsync(archiving);
             await EndedAsync(sampling);
             await EndedAsync(watching);
         }
@@ -201,7 +203,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
             AssignAsync(worker, link.Dispatcher, ending.Token),
             (options.ClusterVolumes?.Reporter ?? new UnmountReporter()).RunAsync(_sessionId, link.Dispatcher, ending.Token),
             _reporter.RunAsync(_sessionId, link.Dispatcher, ending.Token),
-            new LogPublisher(worker, options.TimeProvider).RunAsync(link.Logs, ending.Token),
+            PublishLogsAsync(worker, link, ending.Token),
+            ReportNotesAsync(link.Invoker, ending.Token),
             RunDiagnosticsAsync(link.Invoker, ending.Token),
             ReportLocalVolumesAsync(link.Invoker, ending.Token),
             ReportUsageAsync(link.Invoker, ending.Token),
@@ -263,6 +266,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         options.OnSessionMessage?.Invoke(message);
         options.Diagnostics?.Observe(message);
         options.Executor.Routing?.Observe(message);
+        _archive?.Apply(message.SavedLogs);
         options.Executor.LimitLogs(!message.DisableLogLimit);
         options.Conditions?.Adopt(message.Node?.Status);
         _streams.Accept(message, link);

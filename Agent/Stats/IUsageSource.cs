@@ -18,4 +18,10 @@ public readonly record struct TaskCounters(long CpuNanoseconds, long MemoryBytes
 {
     /// <summary>The <see cref="TimeProvider.GetTimestamp"/> of the reading.</summary>
     public long ReadAt { get; init; }
+
+    /// <summary>The kernel's high-water mark since the start, page cache included; 0 if it keeps none.</summary>
+    public long HighWaterBytes { get; init; }
+
+    /// <summary>The inactive page cache; measured only with a high-water mark.</summary>
+    public long CacheBytes { get; init; }
 }

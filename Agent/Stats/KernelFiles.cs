@@ -15,12 +15,21 @@ internal sealed class KernelFiles(string root)
         var groups = Read($"proc/{pid}/cgroup").Split('\n').Select(line => line.Split(':', 3)).Where(f => f.Length == 3 && f[2].Contains(id, StringComparison.Ordinal)).ToList();
         if (DirectoryOf("memory") is { } memory && DirectoryOf("cpuacct") is { } cpu)
         {
-            return Counters(Value($"{cpu}/cpuacct.usage"), Value($"{memory}/memory.usage_in_bytes") - Value($"{memory}/memory.stat", "total_inactive_file "), $"{memory}/memory.oom_control");
+            var charged = Value($"{memory}/memory.usage_in_bytes");
+            var used = charged - Value($"{memory}/memory.stat", "total_inactive_file ");
+            var counters = Counters(Value($"{cpu}/cpuacct.usage"), used, $"{memory}/memory.oom_control");
+            return WithHighWater(counters, $"{memory}/memory.max_usage_in_bytes", charged);
         }
 
-        return DirectoryOf("") is { } all
-            ? Counters(Value($"{all}/cpu.stat", "usage_usec ") * 1000, MemoryOf(all), $"{all}/memory.events")
-            : null;
+        if (DirectoryOf("") is not { } all)
+        {
+            return null;
+        }
+
+        var current = Value($"{all}/memory.current");
+        var cpuTime = Value($"{all}/cpu.stat", "usage_usec ") * 1000;
+        var unified = Counters(cpuTime, MemoryOf(all, current), $"{all}/memory.events");
+        return WithHighWater(unified, $"{all}/memory.peak", current);
 
         // An init system in the container moves itself to a child of the container's cgroup.
         string? DirectoryOf(string controller) => groups.Find(f => f[1].Split(',').Contains(controller)) is [_, _, var path]
@@ -49,10 +58,20 @@ internal sealed class KernelFiles(string root)
         return sessions;
     }
 
-    // Raspberry Pi OS disables the memory controller. As in docker stats, the usage is then 0.
-    private long? MemoryOf(string cgroup)
+    private TaskCounters? WithHighWater(TaskCounters? counters, string path, long? charged)
     {
-        if (Value($"{cgroup}/memory.current") is { } current)
+        if (counters is not { } read || charged is null || Value(path) is not { } mark)
+        {
+            return counters;
+        }
+
+        return read with { HighWaterBytes = mark, CacheBytes = charged.Value - read.MemoryBytes };
+    }
+
+    // Raspberry Pi OS disables the memory controller. As in docker stats, the usage is then 0.
+    private long? MemoryOf(string cgroup, long? current)
+    {
+        if (current is not null)
         {
             return current - Value($"{cgroup}/memory.stat", "inactive_file ");
         }

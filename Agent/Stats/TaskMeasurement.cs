@@ -36,6 +36,10 @@ internal sealed record TaskMeasurement(SwarmTask Task, TaskCounters? Counters, l
     public TaskUsage Since(TaskMeasurement? previous, TimeProvider time)
     {
         var result = new TaskUsage { TaskId = Task.Id, OomKills = (uint)(OomKills - (previous?.OomKills ?? 0)) };
+        var sameRun = previous?.Starts == Starts ? previous.Counters : null;
+        var survived = (Counters?.OomKills ?? 0) - (sameRun?.OomKills ?? 0);
+        result.SurvivedOomKills = (uint)Math.Clamp(survived, 0, result.OomKills);
+        result.PeakMemoryBytes = PeakSince(sameRun, wasKilled: result.OomKills > 0);
         if (Counters is { } now && previous?.Counters is { } before && time.GetElapsedTime(before.ReadAt, now.ReadAt).TotalSeconds is > 0 and var seconds)
         {
             long Rate(long from, long to) => (long)(Math.Max(0, to - from) / seconds);
@@ -47,5 +51,21 @@ internal sealed record TaskMeasurement(SwarmTask Task, TaskCounters? Counters, l
         }
 
         return result;
+    }
+
+    // A spike between two samples shows in the high-water mark, unless it has ended the container with its cgroup.
+    private long PeakSince(TaskCounters? before, bool wasKilled)
+    {
+        if (wasKilled && Task.Spec?.Resources?.Limits is { MemoryBytes: > 0 } limits)
+        {
+            return limits.MemoryBytes;
+        }
+
+        if (Counters is not { } now || before is not { } earlier || now.HighWaterBytes <= earlier.HighWaterBytes)
+        {
+            return 0;
+        }
+
+        return Math.Max(0, now.HighWaterBytes - Math.Max(now.CacheBytes, earlier.CacheBytes));
     }
 }

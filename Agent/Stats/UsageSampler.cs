@@ -4,15 +4,19 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Stats;
 
-/// <summary>Samples the node's tasks for its metrics and for the managers. A node without tasks or proxied requests reports nothing.</summary>
+/// <summary>Samples the node's tasks for its metrics and for the managers. A node without tasks or proxied requests reports twice a minute.</summary>
 public sealed class UsageSampler(IUsageSource source, TimeProvider time)
 {
+    private const int SamplesPerHostReport = 6;
+
     private readonly Channel<UsageReport> _reports = Channel.CreateBounded<UsageReport>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
     private readonly Dictionary<(string ServiceId, string Route, ulong CanaryId), RequestCounts> _requests = [];
     private readonly MachineUsage _host = new(File.ReadAllText);
     private readonly AsyncSignal _due = new();
     private volatile ITimer? _timer;
     private volatile Dictionary<string, TaskMeasurement> _latest = [];
+
+    internal Func<int?>? MeasureDisk { get; set; }
 
     internal IEnumerable<TaskMeasurement> Latest => _latest.Values;
 
@@ -49,11 +53,17 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
 
         // The baseline: OOM kills of adopted tasks were reported before the restart.
         await SampleAsync(tasks(), cancellationToken);
-        while (true)
+        for (var round = 1L; ; round++)
         {
             await _due.WaitAsync(cancellationToken);
             var report = await SampleAsync(tasks(), cancellationToken);
-            if (report.Tasks.Count + report.Requests.Count > 0)
+            var isHostDue = round % SamplesPerHostReport == 0;
+            if (isHostDue && MeasureDisk?.Invoke() is { } permille)
+            {
+                report.DiskPermille = permille;
+            }
+
+            if (isHostDue || report.Tasks.Count + report.Requests.Count > 0)
             {
                 _reports.Writer.TryWrite(report);
             }
@@ -101,7 +111,7 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
             next[task.Id] = TaskMeasurement.Of(task, status, counters.TryGetValue(status.Container?.ContainerId ?? "", out var read) ? read : null, previous);
             var (usage, service) = (next[task.Id].Since(previous, time), task.ServiceAnnotations?.Name ?? "");
             kills[service] = kills.GetValueOrDefault(service, OomKills.GetValueOrDefault(service)) + usage.OomKills;
-            if (usage is { Usage: not null } or { OomKills: > 0 })
+            if (usage is { Usage: not null } or { OomKills: > 0 } or { PeakMemoryBytes: > 0 })
             {
                 report.Tasks.Add(usage);
             }

@@ -6,6 +6,9 @@ namespace SwarmOrleans.Agent;
 /// <summary>Serves one manager's log subscriptions for the duration of the session.</summary>
 internal sealed class LogPublisher(Worker worker, TimeProvider time)
 {
+    /// <summary>Named in saved lines, whose tasks are gone.</summary>
+    public string NodeId { get; init; } = "";
+
     /// <summary>Runs until cancelled. Without a log broker there is nothing to do, and the session goes on.</summary>
     /// <exception cref="IOException">The manager has ended the subscriptions.</exception>
     public async Task RunAsync(ILogClient? client, CancellationToken cancellationToken)
@@ -51,7 +54,8 @@ internal sealed class LogPublisher(Worker worker, TimeProvider time)
                 else if (!running.ContainsKey(subscription.Id))
                 {
                     var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                    running.Add(subscription.Id, (stop, new LogSubscription(subscription, worker, time).PublishAsync(client, stop.Token)));
+                    var reading = new LogSubscription(subscription, worker, NodeId, time);
+                    running.Add(subscription.Id, (stop, reading.PublishAsync(client, stop.Token)));
                 }
             }
 

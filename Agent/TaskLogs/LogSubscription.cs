@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using SwarmOrleans.Agent.SavedLogs;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
 /// <summary>Streams the selected tasks' logs for one subscription, with backpressure and a rate limit equal to Docker's.</summary>
-internal sealed class LogSubscription(SubscriptionMessage subscription, Worker worker, TimeProvider time)
+internal sealed class LogSubscription(SubscriptionMessage subscription, Worker worker, string nodeId, TimeProvider time)
 {
     private const int Capacity = 64 << 10;
     private const int BytesPerSecond = 10 << 20;
@@ -13,6 +14,10 @@ internal sealed class LogSubscription(SubscriptionMessage subscription, Worker w
     private readonly LogSelector _selector = subscription.Selector ?? new LogSelector();
     private readonly LogSubscriptionOptions _options = subscription.Options ?? new LogSubscriptionOptions();
     private readonly LogQueue _queue = new(Capacity);
+
+    private readonly RangeReader? _saved = subscription.Saved is not null && worker.Archive is { } archive
+        ? new RangeReader(subscription, archive, nodeId, time)
+        : null;
 
     /// <summary>Sends until all is sent, or for ever when it is followed. Never fails: what breaks here is the reader's to notice.</summary>
     public async Task PublishAsync(ILogClient client, CancellationToken cancellationToken)
@@ -50,6 +55,18 @@ internal sealed class LogSubscription(SubscriptionMessage subscription, Worker w
         var options = _options;
         try
         {
+            if (_saved is not null)
+            {
+                var present = worker.Select(_selector);
+                await _saved.ReadAsync(present, _queue, cancellationToken);
+                foreach (var runner in present)
+                {
+                    var mayWrite = options.Follow && runner.Status.State <= TaskState.Running;
+                    var hasMore = mayWrite || _saved.HasRuntimeLines(runner);
+                    readers.Add(runner, hasMore ? ReadAsync(runner, options, cancellationToken) : Task.CompletedTask);
+                }
+            }
+
             while (true)
             {
                 var another = worker.NextTask;
@@ -88,7 +105,10 @@ internal sealed class LogSubscription(SubscriptionMessage subscription, Worker w
     {
         try
         {
-            await foreach (var message in runner.ReadLogsAsync(options, cancellationToken))
+            var messages = _saved is null
+                ? runner.ReadLogsAsync(options, cancellationToken)
+                : runner.ReadRuntimeLogsAsync(options, cancellationToken);
+            await foreach (var message in messages)
             {
                 await _queue.AddAsync([message], cancellationToken);
             }
@@ -96,6 +116,12 @@ internal sealed class LogSubscription(SubscriptionMessage subscription, Worker w
         catch (Exception e) when (e is TaskException or IOException or OperationCanceledException)
         {
             // The task is gone, or its runtime keeps no logs: the others' go on.
+            if (_saved is not null && !options.Follow && !cancellationToken.IsCancellationRequested)
+            {
+                var warning = _saved.WarningOf($"the log of task {runner.Assigned.Id} is incomplete: {e.Message}");
+                await _queue.AddAsync([warning], cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
     }
 }

@@ -8,6 +8,9 @@ internal sealed class TaskRemoval(Func<ITaskController> open, TimeProvider time)
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
+    /// <summary>Runs while its container is still there.</summary>
+    public Func<Task> AfterShutdown { get; init; } = () => Task.CompletedTask;
+
     /// <param name="timeout">Ends the attempts, but not one that is under way.</param>
     /// <param name="cancellationToken">Ends all.</param>
     /// <returns>Why something of the task may be left; null when nothing is.</returns>
@@ -37,6 +40,7 @@ internal sealed class TaskRemoval(Func<ITaskController> open, TimeProvider time)
         {
             var controller = open();
             await controller.ShutdownAsync(cancellationToken);
+            await AfterShutdown();
             await controller.RemoveAsync(cancellationToken);
         }
         catch (TaskException e) when (e.IsTemporary)

@@ -1,14 +1,24 @@
 using System.Runtime.CompilerServices;
 using SwarmOrleans.Agent.Restarting;
+using SwarmOrleans.Agent.SavedLogs;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
 
-// A task's log comes from its runtime, or from the tail that was saved when the task was replaced.
+// A task's log comes from its runtime, or from the node's saved logs once its container is gone.
 internal sealed partial class TaskRunner
 {
+    // Without a time range, a task whose container is gone shows the end of its log.
+    private const int SavedTail = 5000;
+
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(10);
+
+    private volatile LogSaver? _saver;
+
+    public LegacyLogs? LegacyLogs { get; init; }
+
     /// <summary>Null if a log goes with its container.</summary>
-    public SavedLogs? SavedLogs { get; init; }
+    public LogArchive? Archive { get; init; }
 
     /// <summary>True when the selector names the task, its service or its node.</summary>
     public bool IsSelected(LogSelector selector) => selector.TaskIds.Contains(_task.Id)
@@ -20,18 +30,79 @@ internal sealed partial class TaskRunner
     public async IAsyncEnumerable<LogMessage> ReadLogsAsync(
         LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var context = new LogContext { NodeId = _task.NodeId, ServiceId = _task.ServiceId, TaskId = _task.Id };
-        var messages = SavedLogs?.Has(_task.Id) == true
-            ? SavedLogs.Read(_task.Id, options).ToAsyncEnumerable()
-            : ReadRuntimeLogsAsync(options, cancellationToken);
-        await foreach (var message in messages)
+        var hasLines = false;
+        await foreach (var message in ReadRuntimeLogsAsync(options, cancellationToken))
+        {
+            hasLines = true;
+            yield return message;
+        }
+
+        if (hasLines || Status.State <= TaskState.Running || Archive?.Find(_task.ServiceId) is not { } log)
+        {
+            yield break;
+        }
+
+        var tail = new LogSubscriptionOptions(options) { Tail = options.Tail == 0 ? -SavedTail - 1 : options.Tail };
+        var query = new SavedLogQuery(Archive, log, tail, id => id == _task.Id ? tail : null);
+        var context = LogContext();
+        await foreach (var message in query.ReadAsync(cancellationToken).Where(line => line.Warning.Length == 0))
         {
             message.Context = context;
             yield return message;
         }
     }
 
-    private async IAsyncEnumerable<LogMessage> ReadRuntimeLogsAsync(
+    /// <summary>The same without the node's saved logs.</summary>
+    public async IAsyncEnumerable<LogMessage> ReadRuntimeLogsAsync(
+        LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var context = LogContext();
+        await foreach (var message in LogRange.ReadAsync(Read, options, cancellationToken))
+        {
+            message.Context = context;
+            yield return message;
+        }
+
+        IAsyncEnumerable<LogMessage> Read(LogSubscriptionOptions wanted) =>
+            Status.State > TaskState.Running && _saver is not null
+                ? ReadEndedAsync(wanted, cancellationToken)
+                : ReadControllerAsync(wanted, cancellationToken);
+    }
+
+    private LogContext LogContext() => new() { NodeId = _task.NodeId, ServiceId = _task.ServiceId, TaskId = _task.Id };
+
+    // Its container may be gone, and a follower would wait for it.
+    private async IAsyncEnumerable<LogMessage> ReadEndedAsync(
+        LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var present = new LogSubscriptionOptions(options) { Follow = false };
+        await using var lines = ReadControllerAsync(present, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        bool hasLine;
+        try
+        {
+            hasLine = !_retired.IsCancellationRequested && await lines.MoveNextAsync();
+        }
+        catch (TaskException)
+        {
+            hasLine = false;
+        }
+
+        if (!hasLine)
+        {
+            foreach (var line in LegacyLogs?.Read(_task.Id, options) ?? [])
+            {
+                yield return line;
+            }
+        }
+
+        while (hasLine)
+        {
+            yield return lines.Current;
+            hasLine = await lines.MoveNextAsync();
+        }
+    }
+
+    private async IAsyncEnumerable<LogMessage> ReadControllerAsync(
         LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var either =
@@ -55,6 +126,16 @@ internal sealed partial class TaskRunner
         }
     }
 
-    private Task SaveLogAsync(CancellationToken cancellationToken) =>
-        SavedLogs?.SaveAsync(_task.Id, _controller!, cancellationToken) ?? Task.CompletedTask;
+    // The output of a one-off task is its user's, and may be a whole dump.
+    private void StartSavingLog(ITaskController controller)
+    {
+        if (Archive is not null && _task.ServiceId.Length > 0 && _task.Spec?.OneOff is null)
+        {
+            _saver ??= new LogSaver(_task, controller, () => Status, Archive, _time);
+        }
+    }
+
+    private Task SaveLogAsync(TimeSpan timeout) => _saver?.FinishAsync(timeout) ?? Task.CompletedTask;
+
+    private Task StopSavingLogAsync() => _saver?.StopAsync() ?? Task.CompletedTask;
 }

@@ -31,13 +31,13 @@ internal sealed partial class TaskRunner
 
         try
         {
-            await SaveLogAsync(_stop.Token);
             if (remaining > TimeSpan.Zero)
             {
                 await _changed.Task.WithinAsync(remaining.Value, _time, _stop.Token);
                 return;
             }
 
+            await SaveLogAsync(SaveTimeout);
             await _controller!.RemoveAsync(_stop.Token);
             await _time.DelayAsync(LogDrainTime, _stop.Token);
             _retired.Cancel();

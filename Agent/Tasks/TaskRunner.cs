@@ -95,6 +95,7 @@ internal sealed partial class TaskRunner
     {
         _stop.Cancel();
         await _running;
+        await StopSavingLogAsync();
         if (_controller is not null)
         {
             await _controller.DisposeAsync();
@@ -109,10 +110,11 @@ internal sealed partial class TaskRunner
     {
         _stop.Cancel();
         await _running;
-        var removal = new TaskRemoval(ControllerForRemoval, _time);
+        var removal = new TaskRemoval(ControllerForRemoval, _time) { AfterShutdown = () => SaveLogAsync(SaveTimeout) };
         var failure = await removal.RunAsync(timeout, cancellationToken);
         _inputs.FilesOf(_task).Remove();
-        SavedLogs?.Delete(_task.Id);
+        await StopSavingLogAsync();
+        LegacyLogs?.Delete(_task.Id);
         if (_controller is not null)
         {
             await _controller.DisposeAsync();
@@ -124,6 +126,7 @@ internal sealed partial class TaskRunner
     private ITaskController ControllerForRemoval()
     {
         _controller ??= _executor.CreateController(_task, _inputs.FilesOf(_task));
+        StartSavingLog(_controller);
         if (IsForgotten)
         {
             _controller.KeepVolumes();
@@ -192,6 +195,7 @@ internal sealed partial class TaskRunner
 
                 var task = isNeeded ? await _inputs.ExpandAsync(_task, _stop.Token) : _task;
                 _controller = _executor.CreateController(task, _inputs.FilesOf(_task));
+                StartSavingLog(_controller);
                 _guard = Guard?.For(task);
                 var supervised = new SupervisedTask(task, () => Assigned, _controller, _guard, _writer);
                 _supervisor = new ContainerSupervisor(supervised, _time);
@@ -325,7 +329,7 @@ internal sealed partial class TaskRunner
         if (_supervisor?.IsHeldByClient == true)
         {
             // The tool that has stopped it would start it beside its successor.
-            await SaveLogAsync(cancellationToken);
+            await SaveLogAsync(TimeSpan.FromSeconds(0.5));
             await _controller.RemoveAsync(cancellationToken);
         }
     }
@@ -351,6 +355,7 @@ internal sealed partial class TaskRunner
         }
 
         _report(_task.Id, status);
+        _saver?.Observe(status);
     }
 
     // If the agent stops, the loop sees it.

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent.Guarding;
+using SwarmOrleans.Agent.SavedLogs;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent;
@@ -27,8 +28,10 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     /// </summary>
     public StartGuard? Guard { get; set; }
 
-    /// <summary>Keeps the logs of replaced tasks; null for none.</summary>
-    public SavedLogs? SavedLogs { get; init; }
+    /// <summary>Keeps the logs of tasks; null for none.</summary>
+    public LogArchive? Archive { get; init; }
+
+    public LegacyLogs? LegacyLogs { get; init; }
 
     /// <summary>Completes when another task is taken up.</summary>
     public Task NextTask => Volatile.Read(ref _nextTask).Task;
@@ -44,7 +47,7 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
     {
         var tasks = database.Load();
         inputs.KeepOnly(tasks.Select(t => t.Id));
-        SavedLogs?.Adopt(tasks.Select(t => t.Id).ToHashSet());
+        Archive?.Open();
         foreach (var task in tasks)
         {
             var hasYetToStart = task.Status?.State is null or < TaskState.Running;
@@ -207,7 +210,8 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
             runner = new TaskRunner(task, executor, inputs, time, (id, status) => OnStatus(serviceId, id, status))
             {
                 Guard = Guard,
-                SavedLogs = SavedLogs,
+                Archive = Archive,
+                LegacyLogs = LegacyLogs,
             };
             _runners.Add(task.Id, runner);
             removal = _removals.GetValueOrDefault(task.Id);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Google.Protobuf.Collections;
+using SwarmOrleans.Cli.Commands.History;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -78,6 +79,7 @@ internal static class ClusterCommands
             .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
             .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
             .Add("  Log limit", spec.DisableLogLimit ? "off" : "on")
+            .Add("  Saved logs", LogRetentionFlags.Describe(spec.LogRetention))
             .Add("  Encrypt networks", spec.EncryptNetworks ? "on" : "off")
             .Add("  Encrypt traffic", TrafficFlag.Describe(cluster.TrafficEncryption))
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
@@ -138,6 +140,8 @@ internal static class ClusterCommands
             Description = "limit json-file logs without max-size to 5 files of 20 MB, the default; =false to disable",
         };
         command.Add(logLimit);
+        var retention = new LogRetentionFlags(globals);
+        retention.AddTo(command);
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -208,6 +212,7 @@ internal static class ClusterCommands
                 "manager" => new KeyRotation { ManagerJoinToken = true },
                 var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
+            await retention.ApplyAsync(result, spec, cancellationToken);
             await backups.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             await encryption.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             locking.Apply(result, spec, rotation);

@@ -11,7 +11,7 @@ internal static class EventsCommand
     public static Command Create(GlobalOptions globals)
     {
         var name = new Argument<string>("SERVICE");
-        var command = new Command("events", "Show recent scheduling, restart and update events of a service") { name };
+        var command = new Command("events", "Show the last 200 events of a service") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
             var service = await Lookup.ServiceAsync(globals.Client(result), result.GetValue(name)!, cancellationToken);

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.History;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Commands.TaskLogs;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
@@ -13,7 +15,7 @@ internal sealed class LogCommands
 {
     private readonly Option<bool> _follow = new("--follow", "-f") { Description = "follow log output, including new tasks" };
     private readonly Option<string> _tail = new("--tail") { Description = "number of lines to show from the end of each task's log, or all", DefaultValueFactory = _ => "all" };
-    private readonly Option<string?> _since = new("--since") { Description = "show logs since a timestamp (2030-01-01T12:00:00+02:00) or relative time (10m)" };
+    private readonly TimeRangeFlags _range = new("logs");
     private readonly Option<bool> _timestamps = new("--timestamps", "-t") { Description = "show timestamps" };
     private readonly Option<bool> _details = new("--details") { Description = "show extra attributes from the log driver" };
     private readonly Option<bool> _noPrefix = new("--no-log-prefix")
@@ -35,33 +37,19 @@ internal sealed class LogCommands
         _names = new Argument<string[]>(argument) { Arity = isOptional ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore };
     }
 
-    public static Command OfServices(GlobalOptions globals) => new LogCommands(globals, "SERVICE").Create("Show the logs of services", async (result, names, stop) =>
-    {
-        var selector = new LogSelector();
-        foreach (var name in names)
-        {
-            selector.ServiceIds.Add((await Lookup.ServiceAsync(globals.Client(result), name, stop)).Id);
-        }
+    public static Command OfServices(GlobalOptions globals) => new LogCommands(globals, "SERVICE")
+        .Create("Show the logs of services", (_, targets, names, stop) => targets.AddServicesAsync(names, stop));
 
-        return selector;
-    });
+    public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK")
+        .Create("Show the logs of tasks", (_, targets, names, stop) => targets.AddTasksAsync(names, stop));
 
-    public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK").Create("Show the logs of tasks", async (result, names, stop) =>
-    {
-        var selector = new LogSelector();
-        foreach (var name in names)
-        {
-            selector.TaskIds.Add((await Lookup.TaskAsync(globals.Client(result), name, stop)).Id);
-        }
-
-        return selector;
-    });
-
-    public static Command OfProject(GlobalOptions globals, Func<ParseResult, string[], CancellationToken, Task<IReadOnlyList<Service>>> find)
+    public static Command OfProject(GlobalOptions globals, Func<ParseResult, CancellationToken, Task<string>> readName)
     {
         var logs = new LogCommands(globals, "SERVICE", isOptional: true);
         var command = logs.Create(
-            "Show the logs of the project's services", async (result, names, stop) => new LogSelector { ServiceIds = { (await find(result, names, stop)).Select(s => s.Id) } });
+            "Show the logs of the project's services",
+            async (result, targets, names, stop) =>
+                await targets.AddProjectAsync(await readName(result, stop), names, stop));
         command.Add(logs._noPrefix);
         command.Add(new Option<bool>("--no-color")
         {
@@ -70,19 +58,22 @@ internal sealed class LogCommands
         return command;
     }
 
-    private Command Create(string description, Func<ParseResult, string[], CancellationToken, Task<LogSelector>> select)
+    private Command Create(string description, Func<ParseResult, LogTargets, string[], CancellationToken, Task> select)
     {
-        var command = new Command("logs", description) { _names, _follow, _tail, _since, _timestamps, _details, _noMerge };
+        var command = new Command("logs", description) { _names, _follow, _tail, _range.Since, _range.Until, _timestamps, _details, _noMerge };
         command.Aliases.Add("log");
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = _globals.Client(result);
-            var request = new SubscribeLogsRequest { Options = Options(result), Selector = await select(result, result.GetValue(_names)!, cancellationToken) };
+            var request = await RequestOfAsync(result, cancellationToken);
+            var targets = new LogTargets(client, request);
+            await select(result, targets, result.GetValue(_names)!, cancellationToken);
+            request.Options.Follow &= targets.CanBeFollowed;
             using var call = _globals.LogsClient(result).SubscribeLogs(request, cancellationToken: cancellationToken);
             var merges = !result.GetValue(_noMerge);
             var names = new LogSourceNames(client, _globals.ShowsIds(result)) { TellsTasksApart = merges };
             var merge = new LogMerge(
-                () => ReadAsync(call.ResponseStream, cancellationToken),
+                () => ReadAsync(call.ResponseStream, targets, cancellationToken),
                 messages => WriteAsync(result, messages, names, cancellationToken),
                 TimeProvider.System)
             {
@@ -92,6 +83,7 @@ internal sealed class LogCommands
             try
             {
                 await merge.RunAsync();
+                targets.RequireFound();
             }
             catch (Exception e)
                 when (cancellationToken.IsCancellationRequested && e is RpcException or OperationCanceledException)
@@ -102,9 +94,45 @@ internal sealed class LogCommands
         return command;
     }
 
-    private static async Task<IReadOnlyList<LogMessage>?> ReadAsync(
-        IAsyncStreamReader<SubscribeLogsMessage> stream, CancellationToken cancellationToken) =>
-        await stream.MoveNext(cancellationToken) ? stream.Current.Messages : null;
+    private async Task<SubscribeLogsRequest> RequestOfAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var request = new SubscribeLogsRequest { Options = Options(result), Selector = new LogSelector() };
+        if (request.Options.Until is not null)
+        {
+            await CapabilityCheck.RequireAsync(_globals.Client(result), [NodeCapabilities.History], cancellationToken);
+        }
+
+        if (request.Options is { Since: not null } or { Until: not null })
+        {
+            request.Saved = new SavedLogSelector();
+        }
+
+        return request;
+    }
+
+    private async Task<IReadOnlyList<LogMessage>?> ReadAsync(
+        IAsyncStreamReader<SubscribeLogsMessage> stream, LogTargets targets, CancellationToken cancellationToken)
+    {
+        if (!await stream.MoveNext(cancellationToken))
+        {
+            return null;
+        }
+
+        var lines = new List<LogMessage>();
+        foreach (var message in stream.Current.Messages)
+        {
+            if (message.Warning.Length > 0)
+            {
+                StackReport.Warn(_globals, [ControlCharacters.EscapeCell(message.Warning)]);
+                continue;
+            }
+
+            targets.Observe(message.Context);
+            lines.Add(message);
+        }
+
+        return lines;
+    }
 
     private async Task WriteAsync(
         ParseResult result, IEnumerable<LogMessage> messages, LogSourceNames names, CancellationToken cancellationToken)
@@ -144,11 +172,7 @@ internal sealed class LogCommands
                 : throw new CommandException($"--tail: \"{tail}\" must be a number of lines or \"all\"");
         }
 
-        if (result.GetValue(_since) is { } since)
-        {
-            options.Since = Timestamps.Parse("--since", since, TimeProvider.System.GetUtcNow());
-        }
-
+        (options.Since, options.Until) = _range.Read(result);
         return options;
     }
 

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Cli.Commands;
 /// <summary>Caches the name of each log source: <c>service.slot@node</c>.</summary>
 internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool showsIds)
 {
-    private readonly Dictionary<LogContext, string> _names = [];
+    private readonly Dictionary<string, string> _names = [];
     private readonly Dictionary<string, string> _nodes = [];
     private readonly Dictionary<string, IReadOnlyList<SwarmTask>> _tasksOfService = [];
     private readonly HashSet<(string Name, string Node)> _taken = [];
@@ -23,10 +23,16 @@ internal sealed class LogSourceNames(ControlRpc.ControlClient client, bool shows
             return $"{context.TaskId}@{context.NodeId}";
         }
 
-        if (!_names.TryGetValue(context, out var name))
+        if (!_names.TryGetValue(context.TaskId, out var name))
         {
-            name = $"{await TaskAsync(context.TaskId, cancellationToken)}@{await NodeAsync(context.NodeId, cancellationToken)}";
-            _names.Add(context, name);
+            var task = await TaskAsync(context.TaskId, cancellationToken);
+            if (task == context.TaskId && context.TaskName.Length > 0)
+            {
+                task = TellsTasksApart ? $"{context.TaskName}.{DockerText.ShortId(task)}" : context.TaskName;
+            }
+
+            name = $"{task}@{await NodeAsync(context.NodeId, cancellationToken)}";
+            _names.Add(context.TaskId, name);
         }
 
         return name;

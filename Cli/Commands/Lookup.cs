@@ -72,6 +72,20 @@ internal static class Lookup
         return One("task", text, all, t => t.Id, _ => "");
     }
 
+    /// <summary>Null if the lookup finds nothing.</summary>
+    public static async Task<T?> OrNullAsync<T>(Task<T> lookup)
+        where T : class
+    {
+        try
+        {
+            return await lookup;
+        }
+        catch (CommandException e) when (e.IsNotFound)
+        {
+            return null;
+        }
+    }
+
     public static string NameOf(Node node) =>
         node.Spec?.Annotations is { Name.Length: > 0 } annotations ? annotations.Name : node.Description?.Hostname ?? "";
 
@@ -106,7 +120,7 @@ internal static class Lookup
         return found.Count switch
         {
             1 => found[0],
-            0 => throw new CommandException($"{kind} {text} not found"),
+            0 => throw new CommandException($"{kind} {text} not found") { IsNotFound = true },
             _ => throw new CommandException($"{kind} {text} is ambiguous ({found.Count} matches found)"),
         };
     }

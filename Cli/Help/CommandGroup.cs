@@ -37,6 +37,7 @@ internal sealed record CommandGroup(string Title, IReadOnlyList<(string Name, st
         ]),
         new("Debugging commands",
         [
+            ("events", "Show what has happened in the last 30 days"),
             ("exec", "Run a command in a running task"),
             ("run", "Run a one-off task of a service"),
             ("cp", "Copy files to or from a running task"),

@@ -23,6 +23,9 @@ public sealed class DiskBudget(Func<string, FileSystemUsage?> measure, TimeProvi
     {
     }
 
+    /// <summary>The saved logs of the node; null for none.</summary>
+    public IExpendableFiles? Expendable { get; set; }
+
     internal long Removals => Interlocked.Read(ref _removals);
 
     /// <summary>Asks a reclaimer from now on.</summary>
@@ -67,9 +70,45 @@ public sealed class DiskBudget(Func<string, FileSystemUsage?> measure, TimeProvi
         }
     }
 
-    /// <summary>Has unused images removed until that many bytes fit beside all claims.</summary>
-    public Task MakeRoomAsync(string directory, DiskUse use, long bytes, CancellationToken cancellationToken) =>
-        ReclaimAsync(directory, () => ShortageOf(directory, use, bytes), cancellationToken);
+    /// <summary>
+    /// Has unused images removed until that many bytes fit beside all claims. Saved logs go next, but only if the bytes
+    /// fit without them, and not with them.
+    /// </summary>
+    public async Task MakeRoomAsync(string directory, DiskUse use, long bytes, CancellationToken cancellationToken)
+    {
+        await ReclaimAsync(directory, () => ShortageOf(directory, use, bytes), cancellationToken);
+        if (Expendable is not { } files || bytes == 0 || measure(directory) is not { } usage)
+        {
+            return;
+        }
+
+        var available = DiskLimits.AvailableFor(DiskLimits.UseFor(use, bytes, usage), usage);
+        var missing = bytes + ClaimedOn(usage, withEstimates: false) - available;
+        if (missing > 0 && missing <= files.BytesOn(usage.Device))
+        {
+            await files.FreeAsync(ShortageOf(directory, use, bytes).Bytes, "to make room for an image or a volume");
+            RecordRemoval();
+        }
+    }
+
+    /// <summary>Under disk pressure, has unused images removed, and then saved logs.</summary>
+    public async Task RelievePressureAsync(string directory, CancellationToken cancellationToken)
+    {
+        if (Expendable is not { } files || measure(directory) is not { } usage || files.BytesOn(usage.Device) <= 0)
+        {
+            return;
+        }
+
+        await ReclaimAsync(directory, Pressure, cancellationToken);
+        if (Pressure() is { Exists: true } pressure)
+        {
+            await files.FreeAsync(pressure.Bytes, "because of disk pressure");
+            RecordRemoval();
+        }
+
+        DiskShortage Pressure() =>
+            measure(directory) is { } now ? new(DiskLimits.PressureBytes(now.TotalBytes) - now.FreeBytes, 0) : default;
+    }
 
     /// <summary>Checks one write of a running operation against its reserve.</summary>
     /// <exception cref="DiskFullException">It does not fit.</exception>

@@ -55,6 +55,7 @@ public sealed class DiskClaim : IDisposable
         catch (Exception e) when (DiskFullException.IsCauseOf(e))
         {
             await _budget.ReclaimAsync(_directory, () => DiskShortage.Unknown, cancellationToken);
+            await _budget.RelievePressureAsync(_directory, cancellationToken);
             if (_budget.Removals == removals)
             {
                 throw;

@@ -11,7 +11,12 @@ public readonly record struct UsagePoint(long Second, long NanoCpus, long Memory
 
 /// <summary>A task's usage, null once it has ended. OOM kills are increments on the way into a grain, and totals on the way out.</summary>
 [GenerateSerializer, Immutable]
-public sealed record TaskSample(string TaskId, UsagePoint? Usage, long OomKills);
+public sealed record TaskSample(string TaskId, UsagePoint? Usage, long OomKills)
+{
+    /// <summary>A peak since its previous sample; 0 if none is known.</summary>
+    [Id(0)]
+    public long PeakMemoryBytes { get; init; }
+}
 
 /// <summary>Recent samples, oldest first.</summary>
 [GenerateSerializer, Immutable]

@@ -16,6 +16,10 @@ internal sealed class SwarmClients(CallInvoker invoker)
 
     public Histories.HistoriesClient Histories { get; } = new(invoker);
 
+    public SwarmHistory.SwarmHistoryClient History { get; } = new(invoker);
+
+    public AccessLogs.AccessLogsClient AccessLogs { get; } = new(invoker);
+
     public Usages.UsagesClient Usages { get; } = new(invoker);
 
     public Logs.LogsClient Logs { get; } = new(invoker);

@@ -20,13 +20,17 @@ internal sealed class SessionMessages
         var (keys, root) = (view.Cluster?.NetworkBootstrapKeys.ToList() ?? [], view.Cluster?.RootCa?.CaCert ?? ByteString.Empty);
         var disablesLogLimit = view.Cluster?.Spec?.DisableLogLimit == true;
         var encryptsNetworks = view.Cluster?.Spec?.EncryptNetworks == true;
+        var savedLogs = new SavedLogPolicy { Retention = view.Cluster?.Spec?.LogRetention };
+        savedLogs.Deletions.AddRange(view.Cluster?.LogDeletions ?? []);
         return _last is { } last && managers.SequenceEqual(last.Managers) && keys.SequenceEqual(last.Keys) && root == last.Root
             && disablesLogLimit == last.DisablesLogLimit && encryptsNetworks == last.EncryptsNetworks
+            && savedLogs.Equals(last.SavedLogs)
             ? last
             : _last = new Common(managers, keys, root, view.Cluster?.VXLANUDPPort ?? 0)
             {
                 DisablesLogLimit = disablesLogLimit,
                 EncryptsNetworks = encryptsNetworks,
+                SavedLogs = savedLogs,
             };
     }
 
@@ -40,6 +44,7 @@ internal sealed class SessionMessages
         Examination = order,
         DisableLogLimit = common.DisablesLogLimit,
         EncryptNetworks = common.EncryptsNetworks,
+        SavedLogs = common.SavedLogs,
     };
 
     /// <summary>Managers, keys of the networks, root, and the port of overlay networks, which is chosen once for each cluster.</summary>
@@ -54,6 +59,8 @@ internal sealed class SessionMessages
         public bool DisablesLogLimit { get; init; }
 
         public bool EncryptsNetworks { get; init; }
+
+        public SavedLogPolicy? SavedLogs { get; init; }
 
         /// <summary>0 for the usual one.</summary>
         public uint DataPathPort => dataPathPort;

@@ -3,7 +3,7 @@ using SwarmOrleans.Silo.History;
 
 namespace SwarmOrleans.Silo.Grains;
 
-/// <summary>The decision history of one service. The key is the service's id.</summary>
+/// <summary>The decisions about one service, for managers of version 0.3.0. The key is the service's id.</summary>
 public interface IServiceHistoryGrain : IGrainWithStringKey
 {
     /// <summary>Adds a batch, whose numbers are not yet given.</summary>
@@ -13,7 +13,7 @@ public interface IServiceHistoryGrain : IGrainWithStringKey
     Task<Decision[]> ListAsync();
 }
 
-/// <summary>One manager's replica of all histories. The key is the node id of the manager to which the grain is pinned.</summary>
+/// <summary>The same for all services. The key is the node id of the manager to which the grain is pinned.</summary>
 public interface IHistoryKeeperGrain : IGrainWithStringKey
 {
     /// <summary>Adds what follows on what is there; false when something in between is missing.</summary>

@@ -3,6 +3,7 @@ using Orleans.Placement;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.GrainInterfaces;
+using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Silo.Stats;
 using SwarmOrleans.Store;
@@ -10,7 +11,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Grains;
 
 [PreferLocalPlacement]
-internal sealed class ServiceGrain(ServiceRunner runner, ISwarmStore store)
+internal sealed class ServiceGrain(ServiceRunner runner, ISwarmStore store, ManagerHistory history)
     : SamplingGrain<ServiceSamples>, IServiceGrain, IServiceUsageGrain, IServiceHealthGrain
 {
     private (long Second, long MemoryLimit)[] _oomKills = [];
@@ -20,8 +21,13 @@ internal sealed class ServiceGrain(ServiceRunner runner, ISwarmStore store)
     public Task AddAsync(TaskSample[] tasks, RequestSample[] requests) => Samples.UpdateAsync(samples =>
     {
         NoteOomKills(tasks);
-        samples.Add(tasks, Now, IsRunning);
-        samples.Add(requests, Now, store.Current.Find<Service>(this.GetPrimaryKeyString())?.Canary?.SpecVersion);
+        var service = store.Current.Find<Service>(this.GetPrimaryKeyString());
+        var total = samples.Add(tasks, Now, IsRunning);
+        samples.Add(requests, Now, service?.Canary?.SpecVersion);
+        if (service is not null)
+        {
+            history.Collector.AddService(service, total, samples.PeakOf(tasks, Now, IsRunning), requests);
+        }
     });
 
     public async Task<UsageHistory> GetUsageAsync() => (await Samples.GetAsync()).History();

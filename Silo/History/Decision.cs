@@ -2,7 +2,7 @@ using Orleans;
 
 namespace SwarmOrleans.Silo.History;
 
-/// <summary>Something that was decided about a service.</summary>
+/// <summary>A decision about a service, as managers of version 0.3.0 exchange it.</summary>
 /// <param name="At">When.</param>
 /// <param name="Text">What, and why.</param>
 /// <param name="Count">How often, of equal ones of a batch.</param>

@@ -1,86 +1,108 @@
-using System.Threading.Channels;
-using Microsoft.Extensions.Logging;
-using SwarmOrleans.Control.Monitoring;
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.History;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Kind = SwarmOrleans.Contracts.TimelineEvent.Types.Kind;
 
 namespace SwarmOrleans.Silo.History;
 
-/// <summary>Queues this manager's decisions about services and forwards them in batches. It never blocks: overflow is dropped.</summary>
-public sealed partial class DecisionJournal(TimeProvider time, ILogger<DecisionJournal> logger)
+/// <summary>Puts decisions about services into the timeline, in the words of the code that has decided.</summary>
+public sealed class DecisionJournal
 {
-    private const int MaxWaiting = 10_000;
-    private const int MaxTextLength = 2000;
+    // A batch with more placements of one service is told as one.
+    private const int MaxPlacements = 10;
 
-    private static readonly TimeSpan Batch = TimeSpan.FromMilliseconds(250);
+    private readonly Timeline _timeline;
+    private readonly ISwarmStore _store;
 
-    private readonly Channel<(string ServiceId, Decision Decision)> _waiting =
-        Channel.CreateBounded<(string, Decision)>(new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    internal DecisionJournal(Timeline timeline, ISwarmStore store)
+    {
+        _timeline = timeline;
+        _store = store;
+    }
 
     /// <summary>A decision was made.</summary>
-    public void Note(string serviceId, string text) => _waiting.Writer.TryWrite((serviceId, DecisionOf(text, 1)));
+    public void Note(string serviceId, string text) => _timeline.Record(EventOf(_store.Current, serviceId, text));
 
-    /// <summary>Decisions that were made together, each with how often: equal ones take one place in the queue, so that a service of many tasks does not fill it.</summary>
-    public void Note(string serviceId, IReadOnlyDictionary<string, int> decisions)
+    /// <summary>What the reconciler has decided on that view.</summary>
+    internal void Note(string serviceId, ServiceDecision decision, StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(decisions);
-        foreach (var (text, count) in decisions)
+        _timeline.Record([.. decision.Notes.Select(note => EventOf(view, serviceId, note.Key, note.Value))]);
+        var before = view.Find<Service>(serviceId)?.UpdateStatus?.State;
+        if (decision.Service?.UpdateStatus is { Message.Length: > 0 } update && update.State != before)
         {
-            _waiting.Writer.TryWrite((serviceId, DecisionOf(text, count)));
+            Note(serviceId, update.Message);
         }
     }
 
-    /// <summary>Hands on until cancelled.</summary>
-    /// <param name="deliver">Takes a service's decisions, in their order.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    public async Task RunAsync(Func<string, IReadOnlyList<Decision>, Task> deliver, CancellationToken cancellationToken)
+    /// <summary>What the scheduler has decided together.</summary>
+    internal void Note(IReadOnlyList<PlacementDecision> decisions)
     {
-        while (await _waiting.Reader.WaitToReadAsync(cancellationToken))
+        foreach (var service in decisions.Where(d => d.Task.ServiceId.Length > 0).GroupBy(d => d.Task.ServiceId))
         {
-            await Task.Delay(Batch, time, cancellationToken);
-            foreach (var (serviceId, decisions) in Take())
+            var placed = service.Where(d => d.Outcome == PlacementOutcome.Assigned).ToList();
+            NotePlacements(service.Key, placed);
+            var warnings = placed.SelectMany(d => d.VolumeClaims)
+                .Where(change => change.IsNewNode && change.New.Warning.Length > 0)
+                .Select(change => $"warning: {change.New.Warning}");
+            var waits = service.Where(d => d.Outcome == PlacementOutcome.Waits)
+                .Select(d => $"a task is pending: {d.Explanation}");
+            foreach (var (text, count) in warnings.Concat(waits).CountBy(text => text))
             {
-                try
-                {
-                    await deliver(serviceId, decisions).WaitAsync(cancellationToken);
-                }
-#pragma warning disable CA1031 // What was decided is done; that it is missing in a history harms nobody.
-                catch (Exception e) when (!cancellationToken.IsCancellationRequested)
-#pragma warning restore CA1031
-                {
-                    LogLost(serviceId, e.GetBaseException().Message);
-                }
+                _timeline.Record(EventOf(_store.Current, service.Key, text, count));
             }
         }
     }
 
-    private Decision DecisionOf(string text, int count) =>
-        new(time.GetUtcNow(), Truncation.To(MaxTextLength, text), count);
-
-    // Equal ones become one with a count.
-    private Dictionary<string, List<Decision>> Take()
+    /// <summary>Decisions of an older manager. It sends each to every manager, which must count it once.</summary>
+    internal void Import(string serviceId, IEnumerable<Decision> decisions)
     {
-        var batch = new Dictionary<string, List<Decision>>();
-        var places = new Dictionary<(string ServiceId, string Text), int>();
-        for (var left = MaxWaiting; left > 0 && _waiting.Reader.TryRead(out var next); left--)
+        foreach (var decision in decisions)
         {
-            if (!batch.TryGetValue(next.ServiceId, out var decisions))
-            {
-                batch.Add(next.ServiceId, decisions = []);
-            }
-
-            if (places.TryAdd((next.ServiceId, next.Decision.Text), decisions.Count))
-            {
-                decisions.Add(next.Decision);
-            }
-            else
-            {
-                var same = places[(next.ServiceId, next.Decision.Text)];
-                decisions[same] = decisions[same] with { Count = decisions[same].Count + next.Decision.Count };
-            }
+            var happened = EventOf(_store.Current, serviceId, decision.Text, decision.Count);
+            happened.First = decision.At.ToTimestamp();
+            happened.Last = happened.First;
+            happened.Version = (ulong)decision.At.UtcTicks;
+            _timeline.Record(happened);
         }
-
-        return batch;
     }
 
-    [LoggerMessage(5100, LogLevel.Debug, "cannot record a decision in the history of service {ServiceId}: {Reason}")]
-    private partial void LogLost(string serviceId, string reason);
+    /// <summary>A service's last events, as older managers read them.</summary>
+    internal async Task<Decision[]> ExportAsync(string serviceId)
+    {
+        var query = new EventQuery { Service = serviceId, Limit = HistoryService.MaxEvents };
+        var (list, _) = await _timeline.ListAsync(new EventFilter(query, _store.Current, deployer: null));
+        var decisions = list.Events.Where(happened => happened.Kind == Kind.Decision);
+        return [.. decisions.Select((e, i) => new Decision(e.Last.ToDateTimeOffset(), e.Text, (int)e.Count)
+        {
+            Number = i + 1,
+        })];
+    }
+
+    private void NotePlacements(string serviceId, List<PlacementDecision> placed)
+    {
+        if (placed.Count > MaxPlacements)
+        {
+            Note(serviceId, $"{placed.Count} tasks are placed on {placed.DistinctBy(d => d.Node!.Id).Count()} nodes");
+            return;
+        }
+
+        foreach (var decision in placed)
+        {
+            var (own, all) = decision.TasksThere;
+            var node = decision.Node!.DisplayName();
+            var text = $"a task is placed on {node}, which had {own} of the service's tasks and {all} in all";
+            _timeline.Record(EventOf(_store.Current, serviceId, text).On(decision.Node));
+        }
+    }
+
+    private TimelineEvent EventOf(StoreView view, string serviceId, string text, int count = 1)
+    {
+        var happened = TimelineEvents.New(Kind.Decision, _timeline.Now, text);
+        happened.Count = (ulong)count;
+        var service = view.Find<Service>(serviceId)?.Spec.Annotations
+            ?? view.Tasks.OfService(serviceId).FirstOrDefault()?.ServiceAnnotations;
+        return happened.Of(serviceId, service);
+    }
 }

@@ -32,8 +32,7 @@ internal static class HostServices
             options,
             s.Get<PeerConnections>(),
             s.Get<SiloLink>(),
-            s.Get<HistoryCache>(),
-            s.Get<DecisionJournal>()));
+            s.Get<ManagerHistory>()));
         services.AddSingleton<ISiloGrains>(s => s.Get<SiloHost>());
     }
 }

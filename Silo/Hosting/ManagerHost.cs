@@ -16,6 +16,7 @@ using SwarmOrleans.Silo.Exec;
 using SwarmOrleans.Silo.Explaining;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Keys;
@@ -133,6 +134,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddLifecycle();
         services.AddReleases();
         services.AddExplanations();
+        services.AddHistory();
         services.AddScheduling();
         services.AddLocalVolumes();
         services.AddClusterVolumes();

@@ -15,7 +15,6 @@ using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Membership;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Silo.Stats;
-using SwarmOrleans.Silo.Tracing;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Hosting;
@@ -27,9 +26,8 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <param name="options">What the manager knows.</param>
 /// <param name="peers">Knows who is a manager; null to let everybody with a manager's certificate.</param>
 /// <param name="link">Where other silos come in; null for a silo that none can reach.</param>
-/// <param name="cache">This manager's copy of the services' histories.</param>
-/// <param name="journal">Takes what the grains decide.</param>
-public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, PeerConnections? peers = null, SiloLink? link = null, HistoryCache? cache = null, DecisionJournal? journal = null)
+/// <param name="history">Takes what the grains decide and measure; null for one in memory.</param>
+public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, PeerConnections? peers = null, SiloLink? link = null, ManagerHistory? history = null)
     : IAsyncDisposable, ISiloGrains
 {
     private static readonly TimeSpan RebuildPause = TimeSpan.FromSeconds(1);
@@ -42,9 +40,8 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<SiloHost>();
     private readonly SiloLink _link = link ?? new SiloLink(store);
-    private readonly HistoryCache _cache = cache ?? new HistoryCache();
+    private readonly ManagerHistory _history = history ?? new ManagerHistory(store, options.TimeProvider);
     private readonly LegacySilos _earlier = new(store, options.Security, options.TimeProvider);
-    private readonly RestartCounter _restarts = new(store);
     private RunningSilo? _silo;
     private volatile IClusterClient? _client;
 
@@ -57,7 +54,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     /// <summary>Keeps a silo running until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var meter = _restarts.Publish();
+        using var meter = _history.Restarts.Publish();
         while (!cancellationToken.IsCancellationRequested)
         {
             try
@@ -84,19 +81,13 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
     public async ValueTask DisposeAsync() => await StopAsync(isDead: false);
 
     /// <summary>What the grains need to be activated.</summary>
-    internal static void AddGrains(
-        ISiloBuilder silo,
-        ISwarmStore store,
-        TimeProvider time,
-        HistoryCache cache,
-        DecisionJournal? journal = null,
-        RestartCounter? restarts = null)
+    internal static void AddGrains(ISiloBuilder silo, ISwarmStore store, TimeProvider time, ManagerHistory history)
     {
         silo.AddSampleStorage(time);
         var services = silo.Services.AddSingleton(store);
-        services.AddSingleton(new ServiceRunner(store, RandomIdSource.Secure, time, journal) { Restarts = restarts });
-        services.AddSingleton(cache);
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HistoryReplicas>(provider, time));
+        services.AddSingleton(
+            new ServiceRunner(store, RandomIdSource.Secure, time, history.Journal) { Restarts = history.Restarts });
+        services.AddSingleton(history);
         services.AddPlacementDirector<OnManager, OnManagerDirector>();
         services.AddSingleton(new NodeRunner(store, time));
         services.AddSingleton(new TaskRouter(store));
@@ -141,7 +132,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
                 options.TimeProvider,
                 options.LoggerFactory.CreateLogger<Waker>(),
                 slots: Environment.ProcessorCount);
-            await LoopGroup.RunAsync(ending.Token, waker.RunAsync, stop => KeepHistoriesAsync(host.Services, stop));
+            await waker.RunAsync(ending.Token);
         }
         catch (OperationCanceledException) when (dead.Task.IsCompleted)
         {
@@ -174,13 +165,6 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
         return transaction.IsEmpty || (await store.CommitAsync(transaction, cancellationToken)).IsCommitted;
     }
 
-    private async Task KeepHistoriesAsync(IServiceProvider silo, CancellationToken cancellationToken)
-    {
-        await silo.GetRequiredService<HistoryReplicas>().CatchUpAsync();
-        await (journal?.RunAsync((id, decisions) => Factory().GetGrain<IServiceHistoryGrain>(id).AddAsync([.. decisions]), cancellationToken)
-            ?? Task.Delay(Timeout.Infinite, cancellationToken));
-    }
-
     private async Task<ReconcileResult> ReconcileAsync(ReconcileKey key, CancellationToken cancellationToken)
     {
         try
@@ -209,7 +193,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, 
             _link.AddTo(silo.Services);
             silo.ConfigureEndpoints(endPoint.Address, endPoint.Port, gatewayPort: 0, listenOnAnyHostAddress: false);
             silo.Services.AddSingleton<IMembershipTable>(new StoreMembershipTable(store));
-            AddGrains(silo, store, options.TimeProvider, _cache, journal, _restarts);
+            AddGrains(silo, store, options.TimeProvider, _history);
             silo.Configure<SiloConnectionOptions>(o => o.ConfigureSiloOutboundConnection(c => c.UseSwarmTls(options.Security, peers, cut)));
             ConfigureTimes(silo);
 

@@ -154,7 +154,7 @@ internal sealed class PlacementWork
     {
         written.Spans?.Dispose();
         ManagerInstruments.Placed(_store, written.Decisions, results);
-        Tell([.. written.Decisions.Where((_, i) => results[i].IsCommitted)]);
+        _journal?.Note([.. written.Decisions.Where((_, i) => results[i].IsCommitted)]);
         var isComplete = written.IsAll;
         for (var i = 0; i < results.Count; i++)
         {
@@ -166,17 +166,6 @@ internal sealed class PlacementWork
         }
 
         return isComplete;
-    }
-
-    private void Tell(List<PlacementDecision> committed)
-    {
-        if (_journal is not null)
-        {
-            foreach (var (serviceId, told) in DecisionFormatter.Of(committed))
-            {
-                _journal.Note(serviceId, told);
-            }
-        }
     }
 
     private string TraceOf(SwarmTask task) => _store.TraceOf(task.Meta.Version.Index);

@@ -19,7 +19,8 @@ internal sealed class ServiceSamples
     [Id(3)]
     private CanaryRequests _canary = new(0);
 
-    public void Add(TaskSample[] tasks, long now, Func<string, bool> isRunning)
+    /// <returns>The new sum of all tasks; null if none is due.</returns>
+    public UsagePoint? Add(TaskSample[] tasks, long now, Func<string, bool> isRunning)
     {
         foreach (var (id, usage, oomKills) in tasks)
         {
@@ -27,10 +28,26 @@ internal sealed class ServiceSamples
             _total.OomKills += oomKills;
         }
 
-        if (_total.IsDue(now))
+        if (!_total.IsDue(now))
         {
-            _total.Add(Current(now, isRunning).Total, now, UsageHistory.Retention);
+            return null;
         }
+
+        var total = Current(now, isRunning).Total;
+        _total.Add(total, now, UsageHistory.Retention);
+        return total;
+    }
+
+    /// <summary>The highest peak among the samples, with the present memory of the other tasks; 0 for none.</summary>
+    public long PeakOf(TaskSample[] tasks, long now, Func<string, bool> isRunning)
+    {
+        if (tasks.MaxBy(task => task.PeakMemoryBytes) is not { PeakMemoryBytes: > 0 } highest)
+        {
+            return 0;
+        }
+
+        var others = Current(now, isRunning).Tasks.Where(task => task.TaskId != highest.TaskId);
+        return highest.PeakMemoryBytes + (UsageSeries.Sum(others)?.MemoryBytes ?? 0);
     }
 
     /// <param name="requests">The new requests.</param>

@@ -2,7 +2,10 @@ using System.Threading.Channels;
 using Orleans;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.History;
 using SwarmOrleans.GrainInterfaces;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Silo.History;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Stats;
@@ -23,6 +26,9 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
     /// <summary>The grains that hold the samples.</summary>
     public Func<IGrainFactory?> Grains => grains;
 
+    /// <summary>Takes the minutes of nodes, and the OOM kills that end no container; null for none.</summary>
+    public ManagerHistory? History { get; init; }
+
     /// <summary>Queues a report, without the tasks and routes that the node does not serve.</summary>
     public void Add(string nodeId, UsageReport report)
     {
@@ -31,13 +37,17 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
         var tasks = from sample in report.Tasks.DistinctBy(t => t.TaskId)
                     let task = view.Find<SwarmTask>(sample.TaskId)
                     where task is { ServiceId.Length: > 0 } && task.NodeId == nodeId
-                    select (task.ServiceId, new TaskSample(task.Id, PointOf(sample.Usage), sample.OomKills));
+                    select (task.ServiceId, SampleOf(sample));
         var isProxy = report.Requests.Count > 0 && ProxyItems.IsProxyNode(view.IngressConfig, view.Find<Node>(nodeId));
         var requests = from counts in report.Requests
                        where isProxy && counts is { LatencyBuckets.Count: LatencyBuckets.Count, Requests: <= MaxValue } && counts.Errors <= counts.Requests && HasRoute(view, counts)
                        select (counts.ServiceId, new RequestSample(counts.Route, counts.CanaryId, counts.Requests, counts.Errors, [.. counts.LatencyBuckets]));
         var host = report.Host is { } usage ? new ResourceUsage { NanoCpus = usage.NanoCpus, MemoryBytes = usage.MemoryBytes } : null;
-        _waiting.Writer.TryWrite(new Report(nodeId, PointOf(host), [.. tasks], [.. requests]));
+        var valid = new Report(nodeId, PointOf(host), [.. tasks], [.. requests]);
+        _waiting.Writer.TryWrite(valid);
+        int? disk = report.HasDiskPermille ? report.DiskPermille : null;
+        History?.Collector.AddNode(nodeId, valid.Host, disk, valid.Requests.Select(served => served.Sample));
+        RecordOomKills(view, nodeId, report);
     }
 
     /// <summary>Runs until cancelled.</summary>
@@ -93,6 +103,25 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
             yield return factory => factory.GetGrain<INodeUsageGrain>(node.NodeId).AddAsync(node.Host, node.Tasks);
         }
     }
+
+    private void RecordOomKills(StoreView view, string nodeId, UsageReport report)
+    {
+        foreach (var sample in report.Tasks.Where(sample => sample.SurvivedOomKills > 0))
+        {
+            var task = view.Find<SwarmTask>(sample.TaskId);
+            if (History is not null && task?.NodeId == nodeId && view.Find<Node>(nodeId) is { } node)
+            {
+                var text = $"a process in a task on {node.DisplayName()} was killed: out of memory";
+                var kill = TimelineEvents.New(TimelineEvent.Types.Kind.Oom, History.Timeline.Now, text, true);
+                kill.Count = sample.SurvivedOomKills;
+                kill.TaskId = task.Id;
+                History.Timeline.Record(kill.Of(task.ServiceId, task.ServiceAnnotations).On(node));
+            }
+        }
+    }
+
+    private static TaskSample SampleOf(TaskUsage usage) =>
+        new(usage.TaskId, PointOf(usage.Usage), usage.OomKills) { PeakMemoryBytes = Bounded(usage.PeakMemoryBytes) };
 
     private static bool HasRoute(StoreView view, RequestCounts counts) => view.Find<Service>(counts.ServiceId)?.ActiveSpec().Routes.Any(r => r.Name == counts.Route) == true;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.History;
 
 namespace SwarmOrleans.Silo.Stats;
 
@@ -11,7 +12,10 @@ internal static class UsageServices
     public static void AddUsage(this IServiceCollection services)
     {
         services.AddSingleton<UsageTable>();
-        services.AddSingleton(s => new UsageCollector(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));
+        services.AddSingleton(s => new UsageCollector(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time())
+        {
+            History = s.Get<ManagerHistory>(),
+        });
         services.AddRpc<UsageService>(LargestReport);
         services.AddBackground((s, stop) => s.Get<UsageCollector>().RunAsync(stop));
     }

@@ -65,6 +65,7 @@ internal sealed class LogListener(string nodeId)
                 Id = log.Id,
                 Selector = request.Selector?.Clone() ?? new LogSelector(),
                 Options = request.Options?.Clone() ?? new LogSubscriptionOptions(),
+                Saved = request.Saved,
             });
             _logs.Add(log.Id, log);
         }

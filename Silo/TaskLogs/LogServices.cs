@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Security;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Group;
+using SwarmOrleans.Silo.History;
 
 namespace SwarmOrleans.Silo.TaskLogs;
 
@@ -16,7 +17,10 @@ internal static class LogServices
         services.AddSingleton<LogRelay>();
         services.AddSingleton<INodeLogs>(s => new PeerNodeLogs(
             s.Store(), s.Get<LogRelay>(), new PeerChannels(s.Get<SecurityConfig>())));
-        services.AddSingleton<LogSubscriptions>();
+        services.AddSingleton(s => new LogSubscriptions(s.Store(), s.Get<INodeLogs>(), s.Ids(), s.Time())
+        {
+            Timeline = s.Get<ManagerHistory>().Timeline,
+        });
         services.AddRpc<LogBrokerService>(LargestMessage);
         services.AddRpc<LogsService>();
         services.AddRpc<NodeLogsService>();

@@ -45,8 +45,20 @@ internal sealed class LogSubscription(SubscribeLogsRequest request, LogQueue que
             Read(node, request, cancellationToken);
         }
 
+        var others = SavedLogPlan.NodesOf(store.Current, request).Except(selection.Nodes);
+        await Task.WhenAll(others.Select(node => ReadSavedAsync(node, cancellationToken)));
         var missing = (await Task.WhenAll(_readers.Values)).OfType<string>().Concat(selection.Unplaced.Select(t => $"task {t} has not been scheduled")).ToList();
         queue.Complete(missing.Count == 0 ? null : new IncompleteLogsException(missing));
+    }
+
+    // The node may have none of these logs, so its absence is no failure.
+    private async Task ReadSavedAsync(string nodeId, CancellationToken cancellationToken)
+    {
+        if (await readerOf(nodeId, request).ReadAsync(queue, cancellationToken) is { } reason)
+        {
+            var warning = SavedLogPlan.Warning($"{reason}; any logs that it has saved are missing");
+            await queue.AddAsync([warning], cancellationToken);
+        }
     }
 
     private Task FollowAsync(CancellationToken cancellationToken)
@@ -58,7 +70,8 @@ internal sealed class LogSubscription(SubscribeLogsRequest request, LogQueue que
         return store.FollowAsync(
             view =>
             {
-                foreach (var node in LogSelection.Of(view, request.Selector, isFollowed: true).Nodes)
+                var nodes = LogSelection.Of(view, request.Selector, isFollowed: true).Nodes;
+                foreach (var node in nodes.Union(SavedLogPlan.NodesOf(view, request)))
                 {
                     Read(node, wanted, cancellationToken);
                 }

@@ -1,6 +1,9 @@
 using System.Runtime.CompilerServices;
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.History;
+using SwarmOrleans.Silo.History;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.TaskLogs;
@@ -9,6 +12,12 @@ namespace SwarmOrleans.Silo.TaskLogs;
 public sealed class LogSubscriptions(ISwarmStore store, INodeLogs logs, IIdSource ids, TimeProvider time)
 {
     private const int Capacity = 256 << 10;
+
+    // The last lines of a followed range are on their way when it ends.
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
+
+    /// <summary>Knows the nodes that were removed; null to name none.</summary>
+    internal Timeline? Timeline { get; init; }
 
     /// <summary>
     /// Reads the logs that the request selects, at the caller's pace: what there is now, or, when they are followed, also what comes, from tasks that come too.
@@ -24,9 +33,24 @@ public sealed class LogSubscriptions(ISwarmStore store, INodeLogs logs, IIdSourc
             throw UseCaseException.Invalid("log selector must be provided");
         }
 
-        if (request.Selector.ServiceIds.Count + request.Selector.NodeIds.Count + request.Selector.TaskIds.Count == 0)
+        if (request.Selector.CalculateSize() + (request.Saved?.CalculateSize() ?? 0) == 0)
         {
             throw UseCaseException.Invalid("log selector must not be empty");
+        }
+
+        if (request.Options?.Until is { } until)
+        {
+            EventFilter.ValidateRange(request.Options.Since, until);
+            request.Options.Follow &= until > time.GetUtcNow().ToTimestamp();
+        }
+
+        if (request.Saved is not null)
+        {
+            request.Saved = SavedLogPlan.SelectorOf(store.Current, request, UserCall.Deployer is not null);
+            foreach (var warning in SavedLogPlan.WarningsOf(store.Current, request, await RemovalsAsync(request)))
+            {
+                yield return [SavedLogPlan.Warning(warning)];
+            }
         }
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -35,7 +59,7 @@ public sealed class LogSubscriptions(ISwarmStore store, INodeLogs logs, IIdSourc
         var reading = subscription.RunAsync(ending.Token);
         try
         {
-            while (await queue.TakeAsync(cancellationToken) is { } messages)
+            while (await TakeAsync(queue, request.Options, cancellationToken) is { } messages)
             {
                 yield return messages;
             }
@@ -44,6 +68,35 @@ public sealed class LogSubscriptions(ISwarmStore store, INodeLogs logs, IIdSourc
         {
             ending.Cancel();
             await reading;
+        }
+    }
+
+    private async Task<IReadOnlyList<LogMessage>?> TakeAsync(
+        LogQueue queue, LogSubscriptionOptions? options, CancellationToken cancellationToken)
+    {
+        var taking = queue.TakeAsync(cancellationToken);
+        var until = options is { Follow: true } ? options.Until : null;
+        while (until is not null && !await taking.WithinAsync(Quiet, time, cancellationToken))
+        {
+            if (until < (time.GetUtcNow() - Quiet).ToTimestamp())
+            {
+                queue.Complete();
+            }
+        }
+
+        return await taking;
+    }
+
+    private async Task<IEnumerable<TimelineEvent>> RemovalsAsync(SubscribeLogsRequest request)
+    {
+        try
+        {
+            return Timeline is null ? [] : await Timeline.NodeRemovalsAsync(request.Options?.Since);
+        }
+        catch (IOException)
+        {
+            // The logs do not depend on the timeline.
+            return [];
         }
     }
 }

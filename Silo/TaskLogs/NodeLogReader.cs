@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Store;
 
@@ -19,6 +20,11 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
     private TimeSpan _pause = FirstPause;
     private bool _wasConnected;
     private string _id = "";
+    private bool _hasWarned;
+
+    // Docker's clients expect the ID.
+    private string Name =>
+        subscription.Saved is null ? nodeId : store.Current.Find<Node>(nodeId)?.DisplayName() ?? nodeId;
 
     /// <summary>Reads into the queue until all is there, or for ever when the logs are followed.</summary>
     /// <returns>Why something is missing; null when nothing is.</returns>
@@ -34,12 +40,30 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
 
             if (!_options.Follow && (manager is null || time.GetElapsedTime(_lastHeard) >= WaitTimeout))
             {
-                return _wasConnected ? $"node {nodeId} disconnected unexpectedly" : $"node {nodeId} is not available";
+                return _wasConnected ? $"node {Name} disconnected unexpectedly" : $"node {Name} is not available";
+            }
+
+            if (subscription.Saved is not null && !_hasWarned && time.GetElapsedTime(_lastHeard) >= WaitTimeout)
+            {
+                _hasWarned = true;
+                var warning = $"node {Name} is not available; its lines follow when it is back";
+                await queue.AddAsync([SavedLogPlan.Warning(warning)], cancellationToken);
             }
 
             await time.DelayAsync(_pause, cancellationToken);
             _pause = 2 * _pause < LongestPause ? 2 * _pause : LongestPause;
         }
+    }
+
+    // Older agents and Docker engines know no end of a range.
+    private IReadOnlyList<LogMessage> InRange(IReadOnlyList<LogMessage> messages)
+    {
+        foreach (var message in messages.Where(message => message.Warning.Length > 0))
+        {
+            message.Warning = $"node {Name}: {message.Warning}";
+        }
+
+        return _options.Until is { } until ? [.. messages.Where(m => until.CompareTo(m.Timestamp) >= 0)] : messages;
     }
 
     private string? FindManager()
@@ -58,13 +82,20 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
             Selector = subscription.Selector,
             Options = _position.Resume(_options),
         };
+        request.Saved = subscription.Saved;
+        if (request.Saved is not null && !_options.Follow)
+        {
+            // Saved tasks come one after another, so the lines so far say nothing about the others.
+            request.Options = _options;
+        }
+
         _id = request.SubscriptionId;
         try
         {
             await foreach (var messages in logs.ReadAsync(managerId, request, cancellationToken))
             {
                 (_lastHeard, _pause, _wasConnected) = (time.GetTimestamp(), FirstPause, true);
-                await queue.AddAsync(_position.Take(messages), cancellationToken);
+                await queue.AddAsync(_position.Take(InRange(messages)), cancellationToken);
                 _lastHeard = time.GetTimestamp();
             }
 

@@ -4,12 +4,12 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Tracing;
 
-/// <summary>Counts the tasks that this manager has replaced, for as long as their service exists.</summary>
+/// <summary>Counts the tasks that were replaced or restarted in place, for as long as their service exists.</summary>
 public sealed class RestartCounter(ISwarmStore store)
 {
     private readonly LiveTotals<string> _totals = new(name => store.Current.FindByName<Service>(name) is not null);
 
-    /// <summary>Tasks of a service were replaced.</summary>
+    /// <summary>Tasks of a service were restarted.</summary>
     public void Add(Service? service, int tasks)
     {
         if (tasks > 0 && service?.Spec?.Annotations?.Name is { } name)
@@ -26,7 +26,7 @@ public sealed class RestartCounter(ISwarmStore store)
             "swarm.service.restarts",
             Observe,
             "{task}",
-            "Replacements for tasks that exited or lost their node, by service");
+            "Restarts in place, and replacements for tasks that exited or lost their node, by service");
         return meter;
     }
 

@@ -22,6 +22,16 @@ internal sealed class AccessLogMatcher(AccessLogQuery query)
             return false;
         }
 
+        if (_filter.Until is not null && entry.Time > _filter.Until)
+        {
+            return false;
+        }
+
+        if (_filter.ServiceId.Length > 0 && entry.ServiceId != _filter.ServiceId)
+        {
+            return false;
+        }
+
         if (_filter.OnlyErrors && entry.Status < FirstServerError && entry.Cause.Length == 0)
         {
             return false;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.History;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 
@@ -23,11 +24,7 @@ internal sealed class RouteLogsCommand(GlobalOptions globals)
         DefaultValueFactory = _ => "all",
     };
 
-    private readonly Option<string?> _since = new("--since")
-    {
-        Description = "show requests since a timestamp (2030-01-01T12:00:00+02:00) or relative time (10m)",
-    };
-
+    private readonly TimeRangeFlags _range = new("requests");
     private readonly Option<string?> _requestId = new("--request-id")
     {
         Description = "show only the request with this ID, as on an error page",
@@ -42,7 +39,7 @@ internal sealed class RouteLogsCommand(GlobalOptions globals)
     {
         var command = new Command("logs", "Show the requests that the proxies have served")
         {
-            _host, _follow, _tail, _since, _requestId, _errors,
+            _host, _follow, _tail, _range.Since, _range.Until, _requestId, _errors,
         };
         command.Aliases.Add("log");
         command.SetAction(RunAsync);
@@ -63,6 +60,11 @@ internal sealed class RouteLogsCommand(GlobalOptions globals)
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var request = RequestOf(result);
+        if (request.Filter.Until is not null)
+        {
+            await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.History], cancellationToken);
+        }
+
         var client = new AccessLogs.AccessLogsClient(globals.Connect(result));
         try
         {
@@ -91,11 +93,7 @@ internal sealed class RouteLogsCommand(GlobalOptions globals)
             RequestId = NotEmpty("--request-id", result.GetValue(_requestId)),
             OnlyErrors = result.GetValue(_errors),
         };
-        if (result.GetValue(_since) is { } since)
-        {
-            filter.Since = Timestamps.Parse("--since", since, TimeProvider.System.GetUtcNow());
-        }
-
+        (filter.Since, filter.Until) = _range.Read(result);
         var request = new ReadAccessLogRequest { Filter = filter, Follow = result.GetValue(_follow) };
         var tail = result.GetValue(_tail);
         if (tail == "all")

@@ -28,7 +28,7 @@ internal static class ComposeCommands
             new ComposeTasksCommand(globals, input).Create(),
             new ComposePortCommand(globals, input).Create(),
             ComposeListCommand.Create(globals),
-            LogCommands.OfProject(globals, async (result, names, stop) => await ServicesAsync(globals.Client(result), await input.ReadNameAsync(result, stop), names, stop)),
+            LogCommands.OfProject(globals, input.ReadNameAsync),
             Config(globals, input),
             new Exec.ExecCommand(globals, isRun: false, input),
             new Exec.ExecCommand(globals, isRun: true, input),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Projects;
@@ -12,7 +13,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
 {
     private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
     private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
-    private readonly Option<bool> _volumes = new("--volumes", "-v") { Description = "also delete the project's volumes on all nodes; external volumes and the data of bind mounts are kept" };
+    private readonly Option<bool> _volumes = new("--volumes", "-v") { Description = "also delete the project's volumes and saved logs on all nodes; external volumes and the data of bind mounts are kept" };
     private readonly Option<bool> _orphans = new("--remove-orphans") { Description = "no effect, accepted for Compose compatibility: all services of the stack are removed" };
 
     public Command Create()
@@ -78,10 +79,48 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
             changes.AddRange(volumes.Changes);
             failures.AddRange(volumes.Failures);
             StackReport.Warn(globals, volumes.Warnings);
+            if (await DeleteLogsAsync(result, project.Name, named, cancellationToken) is { } kept)
+            {
+                changes.Add(kept);
+                failures.Add(kept);
+            }
         }
 
         var subject = named.Length == 0 ? $"Project {project.Name}" : $"Service {string.Join(", ", named)}";
         Report(globals, result, changes, failures, $"{subject} is not deployed.");
+    }
+
+    /// <returns>The failure; null for none.</returns>
+    private async Task<StackChange?> DeleteLogsAsync(
+        ParseResult result, string project, string[] named, CancellationToken cancellationToken)
+    {
+        var request = new DeleteSavedLogsRequest { Stack = project };
+        request.ServiceNames.AddRange(named.Select(key => ProjectNames.Service(project, key)));
+        try
+        {
+            var client = new SwarmHistory.SwarmHistoryClient(globals.Connect(result));
+            await client.DeleteSavedLogsAsync(request, cancellationToken: cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            await WarnOfNewerNodesAsync(result, cancellationToken);
+        }
+        catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            const StackChange.Types.Action Keep = StackChange.Types.Action.Keep;
+            return new StackChange { Action = Keep, Kind = "saved logs of", Name = project, Reason = e.Status.Detail };
+        }
+
+        return null;
+    }
+
+    private async Task WarnOfNewerNodesAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var list = await globals.Client(result).ListNodesAsync(new(), cancellationToken: cancellationToken);
+        if (list.Nodes.Any(NodeCapabilities.History.IsSupportedBy))
+        {
+            StackReport.Warn(globals, ["saved logs stay on upgraded nodes; repeat this once this manager is upgraded"]);
+        }
     }
 
     private async Task<DeployedProject> ReadAsync(

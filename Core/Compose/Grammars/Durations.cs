@@ -39,6 +39,18 @@ internal static partial class Durations
         return new Duration { Seconds = (long)(all / NanosecondsPerSecond), Nanos = (int)(all % (long)NanosecondsPerSecond) };
     }
 
+    /// <summary>Also with days in front, as in <c>7d</c> or <c>1d12h</c>.</summary>
+    public static Duration ParseWithDays(string field, string text)
+    {
+        if (Days().Match(text) is not { Success: true } days || !Whole().IsMatch($"0s{text[days.Length..]}"))
+        {
+            return Parse(field, text);
+        }
+
+        var hours = 24 * int.Parse(days.Groups[1].Value, CultureInfo.InvariantCulture);
+        return Parse(field, FormattableString.Invariant($"{hours}h{text[days.Length..]}"));
+    }
+
     private static decimal UnitOf(string unit) => unit switch
     {
         "h" => 3600 * NanosecondsPerSecond,
@@ -54,4 +66,7 @@ internal static partial class Durations
 
     [GeneratedRegex(@"([0-9]+\.?[0-9]*|\.[0-9]+)(h|ms|us|µs|μs|ns|m|s)")]
     private static partial Regex Part();
+
+    [GeneratedRegex("^([0-9]{1,4})d")]
+    private static partial Regex Days();
 }

@@ -16,7 +16,7 @@ internal static partial class Timestamps
 
         if (!text.Contains('-', StringComparison.Ordinal))
         {
-            var age = Durations.Parse(field, text).ToTimeSpan();
+            var age = Durations.ParseWithDays(field, text).ToTimeSpan();
             return Timestamp.FromDateTimeOffset(now - age);
         }
 

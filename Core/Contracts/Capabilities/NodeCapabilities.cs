@@ -141,6 +141,9 @@ public static class NodeCapabilities
     /// <summary>The agent reports node conditions, and managers store them.</summary>
     public static NodeCapability Conditions { get; } = new("node-conditions", "node conditions");
 
+    /// <summary>The agent saves logs by age and size. Managers keep the timeline and each minute's usage.</summary>
+    public static NodeCapability History { get; } = new("history", "saved logs and the timeline");
+
     /// <summary>The agent limits json-file logs, and managers tell it if that is turned off.</summary>
     public static NodeCapability LogLimit { get; } = new("log-limit", "the log limit");
 
@@ -237,6 +240,7 @@ public static class NodeCapabilities
         Usage,
         UsageShards,
         HealthFacts,
+        History,
         new("autoscale", "autoscaling") { IsUsedByService = spec => spec.Autoscale is not null },
         new("canary", "canary updates") { IsUsedByService = spec => spec.Update?.Canary is not null },
         new("min-ready", "a minimum of ready replicas") { IsUsedByService = spec => spec.MinReady > 0 },

@@ -54,6 +54,7 @@ public static class AuditRecords
             DeployStackRequest r => $"stack {r.Name}",
             RemoveStackRequest r => $"stack {r.Name}",
             RollBackStackRequest r => $"stack {r.Name}",
+            DeleteSavedLogsRequest r => $"stack {r.Stack}",
             ListReleasesRequest r => $"stack {r.Stack}",
             StartServicesRequest r => Join(r.ServiceIds.Select(id => Name(view, ObjectKind.Service, id))),
             GrantsRequest r => $"stack {r.Stack}",

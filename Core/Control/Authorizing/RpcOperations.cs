@@ -29,6 +29,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Problems", "ListProblems"),
         (Operation.Read, Ours + "ReleaseControl", "ListReleases GetRelease"),
         (Operation.Read, Ours + "RestoreControl", "GetRestore"),
+        (Operation.Read, Ours + "SwarmHistory", "ListEvents FollowEvents ListMinutes"),
         (Operation.Read, Ours + "Usages", "GetNodeUsage ListUsage"),
 
         (Operation.Write, SwarmKit + "Control", "UpdateNode RemoveNode RemoveTask CreateService UpdateService RemoveService CreateNetwork RemoveNetwork UpdateCluster"),
@@ -51,6 +52,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService StartServices RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
         (Operation.Write, Ours + "SeededVolumes", "ListSeededFiles ReseedVolume"),
+        (Operation.Write, Ours + "SwarmHistory", "DeleteSavedLogs"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),
         (Operation.Exec, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
@@ -84,6 +86,7 @@ public static class RpcOperations
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
         (Operation.Administer, Ours + "PathProbes", "ProbePath"),
+        (Operation.Administer, Ours + "SwarmHistory", "ReportHistoryNote"),
         (Operation.Administer, Ours + "Usages", "ReportUsage"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
 

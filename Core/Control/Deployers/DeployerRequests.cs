@@ -29,6 +29,12 @@ public static class DeployerRequests
         ListVolumesRequest or ListLocalVolumesRequest or ListGrantsRequest or ListUsageRequest or ListRoutesRequest or ListImagesRequest => null,
         ListProblemsRequest or ListAssessmentsRequest => null,
 
+        // EventFilter selects the events.
+        EventQuery r => r.Stack.Length > 0 ? scope.ReadStack(r.Stack) : null,
+        MinuteQuery { Key.Kind: SeriesKey.Types.Kind.Node } => null,
+        MinuteQuery r => scope.ReadExisting(ObjectKind.Service, r.Key?.Id ?? ""),
+        DeleteSavedLogsRequest r => scope.WriteStack(r.Stack, item => item is Service),
+
         // AccessLogScope filters the stream.
         ReadAccessLogRequest => null,
 

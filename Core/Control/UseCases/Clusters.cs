@@ -70,6 +70,11 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.ImageStore);
         }
 
+        if (!Equals(spec.LogRetention, next.Spec.LogRetention))
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.History);
+        }
+
         if (spec.DisableLogLimit && !next.Spec.DisableLogLimit)
         {
             ManagerCapabilities.Require(store.Current, NodeCapabilities.LogLimit);
@@ -144,6 +149,7 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
 
         shown.Logins = null;
         shown.StackGrants.Clear();
+        shown.LogDeletions.Clear();
         shown.UnlockKeys.Clear();
         shown.NetworkBootstrapKeys.Clear();
         shown.ConsoleAccess = null;

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Security;
 
@@ -44,6 +45,11 @@ internal static class ClusterSpecValidator
             throw UseCaseException.Invalid("spec.volume_wait: must be between 0s and 24h");
         }
 
+        if (spec.LogRetention is { } retention)
+        {
+            Validate(retention);
+        }
+
         if (spec.ImageQuotaBytes < 0)
         {
             throw UseCaseException.Invalid($"spec.image_quota_bytes: {spec.ImageQuotaBytes} must not be negative; 0 is the default");
@@ -82,6 +88,20 @@ internal static class ClusterSpecValidator
         catch (FormatException e)
         {
             throw UseCaseException.Invalid($"spec.backup_policy.public_key: {e.Message}");
+        }
+    }
+
+    private static void Validate(LogRetention retention)
+    {
+        var age = retention.MaxAge;
+        if (age is { Seconds: < 0 } or { Nanos: not 0 } || age?.Seconds > LogLimits.LongestAge.TotalSeconds)
+        {
+            throw UseCaseException.Invalid("spec.log_retention.max_age: must be 0 to 365 days, in whole seconds");
+        }
+
+        if (retention.QuotaBytes is not 0 and < LogLimits.MinQuota)
+        {
+            throw UseCaseException.Invalid("spec.log_retention.quota_bytes: must be at least 1 MiB; 0 is the default");
         }
     }
 }

@@ -18,7 +18,7 @@ internal static class CanaryStep
         var isPromoted = work.Service is { Canary: null, UpdateStatus.State: State.Updating };
         foreach (var task in work.Slots.Where(k => k.Slot > last).SelectMany(work.InSlot).Where(t => !isPromoted || MustLeave(work, t)))
         {
-            work.SetDesired(task, TaskState.Remove);
+            work.Stop(task, TaskState.Remove, "the canary no longer needs it");
         }
     }
 
@@ -26,13 +26,14 @@ internal static class CanaryStep
     {
         foreach (var task in work.InSlot(key).Where(t => MustLeave(work, t) || t.CanaryId() < work.Service.Canary.SpecVersion))
         {
-            work.SetDesired(task, TaskState.Remove);
+            var reason = TaskReasons.OfInvalid(work.NodeOf(task)) ?? "the canary has a new spec";
+            work.Stop(task, TaskState.Remove, reason);
         }
 
         var tasks = Array.FindAll(work.InSlot(key), t => t.DesiredState < TaskState.Remove);
         if (!Array.Exists(tasks, t => t.IsWanted()) && (SlotView.Newest(tasks) is not { } newest || RestartStep.IsDue(work, newest)))
         {
-            StartStep.Create(work, key);
+            StartStep.Create(work, key, "the canary has fewer tasks than desired");
         }
     }
 

@@ -50,7 +50,7 @@ internal static class CommandStep
 
             if (task.NodeId.Length > 0 && TaskFacts.HasLostItsTasks(node))
             {
-                LostTaskStep.StopOrMark(work, work.Find(task.Id)!);
+                LostTaskStep.StopOrMark(work, work.Find(task.Id)!, TaskReasons.OfInvalid(node)!);
             }
         }
     }
@@ -80,7 +80,7 @@ internal static class CommandStep
 
         if (IsUsable(work, key))
         {
-            StartStep.Create(work, key);
+            StartStep.Create(work, key, ReasonOf(command));
         }
         else
         {
@@ -121,6 +121,7 @@ internal static class CommandStep
 
     private static void ShutDown(Workspace work, SwarmTask task, ServiceCommand command)
     {
+        work.NoteStop(task, ReasonOf(command));
         var stopping = work.Edit(task);
         stopping.DesiredState = TaskState.Shutdown;
         stopping.StopTimeout = command.StopTimeout;
@@ -128,4 +129,7 @@ internal static class CommandStep
 
     private static bool IsBehind(SwarmTask task, ServiceCommand command) =>
         (task.Command?.Sequence ?? 0) < command.Sequence;
+
+    private static string ReasonOf(ServiceCommand command) =>
+        $"the service was told to {command.Action.ToString().ToLowerInvariant()}";
 }

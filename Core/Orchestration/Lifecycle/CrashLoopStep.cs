@@ -17,12 +17,7 @@ internal static class CrashLoopStep
         {
             if (MayMove(task) && !work.IsDirty(task) && HasOtherNode(work, task))
             {
-                work.SetDesired(task, TaskState.Shutdown);
-                if (!OverlapStep.HasSuccessor(work, task))
-                {
-                    StartStep.Create(work, work.KeyOf(task));
-                    work.Replaced++;
-                }
+                Move(work, task);
             }
         }
     }
@@ -44,5 +39,22 @@ internal static class CrashLoopStep
         var fit = new NodeFit(work);
         var others = work.Nodes.Where(node => node.Id != task.NodeId && TaskFacts.IsOpen(node));
         return others.Any(node => fit.MatchesPlacement(node) && fit.IsEquipped(node));
+    }
+
+    // The restart metric has counted the last failure already, as a restart in place.
+    private static void Move(Workspace work, SwarmTask task)
+    {
+        var reason = $"it is in a crash loop on {TaskReasons.NodeName(work, task)}, and another node may do better";
+        work.Stop(task, TaskState.Shutdown, reason);
+        if (OverlapStep.HasSuccessor(work, task))
+        {
+            return;
+        }
+
+        var next = StartStep.Create(work, work.KeyOf(task), reason);
+        if (work.CarriesBackoff() && task.Lifecycle() is { } lifecycle)
+        {
+            next.EarlierFailures = lifecycle.EarlierFailures + lifecycle.ConsecutiveFailures;
+        }
     }
 }

@@ -8,6 +8,8 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class ImageVolumeStep
 {
+    private const string Reason = "it needs the volumes that its image declares";
+
     /// <summary>Changes the specs with that image. They keep their versions, since no task becomes outdated.</summary>
     public static void Learn(Workspace work)
     {
@@ -33,14 +35,14 @@ internal static class ImageVolumeStep
     {
         foreach (var task in Waiting(work))
         {
-            work.SetDesired(task, TaskState.Remove);
+            work.Stop(task, TaskState.Remove, Reason);
             var key = work.KeyOf(task);
             if (!JobFacts.IsCurrent(work, task) || OverlapStep.HasStaying(work, key))
             {
                 continue;
             }
 
-            var next = StartStep.Create(work, key);
+            var next = StartStep.Create(work, key, Reason);
             if (next.Spec is { Project: not null } spec && spec.Container.Image == task.Spec.Container.Image)
             {
                 // A tag may mean different images on different nodes.

@@ -8,6 +8,8 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class EvictionStep
 {
+    private const string Reason = "an operation has locked its volume";
+
     /// <param name="work">The decision.</param>
     /// <param name="isLocked">Null while nothing is locked.</param>
     /// <param name="hold">What forbids replacements; null if nothing does.</param>
@@ -25,7 +27,7 @@ internal static class EvictionStep
 
         foreach (var task in work.Tasks.Where(task => MustLeave(work, task, hold) && isLocked(task)))
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, Reason);
             if (work.Service.IsStopped())
             {
                 work.Edit(task).StopTimeout = work.Service.Command.StopTimeout;
@@ -33,7 +35,7 @@ internal static class EvictionStep
 
             if (hold is null && !Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
             {
-                PlacementWaits.Inherit(work, StartStep.Create(work, work.KeyOf(task)), task);
+                PlacementWaits.Inherit(work, StartStep.Create(work, work.KeyOf(task), Reason), task);
             }
         }
     }
@@ -48,7 +50,7 @@ internal static class EvictionStep
             var isLast = !Array.Exists(slot, other => other.IsWanted()) && SlotView.Newest(slot)?.Id == task.Id;
             if (isLast && !task.IsCanary() && work.HasLostItsClaim(task))
             {
-                StartStep.Create(work, key);
+                StartStep.Create(work, key, "the data of a lost task is on another node now");
             }
         }
     }

@@ -25,18 +25,19 @@ internal static class LostTaskStep
     }
 
     /// <summary>Stops a task, or only marks it as lost if its node is DOWN and it could continue there.</summary>
-    public static void StopOrMark(Workspace work, SwarmTask task)
+    public static void StopOrMark(Workspace work, SwarmTask task, string reason)
     {
         var isOnNode = task.Observed() is >= TaskState.Assigned and <= TaskState.Running;
         var isLost = isOnNode && work.NodeOf(task) is not null && work.IsLost(task) && work.KeepsLostTasks;
         if (isLost && !task.Lost)
         {
+            work.NoteStop(task, reason);
             work.Edit(task).Lost = true;
         }
 
         if (!isLost || !CanContinue(work, task))
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, reason);
         }
     }
 
@@ -56,7 +57,7 @@ internal static class LostTaskStep
         var canContinue = CanContinue(work, task);
         if (!canContinue)
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, "it was lost, and cannot continue");
         }
 
         if (work.IsLost(task))
@@ -69,6 +70,7 @@ internal static class LostTaskStep
         returned.ReturnedAt = work.Timestamp;
         if (canContinue)
         {
+            work.Notes.Add("a lost task continues: its node has returned");
             foreach (var replacement in ReplacementsOf(work, task))
             {
                 work.Remove(replacement);

@@ -5,6 +5,8 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Moves a service's tasks from member engines to agents when the cluster's conversion says so, whatever their restart policy.</summary>
 internal static class ConversionStep
 {
+    private const string Reason = "the service moves from Docker's agents to swarmd";
+
     /// <summary>The spec for the service's new tasks.</summary>
     public static TaskSpec SpecOf(Service service, Cluster? cluster)
     {
@@ -40,10 +42,10 @@ internal static class ConversionStep
 
         foreach (var task in work.Tasks.Where(t => t.IsWanted() && !t.HasEnded() && IsForEngines(work, t)))
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, Reason);
             if (!work.Service.IsPerNode() && !Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
             {
-                StartStep.Delay(work, work.Create(work.KeyOf(task), TaskState.Ready), TimeSpan.Zero);
+                StartStep.Delay(work, work.Create(work.KeyOf(task), TaskState.Ready, Reason), TimeSpan.Zero);
             }
         }
 

@@ -5,6 +5,8 @@ namespace SwarmOrleans.Orchestration;
 /// <summary>Replaces, on the same node, the tasks of a former manager whose <c>docker.sock</c> is still the engine's and so has no swarm API.</summary>
 internal static class StaleSocketStep
 {
+    private const string Reason = "the Docker socket that it has mounted is out of date";
+
     public static void Run(Workspace work)
     {
         if (work.Service.Spec.Task?.Container?.SwarmSocket != true || work.Service.IsJob())
@@ -14,10 +16,10 @@ internal static class StaleSocketStep
 
         foreach (var task in work.Tasks.Where(t => t.IsWanted() && !t.HasEnded() && IsStale(t, work.NodeOf(t))))
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, Reason);
             if (!Array.Exists(work.InSlot(work.KeyOf(task)), t => t.IsWanted()))
             {
-                StartStep.Create(work, work.KeyOf(task)).NodeId = task.NodeId;
+                StartStep.Create(work, work.KeyOf(task), Reason).NodeId = task.NodeId;
             }
         }
     }

@@ -31,6 +31,7 @@ internal static class TaskCopy
             Command = task.Command,
             StopTimeout = task.StopTimeout,
             MayStartSlowly = task.MayStartSlowly,
+            EarlierFailures = task.EarlierFailures,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

@@ -110,22 +110,23 @@ internal static class DrainStep
         var key = work.KeyOf(task);
         var isDue = RestartStep.IsDue(work, task);
         var keepsRunning = StartsFirst(work, task);
+        var reason = $"{TaskReasons.NodeName(work, task)} is being drained";
         if (!keepsRunning && OverlapStep.NextWithoutNode(work, key) is { } next)
         {
-            work.SetDesired(next, TaskState.Shutdown);
+            work.Stop(next, TaskState.Shutdown, reason);
         }
 
         foreach (var leaving in work.InSlot(key).Where(t => TaskFacts.IsDraining(work.NodeOf(t))))
         {
             if (!keepsRunning || !leaving.IsServing())
             {
-                work.SetDesired(leaving, TaskState.Shutdown);
+                work.Stop(leaving, TaskState.Shutdown, reason);
             }
         }
 
         if (isDue)
         {
-            _ = keepsRunning ? work.Create(key, work.Goal) : StartStep.Create(work, key);
+            _ = keepsRunning ? work.Create(key, work.Goal, reason) : StartStep.Create(work, key, reason);
         }
     }
 }

@@ -15,7 +15,7 @@ internal static class GlobalJobStep
             // A node that takes no tasks gets none in the place of one that has ended there.
             if (task.Observed() != TaskState.Complete && (TaskFacts.IsInvalid(node) || (!TaskFacts.IsOpen(node) && task.HasEnded())))
             {
-                LostTaskStep.StopOrMark(work, task);
+                LostTaskStep.StopOrMark(work, task, TaskReasons.OfInvalid(node) ?? TaskReasons.OfEnd(task));
             }
         }
 
@@ -25,7 +25,7 @@ internal static class GlobalJobStep
         {
             if (JobFacts.StateOf(work, key) == JobSlotState.Free && open.Contains(key))
             {
-                StartStep.Create(work, key);
+                StartStep.Create(work, key, TaskReasons.NodeWithoutTask);
             }
         }
     }

@@ -30,14 +30,16 @@ internal static class GlobalStep
             }
             else if (task.IsWanted() && (TaskFacts.IsInvalid(node) || !fit.MatchesPlacement(node!) || IsOver(work, task, node!, fit)))
             {
+                var reason = TaskReasons.OfInvalid(node) ?? $"{node!.DisplayName()} is no longer eligible";
+
                 // What never reached its node is no past of the slot: the node gets another when it is open again, whatever the restart policy says.
                 if (task.Observed() < TaskState.Assigned)
                 {
-                    work.SetDesired(task, TaskState.Remove);
+                    work.Stop(task, TaskState.Remove, reason);
                 }
                 else
                 {
-                    LostTaskStep.StopOrMark(work, task);
+                    LostTaskStep.StopOrMark(work, task, reason);
                 }
             }
         }
@@ -49,7 +51,7 @@ internal static class GlobalStep
         UpdateStep.Run(work, slots);
         foreach (var key in open.Except(slots.Select(s => s.Key)))
         {
-            StartStep.Create(work, key);
+            StartStep.Create(work, key, TaskReasons.NodeWithoutTask);
         }
     }
 

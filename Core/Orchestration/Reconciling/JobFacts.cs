@@ -60,7 +60,7 @@ internal static class JobFacts
         {
             if (!IsCurrent(work, task) && !(keepsHistory && task.HasEnded()))
             {
-                work.SetDesired(task, TaskState.Remove);
+                work.Stop(task, TaskState.Remove, TaskReasons.RunIsOver);
             }
         }
     }
@@ -72,7 +72,7 @@ internal static class JobFacts
         {
             if (task.Observed() != TaskState.Complete)
             {
-                work.SetDesired(task, TaskState.Shutdown);
+                work.Stop(task, TaskState.Shutdown, "another task has completed its work");
             }
         }
     }

@@ -19,6 +19,7 @@ internal static class NodeTasks
         {
             if (work.NodeOf(task) is null)
             {
+                work.NoteStop(task, "its node was removed");
                 work.Remove(task);
             }
         }

@@ -66,7 +66,7 @@ internal static class OverlapStep
         {
             if (other.Id != best.Id && (isRunning || IsStaying(work, other)))
             {
-                work.SetDesired(other, TaskState.Shutdown);
+                work.Stop(other, TaskState.Shutdown, "another task has taken over its slot");
             }
         }
     }

@@ -12,6 +12,8 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class RebalanceStep
 {
+    private const string Reason = "the service is being rebalanced";
+
     /// <summary>Pause after a move, and age of a node, when the policy does not say.</summary>
     private static readonly TimeSpan DefaultCoolDown = TimeSpan.FromSeconds(30);
 
@@ -93,13 +95,13 @@ internal static class RebalanceStep
         var isSafe = work.Find(move.LeavingId) is { } leaving && leaving.IsWanted();
         if (isSafe || !isPlaced)
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, "its move for rebalancing has timed out");
         }
 
         if (!isSafe && !isPlaced)
         {
             // Its node cannot take it after all, and its predecessor is gone: any other node will do.
-            _ = StartStep.Create(work, SlotKey.Numbered(move.Slot));
+            _ = StartStep.Create(work, SlotKey.Numbered(move.Slot), "a move for rebalancing has timed out");
         }
 
         End(work, run, move, Rebalancer.FailureMemory);
@@ -192,10 +194,10 @@ internal static class RebalanceStep
         var key = work.KeyOf(leaving);
         if (!isStartFirst)
         {
-            work.SetDesired(leaving, TaskState.Shutdown);
+            work.Stop(leaving, TaskState.Shutdown, Reason);
         }
 
-        var next = isStartFirst ? work.Create(key, work.Goal) : StartStep.Create(work, key);
+        var next = isStartFirst ? work.Create(key, work.Goal, Reason) : StartStep.Create(work, key, Reason);
         next.NodeId = move.To.Id;
         work.Moves.Put(new Move { Slot = key.Slot, TaskId = next.Id, LeavingId = leaving.Id, StartedAt = work.Timestamp });
         work.Wake(work.Now + PlacementTimeout);

@@ -24,7 +24,7 @@ internal static class RemovalStep
         var (left, unheard) = (0, 0);
         foreach (var task in work.Tasks)
         {
-            work.SetDesired(task, TaskState.Remove);
+            work.Stop(task, TaskState.Remove, "the service is removed");
             if (task.IsReapable() || (task.NodeId.Length > 0 && work.NodeOf(task) is null))
             {
                 work.Remove(task);

@@ -25,7 +25,7 @@ internal static class ReplicatedJobStep
         {
             if (used.Add(slot))
             {
-                StartStep.Create(work, SlotKey.Numbered(slot));
+                StartStep.Create(work, SlotKey.Numbered(slot), "the job needs more completions");
                 wanted--;
             }
         }

@@ -82,7 +82,8 @@ internal static class RestartStep
             return;
         }
 
-        LostTaskStep.StopOrMark(work, task);
+        var reason = task.HasEnded() ? TaskReasons.OfEnd(task) : TaskReasons.OfInvalid(node)!;
+        LostTaskStep.StopOrMark(work, task, reason);
         if (task.NodeId.Length > 0 && node is null && !task.HasEnded())
         {
             TaskEnds.End(work.Edit(task), TaskState.Orphaned, work.Timestamp);
@@ -94,7 +95,7 @@ internal static class RestartStep
             return;
         }
 
-        var replacement = PlacementWaits.Inherit(work, work.Create(work.KeyOf(task), TaskState.Ready), task);
+        var replacement = PlacementWaits.Inherit(work, work.Create(work.KeyOf(task), TaskState.Ready, reason), task);
         work.Replaced++;
         var isMoved = (task.NodeId.Length > 0 && TaskFacts.IsInvalid(node)) || LostTaskStep.EndedWhileLost(task);
         StartStep.Delay(work, replacement, isMoved ? TimeSpan.Zero : task.Spec?.Restart?.Delay.Or(DefaultDelay) ?? DefaultDelay);

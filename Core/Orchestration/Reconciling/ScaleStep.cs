@@ -26,7 +26,7 @@ internal static class ScaleStep
         {
             if (used.Add(slot))
             {
-                StartStep.Create(work, SlotKey.Numbered(slot));
+                StartStep.Create(work, SlotKey.Numbered(slot), TaskReasons.TooFew);
             }
         }
 
@@ -79,7 +79,7 @@ internal static class ScaleStep
     {
         foreach (var task in work.InSlot(key))
         {
-            work.SetDesired(task, TaskState.Remove);
+            work.Stop(task, TaskState.Remove, "the service has more tasks than desired");
         }
     }
 }

@@ -40,4 +40,7 @@ public sealed class ServiceDecision
 
     /// <summary>The nodes that have room for the replacements of the tasks that it stops.</summary>
     public IReadOnlyCollection<Node> TargetNodes { get; init; } = [];
+
+    /// <summary>What was decided and why, each with how often.</summary>
+    public IReadOnlyDictionary<string, int> Notes { get; init; } = new Dictionary<string, int>();
 }

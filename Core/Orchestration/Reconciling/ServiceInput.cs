@@ -78,4 +78,7 @@ public sealed class ServiceInput
 
     /// <summary>Ids for new tasks.</summary>
     public required IIdSource Ids { get; init; }
+
+    /// <summary>Whether every manager keeps the earlier failures of a task.</summary>
+    public Func<bool> CarriesBackoff { get; init; } = () => true;
 }

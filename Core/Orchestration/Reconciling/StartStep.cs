@@ -28,10 +28,10 @@ internal static class StartStep
     public static void Delay(Workspace work, SwarmTask task, TimeSpan delay) => Arm(work, task, work.Now + delay);
 
     /// <summary>Makes a task that may start at once, but not beside one that is still stopping in its slot.</summary>
-    public static SwarmTask Create(Workspace work, SlotKey key)
+    public static SwarmTask Create(Workspace work, SlotKey key, string reason)
     {
         var mustWait = IsStopping(work, key);
-        var task = work.Create(key, mustWait ? TaskState.Ready : work.Goal);
+        var task = work.Create(key, mustWait ? TaskState.Ready : work.Goal, reason);
         if (mustWait)
         {
             Delay(work, task, TimeSpan.Zero);
@@ -65,7 +65,7 @@ internal static class StartStep
             return;
         }
 
-        work.SetDesired(task, work.Goal);
+        work.LetStart(task);
         work.Starts.Remove(task.Id);
     }
 

@@ -14,10 +14,11 @@ internal static class UnstartedTaskStep
         {
             if (IsStuck(work, task) && CrashLoopStep.HasOtherNode(work, task))
             {
-                work.SetDesired(task, TaskState.Shutdown);
+                var reason = $"the engine of {TaskReasons.NodeName(work, task)} is unresponsive";
+                work.Stop(task, TaskState.Shutdown, reason);
                 if (!OverlapStep.HasSuccessor(work, task))
                 {
-                    StartStep.Create(work, work.KeyOf(task));
+                    StartStep.Create(work, work.KeyOf(task), reason);
                 }
             }
         }

@@ -223,10 +223,10 @@ internal sealed class UpdateStep
 
             foreach (var task in _work.InSlot(KeyOf(slot)))
             {
-                _work.SetDesired(task, TaskState.Shutdown);
+                _work.Stop(task, TaskState.Shutdown, "the update has no room for both tasks of its slot");
             }
 
-            slot.TaskId = StartStep.Create(_work, KeyOf(slot)).Id;
+            slot.TaskId = StartStep.Create(_work, KeyOf(slot), TaskReasons.NewSpec).Id;
             slot.StartedAt = _work.Timestamp;
         }
     }
@@ -239,11 +239,14 @@ internal sealed class UpdateStep
         {
             foreach (var other in slot.Updatable.Where(t => t.Id != upToDate?.Id))
             {
-                _work.SetDesired(other, TaskState.Shutdown);
+                _work.Stop(other, TaskState.Shutdown, TaskReasons.NewSpec);
             }
         }
 
-        var next = upToDate ?? (isStartFirst ? _work.Create(slot.Key, _work.Goal) : StartStep.Create(_work, slot.Key));
+        var next = upToDate;
+        next ??= isStartFirst
+            ? _work.Create(slot.Key, _work.Goal, TaskReasons.NewSpec)
+            : StartStep.Create(_work, slot.Key, TaskReasons.NewSpec);
         if (preferredNodeId is { Length: > 0 } && next.NodeId.Length == 0)
         {
             _work.Edit(next).PreferredNodeId = preferredNodeId;

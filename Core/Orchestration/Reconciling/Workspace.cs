@@ -55,6 +55,10 @@ internal sealed class Workspace
 
     public ServiceProgress Progress { get; }
 
+    public DecisionNotes Notes { get; } = new();
+
+    public Func<bool> CarriesBackoff => _input.CarriesBackoff;
+
     public bool HasStoredProgress => _input.Progress is not null;
 
     public ProgressIndex<string, DelayedStart> Starts { get; }
@@ -153,8 +157,9 @@ internal sealed class Workspace
         return _dirty!.IsDirty(task, NodeOf(task));
     }
 
-    public SwarmTask Create(SlotKey key, TaskState desired)
+    public SwarmTask Create(SlotKey key, TaskState desired, string reason)
     {
+        Notes.Created(key, reason);
         var task = TaskFactory.Create(ServiceFor(key.Slot), Cluster, key, desired, _input.Ids.NewId(), Timestamp);
         task.PreferredNodeId = VolumeInheritance.NodeFor(task, InSlot(key));
         task.MayStartSlowly = SlowStarts.NeedsMark(this, task);
@@ -164,10 +169,26 @@ internal sealed class Workspace
         return task;
     }
 
-    public void SetDesired(SwarmTask task, TaskState desired)
+    public void LetStart(SwarmTask task) => Edit(task).DesiredState = Goal;
+
+    /// <summary>Records why a task is about to be given up, unless it has been already.</summary>
+    public void NoteStop(SwarmTask task, string reason)
+    {
+        if (Find(task.Id)?.IsWanted() == true)
+        {
+            Notes.Stopped(KeyOf(task), reason);
+        }
+    }
+
+    public void Stop(SwarmTask task, TaskState desired, string reason)
     {
         if (task.DesiredState < desired)
         {
+            if (desired == TaskState.Shutdown || !task.HasEnded())
+            {
+                NoteStop(task, reason);
+            }
+
             var changed = Edit(task);
             changed.DesiredState = desired;
             if (desired == TaskState.Shutdown && _service?.StopTimeout is { } timeout && IsDirty(task))
@@ -288,6 +309,7 @@ internal sealed class Workspace
             LostNodes = _lostNodes.Values,
             TargetNodes = _targetNodes.Values,
             Restarts = Replaced,
+            Notes = Notes.Count(),
             WakeAt = WakeAt,
             IsEmpty = !isChanged,
         };

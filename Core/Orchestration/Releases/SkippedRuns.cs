@@ -9,6 +9,8 @@ namespace SwarmOrleans.Orchestration;
 /// </summary>
 internal static class SkippedRuns
 {
+    private const string Reason = "a rollback skips this run";
+
     /// <summary>The hold lasts while a later spec waits for its dependencies, or the restored one would run.</summary>
     public static bool IsHeld(Service service)
     {
@@ -106,11 +108,11 @@ internal static class SkippedRuns
 
         if (!IsRunning(task))
         {
-            work.SetDesired(task, TaskState.Shutdown);
+            work.Stop(task, TaskState.Shutdown, Reason);
         }
         else if (TaskFacts.HasLostItsTasks(work.NodeOf(task)))
         {
-            LostTaskStep.StopOrMark(work, task);
+            LostTaskStep.StopOrMark(work, task, Reason);
         }
         else if (task.Condition() == RestartPolicy.Types.RestartCondition.OnFailure)
         {

@@ -16,7 +16,7 @@ internal static class DatabaseWaits
             }
             else if (OverlapStep.IsStaying(work, task) && work.Find(wait.PredecessorId) is { } old && old.IsWanted())
             {
-                work.SetDesired(old, TaskState.Shutdown);
+                work.Stop(old, TaskState.Shutdown, "its replacement waits for the same database files");
                 var rollout = work.EditService().Rollout ??= new RolloutStatus();
                 rollout.Warning = $"{VolumeLocation.TitleOf(wait.Files.Volume)} has a database, "
                     + "so the update falls back to stop-first";

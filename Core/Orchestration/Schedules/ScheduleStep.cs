@@ -94,7 +94,7 @@ internal static class ScheduleStep
     {
         var isActive = ScheduledRuns.Active(work.Service) is not null;
         var earlier = work.Tasks.Where(t => !t.HasEnded() && !(isActive && JobFacts.IsCurrent(work, t))).ToList();
-        earlier.ForEach(t => work.SetDesired(t, TaskState.Shutdown));
+        earlier.ForEach(t => work.Stop(t, TaskState.Shutdown, TaskReasons.RunIsOver));
         if (!isActive || earlier.Exists(t => t.DesiredState < TaskState.Remove && t.Observed() >= TaskState.Assigned && !work.IsLost(t)))
         {
             return;

@@ -92,6 +92,7 @@ internal static class ObjectCodec
         to.Command = from.Command;
         to.StopTimeout = from.StopTimeout;
         to.MayStartSlowly = from.MayStartSlowly;
+        to.EarlierFailures = from.EarlierFailures;
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);

@@ -17,5 +17,5 @@ public sealed record ConsoleUser(AccessToken Token, DateTimeOffset Until, string
     public string? Stacks => Token.Role == AccessRole.Deployer ? string.Join(' ', Token.Stacks) : null;
 
     /// <summary>Whether the navigation offers the page.</summary>
-    public bool MayOpen(string path) => Caller.May(path switch { "/audit" => Operation.ReadAudit, "/events" => Operation.Read, _ => Operation.ReadStack });
+    public bool MayOpen(string path) => Caller.May(path switch { "/audit" => Operation.ReadAudit, "/backups" => Operation.Read, _ => Operation.ReadStack });
 }

@@ -26,7 +26,8 @@
     callbacks: {
       // Preserve expanded sections, typed input and script-managed content.
       beforeAttributeUpdated: (name, node) => !(name === "open" && node.tagName === "DETAILS"),
-      beforeNodeMorphed: old => !old.dataset?.own && !(old.tagName === "INPUT" && old.value !== old.defaultValue),
+      beforeNodeMorphed: (old, next) => !(old.dataset?.own && old.id === next.id)
+        && !(old.tagName === "INPUT" && old.value !== old.defaultValue),
     },
   };
 
@@ -37,7 +38,7 @@
       const at = new Date(time.dateTime);
       const seconds = (at - Date.now()) / 1000;
       const [length, unit] = spans.find(([s]) => Math.abs(seconds) >= s) ?? [1, "second"];
-      const text = words.format(Math.trunc(seconds / length), unit);
+      const text = "exact" in time.dataset ? clock.format(at) : words.format(Math.trunc(seconds / length), unit);
       if (time.textContent !== text) {
         time.textContent = text;
         time.title = at.toLocaleString();
@@ -73,6 +74,7 @@
         html = html.slice(0, from) + text + html.slice(from + cut);
         Idiomorph.morph(main, html, morphing);
         tellTimes();
+        readOpenLogs();
       }
     };
     socket.onclose = () => {
@@ -134,53 +136,78 @@
     }
   }
 
-  let logSocket = null;
+  // Scrolls to the last line up to that time, or to the end.
+  function showTime(lines, at) {
+    const line = at && [...lines.children].findLast(child => new Date(child.dataset.at) <= new Date(at));
+    line?.classList.add("at");
+    lines.scrollTop = line ? line.offsetTop - lines.clientHeight / 2 : lines.scrollHeight;
+  }
+
+  const logReaders = new Map();
   function readLog(log) {
-    logSocket?.close();
-    logSocket = null;
-    if (!log.open) {
+    logReaders.get(log)?.socket.close();
+    logReaders.delete(log);
+    if (!log.open || !log.isConnected) {
       return;
     }
 
     const lines = log.querySelector("pre");
     const status = log.querySelector("[role=status]");
-    const term = log.querySelector("input").value;
-    const query = term ? `?q=${encodeURIComponent(term)}` : "";
-    log.querySelector("a").href = `/log${log.dataset.log}/download${query}`;
+    const term = log.querySelector("input")?.value;
+    const parameters = new URLSearchParams(log.dataset.query);
+    const isLive = !parameters.has("range") && !parameters.has("from");
+    if (term) {
+      parameters.set("q", term);
+    }
+
+    const query = `${parameters}` && `?${parameters}`;
+    log.querySelector("a")?.setAttribute("href", `/log${log.dataset.log}/download${query}`);
     lines.replaceChildren();
-    const scope = term ? "The search reads the last 10,000 lines of each task." : "";
-    status.textContent = term ? `No line has matched so far. ${scope}` : "No lines so far.";
+    const scope = term && isLive ? "The search reads the last 10,000 lines of each task." : "";
+    const waiting = term ? `No line has matched so far. ${scope}` : "No lines so far.";
+    status.textContent = isLive ? waiting : "Reading…";
 
     const socket = new WebSocket(`${location.origin.replace("http", "ws")}/log${log.dataset.log}${query}`);
-    let notice = "";
-    logSocket = socket;
+    const notices = new Set();
+    const tellStatus = text => status.textContent = [text, ...notices].filter(Boolean).join("\n");
+    logReaders.set(log, { socket, id: log.id });
     socket.onmessage = event => {
       const atEnd = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40;
       for (const line of JSON.parse(event.data)) {
         if (line.at) {
           insertLine(lines, line);
         } else {
-          notice = line.text;
+          notices.add(line.text);
         }
       }
 
-      status.textContent = notice || (lines.childElementCount < maxLines ? scope : `The newest ${maxLines} lines.`);
+      if (notices.has("")) {
+        tellStatus(lines.childElementCount ? "" : "None in this time range.");
+        showTime(lines, parameters.get("at"));
+        return;
+      }
+
+      tellStatus(lines.childElementCount < maxLines ? scope : `The newest ${maxLines} lines.`);
       if (atEnd) {
         lines.scrollTop = lines.scrollHeight;
       }
     };
     socket.onclose = () => {
-      if (socket === logSocket) {
-        status.textContent = notice || "The connection has ended. Close and open the log to read on.";
+      if (socket === logReaders.get(log)?.socket && !notices.has("")) {
+        tellStatus("The connection has ended. Close and open the log to read on.");
       }
     };
   }
 
-  document.addEventListener("toggle", event => {
-    if (event.target.dataset?.log) {
-      readLog(event.target);
+  function readOpenLogs() {
+    for (const log of new Set([...logReaders.keys(), ...document.querySelectorAll("[data-log]")])) {
+      if (!log.open || !log.isConnected || logReaders.get(log)?.id !== log.id) {
+        readLog(log);
+      }
     }
-  }, true);
+  }
+
+  document.addEventListener("toggle", readOpenLogs, true);
 
   let typing = 0;
   document.addEventListener("input", event => {
@@ -191,6 +218,7 @@
     }
   });
 
+  readOpenLogs();
   tellTimes();
   setInterval(tellTimes, 10000);
   if (main.dataset.live) {

@@ -9,6 +9,9 @@ public sealed record ChartLine(string Name, IReadOnlyList<(long Age, double Valu
 {
     /// <summary>NaN unless the newest point is recent.</summary>
     public double Current => Points is [.., var last] && last.Age <= UsageSampling.MaxAge.TotalSeconds ? last.Value : double.NaN;
+
+    /// <summary>What the caption shows in the place of the current value.</summary>
+    public double? Summary { get; init; }
 }
 
 /// <summary>The geometry of a line chart, in a box of 100 by 100.</summary>
@@ -27,18 +30,33 @@ public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] l
     /// <summary>The width of the time axis, which grows with the data.</summary>
     public int Minutes { get; } = Spans.FirstOrDefault(minutes => lines.All(l => l.Points.All(p => p.Age <= minutes * 60)), Spans[^1]);
 
+    /// <summary>The width of a fixed time axis, on which only NaN is a gap; null for a live chart.</summary>
+    public long? RangeSeconds { get; init; }
+
+    public long Seconds => RangeSeconds ?? Minutes * 60;
+
     /// <summary>The top of the value axis, which starts at zero.</summary>
     public double Top { get; } = unit.RoundUp(lines.SelectMany(l => l.Points).Select(p => p.Value).Where(double.IsFinite).DefaultIfEmpty().Max());
+
+    public string XOf(long age) =>
+        (100 - (Math.Max(0, age) * 100.0 / Seconds)).ToString("0.##", CultureInfo.InvariantCulture);
 
     /// <summary>SVG path data. Missing samples break the line, and a lone one is a dot.</summary>
     public string PathOf(ChartLine line)
     {
         ArgumentNullException.ThrowIfNull(line);
         var (path, previous) = (new StringBuilder(), (long?)null);
-        foreach (var (age, value) in line.Points.Where(p => double.IsFinite(p.Value) && p.Age <= Minutes * 60))
+        var maxPause = RangeSeconds ?? UsageSampling.MaxAge.TotalSeconds;
+        foreach (var (age, value) in line.Points.Where(p => p.Age <= Seconds))
         {
-            var point = string.Create(CultureInfo.InvariantCulture, $"{100 - (Math.Max(0, age) * 100.0 / (Minutes * 60)):0.#} {100 - (value * 100 / Top):0.#}");
-            path.Append(previous - age <= UsageSampling.MaxAge.TotalSeconds ? $"L{point}" : $"M{point}h0");
+            if (!double.IsFinite(value))
+            {
+                previous = null;
+                continue;
+            }
+
+            var point = string.Create(CultureInfo.InvariantCulture, $"{XOf(age)} {100 - (value * 100 / Top):0.#}");
+            path.Append(previous - age <= maxPause ? $"L{point}" : $"M{point}h0");
             previous = age;
         }
 

@@ -3,7 +3,18 @@ using SwarmOrleans.GrainInterfaces;
 namespace SwarmOrleans.Web.Charts;
 
 /// <summary>The charts of one page, with a note for its heading.</summary>
-public sealed record ChartSet(IReadOnlyList<ChartData> Charts, string Note = "");
+public sealed record ChartSet(IReadOnlyList<ChartData> Charts, string Note = "")
+{
+    /// <summary>Null for live charts.</summary>
+    public History.TimeRange? Range { get; init; }
+
+    public IReadOnlyList<ChartMark> Marks { get; init; } = [];
+
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
+
+/// <summary>The start of a release or a problem, by its age in seconds.</summary>
+public sealed record ChartMark(long Age, bool IsProblem, string Text);
 
 /// <summary>Reads samples from the grains, through the client of this manager's silo.</summary>
 internal sealed class ChartSource(Func<IClusterClient?> client, TimeProvider time)

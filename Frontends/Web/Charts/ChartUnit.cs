@@ -17,6 +17,10 @@ public sealed class ChartUnit(double step, params string[] suffixes)
 
     public static ChartUnit PerSecond { get; } = new(1000, "/s", "k/s");
 
+    public static ChartUnit PerMinute { get; } = new(1000, "/min", "k/min");
+
+    public static ChartUnit Count { get; } = new(1000, "", "k", "M");
+
     public static ChartUnit Milliseconds { get; } = new(1000, " ms", " s");
 
     public string Format(double value) => double.IsFinite(value) ? string.Create(CultureInfo.InvariantCulture, $"{value / Math.Pow(step, RankOf(value)):0.#}{suffixes[RankOf(value)]}") : "–";

@@ -8,6 +8,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
+using SwarmOrleans.Web.History;
 using SwarmOrleans.Web.TaskLogs;
 
 namespace SwarmOrleans.Web.Live;
@@ -20,29 +21,27 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
     // Of each task, from the end of its log.
     private const int Lines = 100;
 
-    // Bounds the browser's memory. A download has whole lines.
-    private const int MaxLineLength = 4000;
-
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.ReadStack).MapGet("/log/services/{id}", context => ServeAsync(context, id => new LogSelector { ServiceIds = { id } }));
-        routes.For(Operation.ReadStack).MapGet("/log/tasks/{id}", context => ServeAsync(context, id => new LogSelector { TaskIds = { id } }));
+        foreach (var kind in LogSources.Kinds.Append("requests"))
+        {
+            routes.For(Operation.ReadStack).MapGet($"/log/{kind}/{{id}}", context => ServeAsync(context, kind));
+        }
     }
 
-    private Task ServeAsync(HttpContext context, Func<string, LogSelector> select) => LiveSocket.ServeAsync(context, async (socket, cancellationToken) =>
+    private Task ServeAsync(HttpContext context, string kind) => LiveSocket.ServeAsync(context, async (socket, cancellationToken) =>
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var refused = WaitForRefusalAsync(AuthenticationMiddleware.UserOf(context), ending);
         try
         {
-            var selector = select((string)context.Request.RouteValues["id"]!);
-            await SendAsync(socket, selector, context.Request.Query["q"].ToString(), ending.Token);
+            await SendAsync(socket, context, kind, ending.Token);
         }
         catch (RpcException e) when (!ending.IsCancellationRequested)
         {
-            await socket.WriteAsync(new[] { new LogLine("", "", e.Status.Detail, true) }, cancellationToken);
+            await socket.WriteAsync(new[] { LogLine.Notice(e.Status.Detail) }, cancellationToken);
         }
         finally
         {
@@ -52,33 +51,48 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
     });
 
     private async Task SendAsync(
-        LiveSocket socket, LogSelector selector, string term, CancellationToken cancellationToken)
+        LiveSocket socket, HttpContext context, string kind, CancellationToken cancellationToken)
     {
-        var tail = LogLine.Tail(term.Length > 0 ? LogLine.Depth : Lines);
-        var options = new LogSubscriptionOptions { Follow = true, Tail = tail };
-        var request = new SubscribeLogsRequest { Selector = selector, Options = options };
+        var query = context.Request.Query;
+        var range = TimeRange.Parse(context.Request.QueryString.ToString(), time.GetUtcNow());
+        if (kind == "requests")
+        {
+            await new FailedRequestLog(swarm).SendAsync(socket, context, range, cancellationToken);
+        }
+        else
+        {
+            var request = LogSources.Of(kind, context, store.Current).Request;
+            range.Limit(request);
+            if (range.IsLive)
+            {
+                await FollowAsync(socket, request, query["q"].ToString(), cancellationToken);
+                return;
+            }
+
+            var lines = await new RangeLog(swarm, store, time).ReadAsync(request, range, query, cancellationToken);
+            await socket.WriteAsync(lines, cancellationToken);
+        }
+
+        // An empty notice tells the end of a range from a broken connection.
+        await socket.WriteAsync(new[] { LogLine.Notice("") }, cancellationToken);
+    }
+
+    private async Task FollowAsync(
+        LiveSocket socket, SubscribeLogsRequest request, string term, CancellationToken cancellationToken)
+    {
+        request.Options.Follow = true;
+        request.Options.Tail = LogLine.Tail(term.Length > 0 ? LogLine.Depth : Lines);
         using var call = swarm.Logs.SubscribeLogs(request, cancellationToken: cancellationToken);
         await foreach (var batch in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
             var view = store.Current;
             var lines = batch.Messages.Select(message => LogLine.Of(message, view, time.GetUtcNow()));
-            var matches = lines.Where(line => line.Has(term)).Select(Shortened).ToList();
+            var matches = lines.Where(line => line.Has(term)).Select(line => line.Shortened()).ToList();
             if (matches.Count > 0)
             {
                 await socket.WriteAsync(matches, cancellationToken);
             }
         }
-    }
-
-    private static LogLine Shortened(LogLine line)
-    {
-        if (line.Text.Length <= MaxLineLength)
-        {
-            return line;
-        }
-
-        var length = char.IsHighSurrogate(line.Text[MaxLineLength - 1]) ? MaxLineLength - 1 : MaxLineLength;
-        return line with { Text = $"{line.Text[..length]}…" };
     }
 
     private async Task WaitForRefusalAsync(ConsoleUser user, CancellationTokenSource ending)

@@ -1,17 +1,12 @@
 using Microsoft.Extensions.Hosting;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
-using SwarmOrleans.Web.Events;
 
 namespace SwarmOrleans.Web.Live;
 
 /// <summary>Shares one store watch among all pages and signals visible changes.</summary>
 internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
 {
-    /// <summary>Most events that are kept.</summary>
-    public const int MaxEvents = 200;
-
-    private readonly Queue<SwarmEvent> _events = new();
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _count;
 
@@ -25,15 +20,6 @@ internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
         return Count != seen ? Task.CompletedTask : next.Task;
     }
 
-    /// <summary>Events since startup, newest first.</summary>
-    public IReadOnlyList<SwarmEvent> Events()
-    {
-        lock (_events)
-        {
-            return [.. _events.Reverse()];
-        }
-    }
-
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => LoopGroup.RunAsync(stoppingToken, FollowStoreAsync, FollowLeaderAsync);
 
     private async Task FollowStoreAsync(CancellationToken cancellationToken)
@@ -44,11 +30,6 @@ internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
             {
                 await foreach (var batch in store.WatchAsync(null, cancellationToken))
                 {
-                    foreach (var change in batch.Changes)
-                    {
-                        Keep(EventDescriptions.Of(change));
-                    }
-
                     if (batch.Changes.Any(c => IsShown(c.Kind)))
                     {
                         Tell();
@@ -79,23 +60,6 @@ internal sealed class SwarmChanges(ISwarmStore store) : BackgroundService
 
     // Silos and sessions write rows of their own all the time.
     private static bool IsShown(ObjectKind kind) => kind is not (ObjectKind.SiloMember or ObjectKind.SiloTable or ObjectKind.NodeSession);
-
-    private void Keep(SwarmEvent? happened)
-    {
-        if (happened is null)
-        {
-            return;
-        }
-
-        lock (_events)
-        {
-            _events.Enqueue(happened);
-            if (_events.Count > MaxEvents)
-            {
-                _events.Dequeue();
-            }
-        }
-    }
 
     private void Tell()
     {

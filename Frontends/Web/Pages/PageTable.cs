@@ -7,9 +7,8 @@ using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Charts;
-using SwarmOrleans.Web.Events;
 using SwarmOrleans.Web.Files;
-using SwarmOrleans.Web.Live;
+using SwarmOrleans.Web.History;
 using SwarmOrleans.Web.Nodes;
 using SwarmOrleans.Web.Problems;
 using SwarmOrleans.Web.Routes;
@@ -23,7 +22,7 @@ using ObjectType = SwarmOrleans.Contracts.ProblemObject.Types.Type;
 namespace SwarmOrleans.Web.Pages;
 
 /// <summary>Maps paths to pages, which are built from the local replica and the managers' in-memory state.</summary>
-internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChanges changes, ChartSource charts, TimeProvider time)
+internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSource charts, TimeProvider time)
 {
     // Decisions are told in batches.
     private static readonly TimeSpan HistoryDelay = TimeSpan.FromSeconds(1.5);
@@ -34,26 +33,43 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
     private static readonly PageContent NotFound = new("Not found", typeof(NotFoundPage), []) { Status = 404 };
 
     private readonly ProblemSource _problems = new(swarm, time);
+    private readonly HistorySource _history = new(swarm, charts, time);
+
+    private HistoryPages HistoryPages => new(_history, _problems);
 
     public async Task<PageContent> FindAsync(PageRequest request, CancellationToken cancellationToken)
     {
         var (view, leader, now) = (store.Current, store.Leadership.LeaderAddress, time.GetUtcNow());
         (view, request) = DeployerPages.Limit(view, request);
+        var range = RangeOf(request);
         return request.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
             [] => await OfSwarmAsync(Overview.Of(view, leader), request, cancellationToken),
             ["stacks", var name] => await OfStackAsync(view, StackLink.NameIn(name), request, cancellationToken),
-            ["services", var id] when ServiceView.Of(view, id, now) is { } service => await OfServiceAsync(service, request.IsOperator, cancellationToken),
+            ["services", var id] when ServiceView.Of(view, id, now) is { } service => await OfServiceAsync(service, request, cancellationToken),
             ["nodes", var id] when NodeView.Of(view, id, leader) is { } node => await OfNodeAsync(node, request, cancellationToken),
             ["tasks", var id] when view.Find<SwarmTask>(id) is { } task => OfTask(view, task, now, await charts.OfTaskAsync(id)),
             ["search"] => new PageContent("Search", typeof(SearchPage), new() { ["Results"] = SearchResults.Of(view, Parameter(request, "q")) }) { IsLive = false },
             ["routes"] => await OfRoutesAsync(view, cancellationToken),
-            ["routes", var host] => await OfRouteAsync(view, host, Parameter(request, "path"), cancellationToken),
+            ["routes", var host] => await OfRouteAsync(view, host, request, cancellationToken),
             ["volumes"] => await OfVolumesAsync(view, cancellationToken),
             ["files"] => new PageContent("Secrets and configs", typeof(FilesPage), new() { ["Files"] = FileList.Of(view) }),
-            ["events"] when request.Stacks is null => new PageContent("Events", typeof(EventsPage), new() { ["Events"] = changes.Events(), ["Max"] = SwarmChanges.MaxEvents }),
+            ["events"] => await HistoryPages.OfEventsAsync(range, cancellationToken),
+            ["backups"] when request.Stacks is null =>
+                await HistoryPages.OfBackupsAsync(view, range, now, cancellationToken),
+            [var kind, var id] => await OfRemovedAsync(kind, id, request, cancellationToken),
             _ => NotFound,
         };
+    }
+
+    private TimeRange RangeOf(PageRequest request) => TimeRange.Parse(request.Query, time.GetUtcNow());
+
+    private async Task<PageContent> OfRemovedAsync(
+        string kind, string id, PageRequest request, CancellationToken cancellationToken)
+    {
+        var range = RangeOf(request);
+        var page = range.IsLive ? null : await HistoryPages.OfRemovedAsync(kind, id, range, cancellationToken);
+        return page ?? NotFound;
     }
 
     // A page that starts with problems, and keeps them current.
@@ -68,14 +84,19 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         Overview overview, PageRequest request, CancellationToken cancellationToken)
     {
         var problems = await _problems.AllAsync(cancellationToken);
+        var incidents = await _history.IncidentsAsync(cancellationToken);
         var page = WithProblems("Swarm", typeof(SwarmPage), problems, new()
         {
             ["Overview"] = overview,
+            ["Incidents"] = incidents,
             ["IsDeployer"] = request.Stacks is not null,
         });
 
         // It counts all tasks.
-        return page with { IsCurrent = async stop => problems.IsSameAs(await _problems.AllAsync(stop)) };
+        return page with { IsCurrent = IsCurrentAsync };
+
+        async Task<bool> IsCurrentAsync(CancellationToken stop) =>
+            problems.IsSameAs(await _problems.AllAsync(stop)) && incidents.Equals(await _history.IncidentsAsync(stop));
     }
 
     private async Task<PageContent> OfStackAsync(
@@ -86,7 +107,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         var isOwn = request.Stacks is null || isDeployerOfStack;
         if (StackView.Of(view, name, isOwn ? store.Current.ReleasesOf(name) : []) is not { } stack)
         {
-            return NotFound;
+            return await OfRemovedAsync("stacks", name, request, cancellationToken);
         }
 
         var problems = await _problems.OfStackAsync(name, cancellationToken);
@@ -94,6 +115,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         return WithProblems(name, typeof(StackPage), problems, new()
         {
             ["View"] = stack,
+            ["History"] = await _history.ReadAsync(new() { Stack = name }, RangeOf(request), cancellationToken),
             ["Store"] = view,
             ["IsOwn"] = isOwn,
             ["MayRollBack"] = request.IsOperator || isDeployerOfStack,
@@ -101,32 +123,20 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         });
     }
 
-    private async Task<PageContent> OfServiceAsync(ServiceView service, bool isOperator, CancellationToken cancellationToken)
+    private async Task<PageContent> OfServiceAsync(
+        ServiceView service, PageRequest request, CancellationToken cancellationToken)
     {
         var id = service.Service.Id;
         var problems = await _problems.OfObjectAsync(id, cancellationToken);
+        var subject = new EventSubject { Id = id, Name = service.Service.Spec.Annotations.Name };
+        var isWell = problems.SeverityOf(id) is null;
         var page = WithProblems(service.Summary.Name, typeof(ServicePage), problems, new()
         {
             ["View"] = service,
-            ["Charts"] = await charts.OfServiceAsync(id),
-            ["History"] = await HistoryOfAsync(id, cancellationToken),
-            ["IsOperator"] = isOperator,
+            ["History"] = await _history.OfServiceAsync(subject, isWell, RangeOf(request), cancellationToken),
+            ["IsOperator"] = request.IsOperator,
         });
         return page with { RefreshAfter = UsageSampling.Period, RefreshAfterChange = HistoryDelay };
-    }
-
-    // Null if the manager does not answer. The rest of the page is needed most then.
-    private async Task<IReadOnlyList<ServiceEvent>?> HistoryOfAsync(string id, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = new ListServiceEventsRequest { ServiceId = id, FromCopy = true };
-            return (await swarm.Histories.ListServiceEventsAsync(request, cancellationToken: cancellationToken)).Events;
-        }
-        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return null;
-        }
     }
 
     private async Task<PageContent> OfNodeAsync(NodeView node, PageRequest request, CancellationToken cancellationToken)
@@ -141,12 +151,12 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
             // The manager that knows it does not answer now.
         }
 
-        var history = await charts.OfNodeAsync(node.Node.Id);
+        var history = await _history.OfNodeAsync(node.Node.Id, RangeOf(request), cancellationToken);
         var problems = await _problems.OfObjectAsync(node.Node.Id, cancellationToken);
         var page = WithProblems(node.Summary.Name, typeof(NodePage), problems, new()
         {
             ["View"] = node,
-            ["Charts"] = history,
+            ["History"] = history,
             ["Usage"] = usage,
             ["IsOperator"] = request.IsOperator,
         });
@@ -167,8 +177,9 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
     }
 
     private async Task<PageContent> OfRouteAsync(
-        StoreView view, string host, string path, CancellationToken cancellationToken)
+        StoreView view, string host, PageRequest request, CancellationToken cancellationToken)
     {
+        var path = Parameter(request, "path");
         if (RouteQueries.List(view).Routes.FirstOrDefault(r => r.Route.Host == host && r.Route.Path == path) is not { } route)
         {
             return NotFound;
@@ -182,7 +193,7 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, SwarmChan
         {
             ["Status"] = route,
             ["View"] = view,
-            ["Charts"] = await charts.OfRouteAsync(route.ServiceId, name),
+            ["History"] = await _history.OfRouteAsync(route, RangeOf(request), cancellationToken),
         });
     }
 

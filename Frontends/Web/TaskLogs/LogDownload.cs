@@ -7,7 +7,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Access;
-using SwarmOrleans.Web.Tasks;
+using SwarmOrleans.Web.History;
 
 namespace SwarmOrleans.Web.TaskLogs;
 
@@ -26,20 +26,12 @@ internal sealed class LogDownload(SwarmClients swarm, ISwarmStore store, TimePro
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.For(Operation.ReadStack).MapGet("/log/services/{id}/download", context =>
+        foreach (var kind in LogSources.Kinds)
         {
-            var name = store.Current.Find<Service>(IdOf(context))?.Spec.Annotations.Name;
-            return AnswerAsync(context, name, new LogSelector { ServiceIds = { IdOf(context) } });
-        });
-        routes.For(Operation.ReadStack).MapGet("/log/tasks/{id}/download", context =>
-        {
-            var view = store.Current;
-            var name = view.Find<SwarmTask>(IdOf(context)) is { } task ? TaskRow.NameOf(task, view) : null;
-            return AnswerAsync(context, name, new LogSelector { TaskIds = { IdOf(context) } });
-        });
+            var pattern = $"/log/{kind}/{{id}}/download";
+            routes.For(Operation.ReadStack).MapGet(pattern, context => AnswerAsync(context, kind));
+        }
     }
-
-    private static string IdOf(HttpContext context) => (string)context.Request.RouteValues["id"]!;
 
     private static Task RefuseAsync(HttpContext context, int status, string reason)
     {
@@ -67,9 +59,19 @@ internal sealed class LogDownload(SwarmClients swarm, ISwarmStore store, TimePro
         }
     }
 
-    private async Task AnswerAsync(HttpContext context, string? name, LogSelector selector)
+    private async Task AnswerAsync(HttpContext context, string kind)
     {
+        var (name, request) = LogSources.Of(kind, context, store.Current);
+        var range = TimeRange.Parse(context.Request.QueryString.ToString(), time.GetUtcNow());
+        range.Limit(request);
+        name ??= range.IsLive ? null : LogSources.IdOf(context);
         context.Response.ContentType = "text/plain; charset=utf-8";
+        if (range.Error is not null)
+        {
+            await RefuseAsync(context, StatusCodes.Status400BadRequest, range.Error);
+            return;
+        }
+
         if (name is null)
         {
             await RefuseAsync(context, StatusCodes.Status404NotFound, "The service or task does not exist.");
@@ -86,7 +88,7 @@ internal sealed class LogDownload(SwarmClients swarm, ISwarmStore store, TimePro
             }
 
             var lines = new NewestLines(MaxCharacters);
-            var gaps = await ReadAsync(selector, context.Request.Query["q"].ToString(), lines, context.RequestAborted);
+            var gaps = await ReadAsync(request, context.Request.Query["q"].ToString(), lines, context.RequestAborted);
             await WriteAsync(context, name, gaps, lines);
         }
         catch (RpcException e) when (!context.RequestAborted.IsCancellationRequested)
@@ -101,10 +103,9 @@ internal sealed class LogDownload(SwarmClients swarm, ISwarmStore store, TimePro
 
     /// <returns>What is missing.</returns>
     private async Task<List<string>> ReadAsync(
-        LogSelector selector, string term, NewestLines lines, CancellationToken cancellationToken)
+        SubscribeLogsRequest request, string term, NewestLines lines, CancellationToken cancellationToken)
     {
-        var options = new LogSubscriptionOptions { Tail = LogLine.Tail(LogLine.Depth) };
-        var request = new SubscribeLogsRequest { Selector = selector, Options = options };
+        request.Options.Tail = LogLine.Tail(LogLine.Depth);
         var deadline = (time.GetUtcNow() + ReadTimeout).UtcDateTime;
         var linesByTask = new Dictionary<string, int>();
         var gaps = new List<string>();
@@ -114,7 +115,8 @@ internal sealed class LogDownload(SwarmClients swarm, ISwarmStore store, TimePro
             await foreach (var batch in call.ResponseStream.ReadAllAsync(cancellationToken))
             {
                 var view = store.Current;
-                foreach (var message in batch.Messages)
+                gaps.AddRange(batch.Messages.Select(message => message.Warning).Where(text => text.Length > 0));
+                foreach (var message in batch.Messages.Where(message => message.Warning.Length == 0))
                 {
                     var taskId = message.Context?.TaskId ?? "";
                     linesByTask[taskId] = linesByTask.GetValueOrDefault(taskId) + 1;

@@ -16,6 +16,9 @@ internal sealed partial record LogLine(string Task, string At, string Text, bool
     /// <summary>How many lines of each task, from the end of its log, a search or a download reads.</summary>
     public const int Depth = 10_000;
 
+    // Bounds the browser's memory. A download has whole lines.
+    private const int MaxLength = 4000;
+
     /// <param name="message">The line as the agent has sent it.</param>
     /// <param name="view">Names its task.</param>
     /// <param name="now">The time of a message that has none.</param>
@@ -23,11 +26,25 @@ internal sealed partial record LogLine(string Task, string At, string Text, bool
     {
         var taskId = message.Context?.TaskId ?? "";
         var at = message.Timestamp?.ToDateTime() ?? now.UtcDateTime;
+        var goneName = message.Context?.TaskName is { Length: > 0 } name ? name : taskId;
         return new LogLine(
-            view.Find<SwarmTask>(taskId) is { } task ? TaskRow.NameOf(task, view) : taskId,
+            view.Find<SwarmTask>(taskId) is { } task ? TaskRow.NameOf(task, view) : goneName,
             at.ToString("O", CultureInfo.InvariantCulture),
             EscapeSequences().Replace(message.Data.ToStringUtf8(), "").TrimEnd('\n', '\r'),
             message.Stream == LogStream.Stderr);
+    }
+
+    public static LogLine Notice(string text) => new("", "", text, IsError: true);
+
+    public LogLine Shortened()
+    {
+        if (Text.Length <= MaxLength)
+        {
+            return this;
+        }
+
+        var length = char.IsHighSurrogate(Text[MaxLength - 1]) ? MaxLength - 1 : MaxLength;
+        return this with { Text = $"{Text[..length]}…" };
     }
 
     /// <summary>The protocol's way to ask for the last lines.</summary>

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.History;
 
 namespace SwarmOrleans.Silo.Ingress;
 
@@ -28,6 +29,12 @@ internal static partial class AccessLogRequests
         if (filter.Since is not null && !AccessLogFormat.IsValid(filter.Since))
         {
             throw UseCaseException.Invalid("since must be a time from 1970 to 9999");
+        }
+
+        EventFilter.ValidateRange(filter.Since, filter.Until);
+        if (filter.Until is not null && request.Follow)
+        {
+            throw UseCaseException.Invalid("until: cannot be combined with follow");
         }
     }
 

@@ -1,0 +1,155 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.History;
+
+/// <summary><c>swarmctl events</c>.</summary>
+internal sealed class TimelineCommand(GlobalOptions globals)
+{
+    private const int MaxLimit = 10_000;
+
+    private readonly TimeRangeFlags _range = new("events");
+    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "follow new events" };
+    private readonly Option<string?> _stack = new("--stack") { Description = "only events of this stack or project" };
+    private readonly Option<string?> _service = new("--service") { Description = "only events of this service" };
+    private readonly Option<string?> _node = new("--node") { Description = "only events on this node" };
+    private readonly Option<int> _limit = new("--limit")
+    {
+        Description = "number of newest events to show, at most 10000",
+        DefaultValueFactory = _ => 1000,
+    };
+
+    public Command Create()
+    {
+        var command = new Command("events", "Show the exits, releases, backups and problems of the last 30 days")
+        {
+            _range.Since, _range.Until, _follow, _stack, _service, _node, _limit,
+        };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    // An empty variable in a script must not select everything.
+    private static string NameIn(ParseResult result, Option<string?> option)
+    {
+        if (result.GetValue(option) is "")
+        {
+            throw new CommandException($"{option.Name}: must not be empty");
+        }
+
+        return result.GetValue(option) ?? "";
+    }
+
+    private static string LineOf(TimelineEvent happened)
+    {
+        var subject = happened switch
+        {
+            { Kind: not TimelineEvent.Types.Kind.Release, Services: [var service] } => service.Name,
+            { Stack.Length: > 0 } => happened.Stack,
+            _ => happened.Node?.Name ?? "-",
+        };
+        var kind = happened.Kind.ToString().ToLowerInvariant();
+        var count = happened.Count > 1 ? $" ({happened.Count} times since {Text.Time(happened.First)})" : "";
+        return $"{Text.Time(happened.Last)}  {kind,-8}  {subject,-12}  {happened.Text}{count}";
+    }
+
+    private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var query = await QueryOfAsync(result, cancellationToken);
+        var client = new SwarmHistory.SwarmHistoryClient(globals.Connect(result));
+        var follows = result.GetValue(_follow);
+        try
+        {
+            if (!follows)
+            {
+                var list = await client.ListEventsAsync(query, cancellationToken: cancellationToken);
+                Print(result, list);
+                if (list.Events.Count == 0)
+                {
+                    globals.Error.WriteLine("No events match.");
+                }
+
+                return;
+            }
+
+            using var call = client.FollowEvents(query, cancellationToken: cancellationToken);
+            await foreach (var list in call.ResponseStream.ReadAllAsync(cancellationToken))
+            {
+                StackReport.Warn(globals, list.Warnings);
+                Print(result, list);
+            }
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            throw new CommandException("cannot show events: not supported by this manager; upgrade swarmd");
+        }
+        catch (Exception) when (follows && cancellationToken.IsCancellationRequested)
+        {
+            // The user has seen enough.
+        }
+    }
+
+    private async Task<EventQuery> QueryOfAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var (since, until) = _range.Read(result);
+        var query = new EventQuery
+        {
+            Since = since,
+            Until = until,
+            Stack = NameIn(result, _stack),
+            Service = NameIn(result, _service),
+            Node = NameIn(result, _node),
+            Limit = result.GetValue(_limit),
+        };
+        if (query.Limit is < 1 or > MaxLimit)
+        {
+            throw new CommandException($"--limit: must be 1 to {MaxLimit}");
+        }
+
+        // A name that nothing has now may be that of a removed object.
+        var client = globals.Client(result);
+        if (query.Service.Length > 0)
+        {
+            var service = await Lookup.OrNullAsync(Lookup.ServiceAsync(client, query.Service, cancellationToken));
+            query.Service = service?.Spec.Annotations.Name ?? Unknown("service", query.Service);
+        }
+
+        if (query.Node.Length > 0)
+        {
+            var node = await Lookup.OrNullAsync(Lookup.NodeAsync(client, query.Node, cancellationToken));
+            query.Node = node?.Id ?? Unknown("node", query.Node);
+        }
+
+        return query;
+    }
+
+    private string Unknown(string kind, string name)
+    {
+        StackReport.Warn(globals, [$"there is no {kind} {name} now"]);
+        return name;
+    }
+
+    private void Print(ParseResult result, EventList list)
+    {
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(list.Events);
+        }
+        else
+        {
+            foreach (var line in list.Events.Select(LineOf).Select(ControlCharacters.EscapeCell))
+            {
+                globals.Output.WriteLine(globals.ShowsDigests(result) ? line : Digests.Shorten(line));
+            }
+        }
+
+        globals.Output.Flush();
+        if (list.HasMore)
+        {
+            StackReport.Warn(globals, ["older events are left out; use --until, a filter or a higher --limit"]);
+        }
+    }
+}

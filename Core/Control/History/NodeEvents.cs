@@ -1,0 +1,56 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using Kind = SwarmOrleans.Contracts.TimelineEvent.Types.Kind;
+
+namespace SwarmOrleans.Control.History;
+
+/// <summary>Changes of a node's state, availability, role and version. Pure.</summary>
+public static class NodeEvents
+{
+    /// <summary>The text of a node's removal.</summary>
+    public const string Removed = "the node was removed";
+
+    internal static IEnumerable<TimelineEvent> Of(Node? old, Node node, Timestamp time)
+    {
+        if (node.Description is null)
+        {
+            yield break;
+        }
+
+        if (old?.Description is null)
+        {
+            yield return Event("has joined");
+            yield break;
+        }
+
+        if (node.Status is { } status && status.State != old.Status?.State)
+        {
+            var isDown = status.State == NodeStatus.Types.State.Down;
+            var reason = isDown && status.Message.Length > 0 ? $": {status.Message}" : "";
+            yield return Event($"is {status.State.ToString().ToLowerInvariant()}{reason}", isDown);
+        }
+
+        if (old.Spec?.Availability != node.Spec?.Availability)
+        {
+            yield return Event(node.Spec?.Availability switch
+            {
+                NodeSpec.Types.Availability.Drain => "is being drained",
+                NodeSpec.Types.Availability.Pause => "is paused",
+                _ => "is active",
+            });
+        }
+
+        if (old.Role != node.Role)
+        {
+            yield return Event($"is a {node.Role.ToString().ToLowerInvariant()} now");
+        }
+
+        if (node.Description.SwarmdVersion is { Length: > 0 } version && version != old.Description.SwarmdVersion)
+        {
+            yield return Event($"runs swarmd {version} now");
+        }
+
+        TimelineEvent Event(string text, bool isFailure = false) =>
+            TimelineEvents.New(Kind.Node, time, $"the node {text}", isFailure).On(node);
+    }
+}
