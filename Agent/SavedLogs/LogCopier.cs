@@ -9,16 +9,25 @@ namespace SwarmOrleans.Agent.SavedLogs;
 /// </summary>
 internal sealed class LogCopier(SwarmTask task, ITaskController controller, LogArchive archive, TimeProvider time)
 {
+    public const string Rotated = "the engine dropped them before they were saved";
+
     private const int SpareLines = 8;
     private const int BurstLines = 5000;
 
     private readonly ChunkWriter _writer = new(task, archive);
     private bool _mayBeSaved = task.Status?.State >= TaskState.Ready;
     private long _copied;
+    private bool _hadGap;
     private Timestamp? _lastTime;
 
     /// <summary>Null for no limit.</summary>
     public ByteRate? Rate { get; set; }
+
+    /// <summary>The time of the last saved line; null if none is known.</summary>
+    public Timestamp? SavedUntil => _writer.End?.Time;
+
+    /// <summary>The last copy was large, or one has found a gap, so the engine may rotate the log soon.</summary>
+    public bool IsBusy => _copied > BurstLines || _hadGap;
 
     public async Task CopyAsync(CancellationToken cancellationToken)
     {
@@ -42,8 +51,7 @@ internal sealed class LogCopier(SwarmTask task, ITaskController controller, LogA
                 || await TryCopyTailAsync(end, (2 * expected) + BurstLines, cancellationToken);
             if (!isCopied)
             {
-                const string Gap = "the engine dropped them before they were saved";
-                await CopyAfterAsync(new LogSubscriptionOptions { Since = end.Time }, Gap, cancellationToken);
+                await CopyAfterAsync(new LogSubscriptionOptions { Since = end.Time }, Rotated, cancellationToken);
             }
         }
         finally
@@ -140,6 +148,7 @@ internal sealed class LogCopier(SwarmTask task, ITaskController controller, LogA
             if (left > 0)
             {
                 left = 0;
+                _hadGap = true;
                 await _writer.AddGapAsync(line.Timestamp ?? time.GetUtcNow().ToTimestamp(), gap);
             }
 

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.SavedLogs;
@@ -37,6 +38,9 @@ internal sealed class LogSaver
         HasStarted = status().State is >= TaskState.Starting and not TaskState.Rejected;
         _running = RunAsync(HasStarted ? Interval : FirstDelay);
     }
+
+    /// <inheritdoc cref="LogCopier.SavedUntil" />
+    public Timestamp? SavedUntil => _copier.SavedUntil;
 
     private bool HasStarted { get; set; }
 
@@ -101,7 +105,6 @@ internal sealed class LogSaver
                 continue;
             }
 
-            var began = _time.GetTimestamp();
             var error = await TryAsync(() => _copier.CopyAsync(_stop.Token));
             var isUnreadable = error is TaskException { IsTemporary: false };
             if (isLast && isUnreadable && !_hadEnded)
@@ -115,8 +118,7 @@ internal sealed class LogSaver
                 return;
             }
 
-            // A busy log is rotated soon.
-            delay = _time.GetElapsedTime(began) > FirstDelay ? FirstDelay : Interval;
+            delay = _copier.IsBusy ? FirstDelay : Interval;
         }
     }
 

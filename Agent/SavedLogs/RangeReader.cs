@@ -85,6 +85,7 @@ internal sealed class RangeReader(
                 return;
             }
 
+            WarnOfUnsavedGap(runner, first);
             var saved = new LogSubscriptionOptions(_options) { Until = (first.Timestamp ?? new()) - Nanosecond };
             if (_options.Until is { } until && until < saved.Until)
             {
@@ -108,6 +109,21 @@ internal sealed class RangeReader(
                 var cause = timeout.IsCancellationRequested ? "the engine does not answer" : e.Message;
                 _warnings.Add($"only saved lines of {runner.Assigned.ServiceAnnotations?.Name} are shown: {cause}");
             }
+        }
+    }
+
+    // The archive records it only with the next copy.
+    private void WarnOfUnsavedGap(TaskRunner runner, LogMessage first)
+    {
+        if (runner.Saver?.SavedUntil is not { } saved || saved.CompareTo(first.Timestamp) >= 0)
+        {
+            return;
+        }
+
+        var gap = new SavedLogChunk { Oldest = saved, Newest = first.Timestamp, Gap = LogCopier.Rotated };
+        if (LineFilter.Overlaps(_options, gap))
+        {
+            _warnings.Add(SavedLogQuery.Describe(runner.Assigned.ServiceAnnotations?.Name, gap));
         }
     }
 }

@@ -66,6 +66,12 @@ internal sealed class SavedLogQuery(
             && (ToSkip(chunk, wanted) < chunk.Lines || !LineFilter.Covers(wanted, chunk));
     }
 
+    public static string Describe(string? service, SavedLogChunk gap)
+    {
+        var from = gap.Oldest is null ? "" : $" from {Format(gap.Oldest)}";
+        return $"lines of {service}{from} until {Format(gap.Newest)} may be missing: {gap.Gap}";
+    }
+
     private static string Format(Timestamp time) => FormattableString.Invariant($"{time.ToDateTime():s}Z");
 
     private static void AddGap(List<SavedLogChunk> gaps, SavedLogChunk gap)
@@ -114,8 +120,7 @@ internal sealed class SavedLogQuery(
 
         foreach (var gap in gaps.Distinct())
         {
-            var from = gap.Oldest is null ? "" : $" from {Format(gap.Oldest)}";
-            yield return $"lines of {name}{from} until {Format(gap.Newest)} may be missing: {gap.Gap}";
+            yield return Describe(name, gap);
         }
     }
 }

@@ -15,6 +15,8 @@ internal sealed partial class TaskRunner
 
     private volatile LogSaver? _saver;
 
+    public LogSaver? Saver => _saver;
+
     public LegacyLogs? LegacyLogs { get; init; }
 
     /// <summary>Null if a log goes with its container.</summary>

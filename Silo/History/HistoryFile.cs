@@ -30,6 +30,9 @@ internal sealed class HistoryFile(string? path, string schema, Action<string> re
     private SqlSession? _session;
     private bool _isDisposed;
 
+    /// <summary>How often the file was set aside.</summary>
+    public int Replacements { get; private set; }
+
     /// <summary>Runs work in one transaction, after all earlier work. It is repeated on a new file.</summary>
     /// <exception cref="IOException">The file cannot be used now.</exception>
     public async Task<T> RunAsync<T>(Func<SqlSession, T> work)
@@ -72,6 +75,7 @@ internal sealed class HistoryFile(string? path, string schema, Action<string> re
                 Close();
                 File.Move(path, $"{path}.damaged", overwrite: true);
                 File.Delete($"{path}-wal");
+                Replacements++;
                 report($"{Path.GetFileName(path)} was damaged, and is set aside as {path}.damaged");
                 return Run(work);
             }

@@ -86,10 +86,14 @@ internal sealed partial class Timeline : IAsyncDisposable
     /// <returns>The list, and the position from which to follow it.</returns>
     public async Task<(EventList List, TimelineChanges End)> ListAsync(EventFilter filter)
     {
-        await FlushAsync();
         var limit = filter.Query.Limit > 0 ? filter.Query.Limit : DefaultLimit;
-        return await _file.RunAsync(sql =>
+        var replacements = _file.Replacements;
+        await FlushAsync();
+        var result = await _file.RunAsync(sql =>
             (TimelineEvents.Fold(EventTable.NewestFirst(sql, filter), limit, MaxListBytes), EventTable.End(sql)));
+
+        // The read that finds damage shows its report.
+        return _file.Replacements == replacements ? result : await ListAsync(filter);
     }
 
     public async Task<TimelineChanges> ReadAfterAsync(TimelineChanges seen)

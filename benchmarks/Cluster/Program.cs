@@ -42,6 +42,7 @@ var cores = new Option<double[]>("--cores")
 var releases = new Option<int>("--releases") { Description = "releases of the site", DefaultValueFactory = _ => 64 };
 var backups = new Option<int>("--backups") { Description = "backups among them", DefaultValueFactory = _ => 20 };
 var encrypts = new Option<bool>("--encrypt-traffic") { Description = "turn that cluster setting on" };
+Option[] deployOptions = [managers, agents, tasks, rounds, disk, swarmd];
 Option[] outageOptions = [rounds, swarmd, encrypts];
 Option[] powerOnOptions = [swarmd, earlier, cores, rounds];
 Option[] memoryOptions = [swarmd, earlier, releases, backups];
@@ -54,9 +55,10 @@ return await new RootCommand("Load programs: each starts what it measures, print
     Load("store", "writes of three managers beside etcd's", [clients, noPlaintext, rounds, seconds, disk], (given, report) =>
         StoreLoad.RunAsync(
             given.GetValue(clients)!, given.GetValue(noPlaintext), given.GetValue(rounds), given.GetValue(seconds), given.GetValue(disk)!, report)),
-    Load("deploy", "from the create of a service to its tasks RUNNING", [managers, agents, tasks, rounds, disk], (given, report) =>
+    Load("deploy", "from the create of a service to its tasks RUNNING", deployOptions, (given, report) =>
         DeployLoad.RunAsync(
-            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!, report)),
+            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!,
+            given.GetValue(swarmd), report)),
     Load("update", "a rolling update, one task at a time", [managers, agents, tasks, rounds, disk], (given, report) =>
         UpdateLoad.RunAsync(
             given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!, report)),
@@ -75,6 +77,8 @@ return await new RootCommand("Load programs: each starts what it measures, print
         PowerOnLoad.RunAsync(Products(given, "Compose"), given.GetValue(cores)!, given.GetValue(rounds), report)),
     Load("memory", "a manager's memory after use, beside swarm mode, as root", memoryOptions, (given, report) =>
         MemoryLoad.RunAsync(Products(given, "swarm mode"), given.GetValue(releases), given.GetValue(backups), report)),
+    Load("history", "the cost of the history, and a long chart, as root", [swarmd, earlier], (given, report) =>
+        HistoryLoad.RunAsync(given.GetValue(swarmd) ?? BuiltPrograms.Swarmd, given.GetValue(earlier), report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
         RotationLoad.RunAsync(given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(disk)!, report)),
     Load("sessions", "what idle agents cost the managers, and a reconnect storm", sessionOptions, (given, report) =>

@@ -87,12 +87,12 @@ public static class TimelineEvents
     /// <summary>Adds occurrences to a row, but none that it has counted, as before a replay of the Raft log.</summary>
     public static TimelineEvent Add(TimelineEvent? row, IEnumerable<TimelineEvent> occurrences)
     {
-        if (row is null)
-        {
-            return occurrences.Aggregate(Sum);
-        }
+        var counted = row?.Version ?? 0;
+        var fresh = occurrences.Where(next => next.Version == 0 || next.Version > counted);
 
-        return occurrences.Where(next => next.Version == 0 || next.Version > row.Version).Aggregate(row, Sum);
+        // Those of one version differ at least in their task, unless one was delivered twice.
+        var distinct = fresh.Where(next => next.Version > 0).Distinct().Concat(fresh.Where(next => next.Version == 0));
+        return (row is null ? distinct : distinct.Prepend(row)).Aggregate(Sum);
     }
 
     /// <summary>Joins two managers' copies of a row. The order and repeated joins make no difference.</summary>

@@ -13,10 +13,11 @@ internal static class DeployLoad
     private const int WarmUps = 5;
     private const int MaxWarmUpTasks = 1000;
 
-    public static async Task RunAsync(int managerCount, int agentCount, int tasks, int rounds, string disk, Report report)
+    public static async Task RunAsync(
+        int managerCount, int agentCount, int tasks, int rounds, string disk, string? swarmd, Report report)
     {
         using var directories = new LoadDirectories(disk);
-        await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk);
+        await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk, swarmd: swarmd);
         await LoadServices.DrainManagersAsync(managers);
         var emptyRss = managers[0].RssMiB;
         await using var fleet = await AgentFleet.StartAsync(managers, agentCount, directories.Memory);

@@ -84,7 +84,7 @@ public sealed class ConsoleProjectTests : LabTest
         await ReadProblemsAsync(visit);
         await ReadServicesAsync(visit);
         await RollBackAsync(visit);
-        foreach (var page in new[] { "Routes", "Volumes", "Secrets and configs", "Events", "Audit" })
+        foreach (var page in new[] { "Routes", "Volumes", "Backups", "Secrets and configs", "Events", "Audit" })
         {
             await visit.FollowAsync(page);
             await SurveyAsync(visit, page.Split(' ')[0]);

@@ -46,6 +46,24 @@ public sealed class ContainerLogTests(SharedLab shared) : SharedLabTest(shared)
         await Client.ShellAsync($"{Compose} down");
     }
 
+    [Fact]
+    public async Task Crash_IsInTheTimeline_AndItsLogOutlivesTheProject_UntilItsVolumesGo()
+    {
+        const string Compose = "swarmctl compose -p crash -f crash.yaml";
+        await StartAsync();
+        await Client.WriteAsync("crash.yaml", """
+            services:
+              api: {image: tiny, restart: always, command: sh -c 'echo FIRST-ERROR; exit 42'}
+            """);
+        await Client.ShellAsync($"{Compose} up --no-wait --no-push-local --pull never");
+        await Client.UntilPrintsAsync("swarmctl events --stack crash", @"exit status 42 \(\d+ times");
+        await Client.ShellAsync($"{Compose} down");
+        await Client.UntilPrintsAsync($"{Compose} logs --since 1d --until 0s", @"crash_api\.1\.\w+@\S+ FIRST-ERROR");
+
+        await Client.ShellAsync($"{Compose} down -v");
+        await Client.UntilPrintsAsync($"{Compose} logs --since 1d 2>&1 || true", "no saved lines");
+    }
+
     private async Task<int> CountContainersAsync()
     {
         var count = 0;

@@ -35,7 +35,7 @@ public sealed class GrainCluster : IAsyncDisposable
         var builder = new InProcessTestClusterBuilder(silos);
         builder.ConfigureSilo((_, silo) =>
         {
-            SiloHost.AddGrains(silo, store, time, new HistoryCache());
+            SiloHost.AddGrains(silo, store, time, new ManagerHistory(store, time));
             foreach (var clock in OrleansClocks)
             {
                 silo.Services.AddKeyedSingleton(clock, TimeProvider.System);

@@ -1,31 +1,41 @@
-using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.History;
 using SwarmOrleans.Silo.Grains;
 using SwarmOrleans.Silo.History;
 using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Silo.Grains;
 
-/// <summary>Histories of services, on several silos.</summary>
+/// <summary>The history on several silos.</summary>
 public sealed class ServiceHistoryTests
 {
     [Fact]
-    public async Task History_OutlivesTheManagers_ThatKeptIt()
+    public async Task History_OutlivesTheManager_ThatRecordedIt()
     {
         await using var test = TestStore.Create();
-        await using var cluster = await GrainCluster.StartAsync(4, test.Store, TimeProvider.System);
-        await cluster.GrainsOf(1).GetGrain<IServiceHistoryGrain>("web").AddAsync([New("made"), New("placed")]);
+        await using var cluster = await GrainCluster.StartAsync(3, test.Store, TimeProvider.System);
+        var silo = cluster.Silos.Silos[1];
+        var description = new NodeDescription { Hostname = "m2", Capabilities = { NodeCapabilities.History.Name } };
+        await test.CreateAsync(new Node { Id = silo.Name, Description = description }, new Manager { Id = silo.Name });
+        await using var own = new ManagerHistory(test.Store, TimeProvider.System);
+        var copies = new HistoryCopies(own, test.Store, () => cluster.Grains, TimeProvider.System);
 
-        // Each manager has a copy; the grain itself was on the first that goes.
-        Assert.All(cluster.Silos.Silos, silo => Assert.Equal(2, silo.ServiceProvider.GetRequiredService<HistoryCache>().Of("web").Count));
-        await cluster.Silos.KillSiloAsync(cluster.Silos.Silos[1], TestContext.Current.CancellationToken);
-        await cluster.Silos.WaitForLivenessToStabilizeAsync(true);
-        await cluster.GrainsOf(1).GetGrain<IServiceHistoryGrain>("web").AddAsync([New("replaced")]);
-        await cluster.Silos.KillSiloAsync(cluster.Silos.Silos[1], TestContext.Current.CancellationToken);
-        await cluster.Silos.WaitForLivenessToStabilizeAsync(true);
+        // As a manager of version 0.3.0 sends them.
+        var at = DateTimeOffset.UnixEpoch;
+        Decision[] decisions = [.. Enumerable.Range(0, 900).Select(i => new Decision(at.AddSeconds(i), $"{i}"))];
+        await cluster.GrainsOf(1).GetGrain<IServiceHistoryGrain>("web").AddAsync(decisions);
+        var keeper = cluster.Grains.GetGrain<IHistoryKeeperGrain>(silo.Name);
+        await keeper.AddAsync("web", decisions);
+        Assert.Equal("899", (await keeper.GetAsync("web"))[^1].Text);
+        for (var attempt = 0; (await copies.PullAsync()).Count > 0; attempt++)
+        {
+            Assert.InRange(attempt, 0, 10);
+        }
 
-        var all = await cluster.GrainsOf(0).GetGrain<IServiceHistoryGrain>("web").ListAsync();
-        Assert.Equal([(1L, "made"), (2L, "placed"), (3L, "replaced")], all.Select(d => (d.Number, d.Text)));
+        await cluster.Silos.KillSiloAsync(silo, TestContext.Current.CancellationToken);
+        await cluster.Silos.WaitForLivenessToStabilizeAsync(true);
+        var (list, _) = await copies.ListEventsAsync(new EventFilter(new(), test.Store.Current, deployer: null));
+        Assert.Equal(decisions.Select(d => (1ul, d.Text)), list.Events.Select(e => (e.Count, e.Text)));
+        Assert.StartsWith("manager m2 does not answer", Assert.Single(list.Warnings), StringComparison.Ordinal);
     }
-
-    private static Decision New(string text) => new(DateTimeOffset.UnixEpoch, text);
 }

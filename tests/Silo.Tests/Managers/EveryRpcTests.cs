@@ -103,6 +103,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     private static bool IsForDeployers(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
         ("ServiceLifecycle" or "Problems" or "Assessments", _) or ("ReleaseControl", "GetRelease") => true,
+        ("SwarmHistory", var name) => name is "ListEvents" or "FollowEvents" or "ListMinutes",
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
         ("Explainer", not "PlanDrain") or ("Health" or "Histories" or "TaskExec" or "AccessLogs", _) => true,
@@ -114,6 +115,8 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     {
         ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
         ("ReleaseControl" or "Problems", _) or ("Notifications", "ListChannels") => CallerRole.ReadOnly,
+        ("SwarmHistory", "DeleteSavedLogs") => CallerRole.Operator,
+        ("SwarmHistory", not "ReportHistoryNote") => CallerRole.ReadOnly,
         ("Assessments", _) => CallerRole.ReadOnly,
         ("TaskExec" or "SeededVolumes" or "TrafficControl", _) => CallerRole.Operator,
         ("BackupControl", "ListBackups" or "GetVolumeRestore") => CallerRole.ReadOnly,

@@ -15,11 +15,12 @@ using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Explaining;
 
-using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Control;
 using SwarmOrleans.Tests.Unit.DockerApi;
+using SwarmOrleans.Tests.Unit.History;
+
 using SwarmOrleans.Tests.Unit.Remedies;
 using SwarmOrleans.Web;
 using SdkMessages = Sdk::SwarmOrleans.Contracts;
@@ -38,8 +39,7 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
 
     private protected FrontEndTest()
     {
-        var journal = new DecisionJournal(Swarm.Time, NullLogger<DecisionJournal>.Instance);
-        MoreServices.Add(new HistoryService(Store, new HistoryCache(), journal, () => null, Swarm.Time));
+        MoreServices.Add(new HistoryWorld(Store, Swarm.Time).ServiceEvents);
         MoreServices.Add(Directories);
         MoreServices.Add(new RecordedChanges());
     }

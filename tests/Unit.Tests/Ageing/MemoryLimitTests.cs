@@ -4,6 +4,7 @@ using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.History;
 using SwarmOrleans.EngineApi;
 using SwarmOrleans.Raft.Snapshots;
 using SwarmOrleans.Silo.History;
@@ -148,27 +149,19 @@ public sealed class MemoryLimitTests
     }
 
     [Fact]
-    public void Histories_AreLimitedInBytes_AndThoseOfRemovedServicesGoFirst()
+    public void QueuedEvents_AreTruncated_AndLimitedInBytes()
     {
-        var cache = new HistoryCache(id => id == "quiet");
-        var text = new string('x', MiB / sizeof(char));
-        cache.Add("quiet", [new Decision(DateTimeOffset.UnixEpoch, "created") { Number = 1 }]);
-        for (var i = 0; i < 100; i++)
+        var queue = new EventQueue();
+        var text = new string('x', MiB);
+        for (var i = 0; i < 10_000; i++)
         {
-            cache.Add($"preview-{i}", [new Decision(_time.GetUtcNow().AddHours(i), text) { Number = 1 }]);
+            queue.Add([TimelineEvents.New(default, new Timestamp(), text)]);
         }
 
-        Assert.Equal(HistoryCache.MaxBytes / MiB, cache.All().Count);
-        Assert.Single(cache.Of("quiet"));
-        Assert.Single(cache.Of("preview-99"));
-    }
-
-    [Fact]
-    public void QueuedDecision_IsTruncated()
-    {
-        var journal = new DecisionJournal(_time, NullLogger<DecisionJournal>.Instance);
-        journal.Note("web", new string('x', MiB));
-        Assert.Equal(2000, Assert.Single(RetainedMemory.Of(journal).All<Decision>()).Text.Length);
+        var queued = queue.Peek();
+        Assert.Equal(2000, queued[0].Text.Length);
+        Assert.InRange(RetainedMemory.Of(queue).Bytes, 12 * MiB, 18 * MiB);
+        Assert.Equal(10_000 - queued.Length, (int)queue.Remove(queued));
     }
 
     [Fact]

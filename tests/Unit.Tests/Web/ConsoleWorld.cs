@@ -13,12 +13,12 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Explaining;
-using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Users;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Control;
+using SwarmOrleans.Tests.Unit.History;
 using SwarmOrleans.Web;
 
 namespace SwarmOrleans.Tests.Unit.Web;
@@ -34,8 +34,8 @@ public abstract class ConsoleWorld : IAsyncLifetime
 
     private protected AccessTokens Tokens { get; }
 
-    /// <summary>What is noted for histories of services.</summary>
-    private protected DecisionJournal Journal { get; }
+    /// <summary>The timeline and the minutes.</summary>
+    private protected HistoryWorld Recorded { get; }
 
     private protected FakeProblems Problems { get; } = new();
 
@@ -50,7 +50,7 @@ public abstract class ConsoleWorld : IAsyncLifetime
     protected ConsoleWorld()
     {
         Tokens = new AccessTokens(World.Store, new RandomIdSource(new Random(3)), World.Time);
-        Journal = new DecisionJournal(TimeProvider.System, NullLogger<DecisionJournal>.Instance);
+        Recorded = new HistoryWorld(World.Store, TimeProvider.System);
     }
 
     public async ValueTask InitializeAsync()
@@ -66,7 +66,8 @@ public abstract class ConsoleWorld : IAsyncLifetime
             new StackDeployments(World.Store, ids, World.Time), _planner);
         var manager = new LoopbackInvoker(
             new AccessService(Tokens),
-            new HistoryService(World.Store, new HistoryCache(), Journal, () => null, World.Time),
+            Recorded.ServiceEvents,
+            Recorded.Api,
             control,
             new ExplainerService(World.Explanations, _planner),
             releases,

@@ -49,7 +49,9 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
             throw new TaskException("no such container");
         }
 
-        return Log.ToAsyncEnumerable();
+        var tail = options.Tail < 0 ? Log.TakeLast((int)(-options.Tail - 1)) : Log;
+        var lines = tail.Where(line => line.Timestamp.CompareTo(options.Since) >= 0).Select(line => line.Clone());
+        return lines.ToList().ToAsyncEnumerable();
     }
 
     public void Exit(int code, Cause cause = Cause.Exited)

@@ -63,6 +63,20 @@ public sealed class SupervisorTests : IDisposable
     }
 
     [Fact]
+    public void MovedCrashLoop_KeepsItsBackoff_UntilItHasRunForAWhile()
+    {
+        var spec = new TaskSpec { Container = new ContainerSpec(), Restart = _policy };
+        Run(new SwarmTask { Id = "t", Spec = spec, DesiredState = TaskState.Running, EarlierFailures = 5 });
+        _container.Exit(1);
+        Pass(31);
+        Assert.Equal(1, _container.Starts);
+        Pass(12);
+        _container.Exit(1);
+        Pass(1);
+        Assert.Equal(3, _container.Starts);
+    }
+
+    [Fact]
     public void TaskWhoseRunningStateWasLost_ReportsThatItIsNotReady_InAStateThatManagersAccept()
     {
         _container.HasHealthCheck = true;

@@ -26,6 +26,16 @@ public sealed class UsageSamplerTests : IUsageSource
     }
 
     [Fact]
+    public async Task SpikeBetweenSamples_IsAPeakOnce_WithoutThePageCache()
+    {
+        await SampleAsync(new(1, 10) { HighWaterBytes = 20 });
+        var after = new TaskCounters(2, 10, OomKills: 1) { HighWaterBytes = 250, CacheBytes = 30 };
+        var usage = (await SampleAsync(after)).Tasks[0];
+        Assert.Equal((220, 1u), (usage.PeakMemoryBytes, usage.SurvivedOomKills));
+        Assert.Equal(0, (await SampleAsync(after)).Tasks[0].PeakMemoryBytes);
+    }
+
+    [Fact]
     public async Task Requests_AreMergedByRouteAndVersion_AndReportedOnce()
     {
         static RequestCounts Counts(ulong canary, ulong n) => new() { Route = "a", CanaryId = canary, Requests = 2 * n, Errors = n, LatencyBuckets = { n, n } };

@@ -2,7 +2,9 @@ using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Agent;
+using SwarmOrleans.Agent.SavedLogs;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Tests.Unit.Agent.Restarting;
 
 namespace SwarmOrleans.Tests.Unit.Agent;
@@ -30,23 +32,23 @@ public sealed class SavedLogTests : IDisposable
     }
 
     [Fact]
-    public void LogOfAReplacedTask_OutlivesItsContainerAndTheAgent_ButNotTheTask()
+    public void LogOfAReplacedTask_OutlivesItsContainerAndTheAgent()
     {
         var first = RunAndReplace();
         Assert.True(_container.IsRemoved);
         _thread.Finish(first.StopAsync());
 
         var runner = Run(new SwarmTask(first.Assigned) { Status = first.Status });
-        _thread.Advance(TimeSpan.FromMinutes(10));
+        _thread.Advance(TimeSpan.FromSeconds(10));
 
         Assert.Equal("one two three", Read(runner, new() { Follow = true }));
         Assert.Equal("two three", Read(runner, new() { Tail = -3 }));
         Assert.Equal("", Read(runner, new() { Tail = -1 }));
         Assert.Equal("three", Read(runner, new() { Tail = 2 }));
         Assert.Equal("two", Read(runner, new() { Streams = { LogStream.Stderr } }));
-        Assert.Equal("two three", Read(runner, new() { Since = new Timestamp { Seconds = 1 } }));
+        Assert.Equal("two three", Read(runner, new() { Since = _container.Log[1].Timestamp }));
         _thread.Finish(runner.RemoveAsync(CancellationToken.None, CancellationToken.None));
-        Assert.Empty(Directory.GetFiles(LogDirectory));
+        Assert.Equal("one two three", ReadRange(new()));
     }
 
     [Fact]
@@ -57,54 +59,120 @@ public sealed class SavedLogTests : IDisposable
         Assert.True(_container.IsRemoved);
     }
 
-    [Theory]
-    [InlineData(1, LogTail.MaxLines)]
-    [InlineData(10_000, 105)]
-    public void LongLog_KeepsItsEnd(int lineLength, int keptLines)
+    [Fact]
+    public void LongLog_ShowsItsEndWithoutARange_AndAllWithOne()
     {
-        for (var line = 0; line < keptLines + 10; line++)
-        {
-            Write(new string('x', lineLength));
-        }
-
-        Write("last");
-        var lines = Read(RunAndReplace(), new()).Split(' ');
-        Assert.Equal((keptLines, "last"), (lines.Length, lines[^1]));
+        WriteMany(6000);
+        Assert.Equal(5000, Read(RunAndReplace(), new()).Split(' ').Length);
+        Assert.Equal(6003, ReadRange(new()).Split(' ').Length);
+        Assert.Equal("two three", ReadRange(new() { Until = _container.Log[2].Timestamp, Tail = -3 }));
     }
 
     [Fact]
-    public void OldestLogs_GoBeyondTheLimit_AndThoseOfUnknownTasksAtTheStart()
+    public void RunningTask_IsSavedWithinAMinute_OnceAcrossBurstsAndRestarts()
     {
-        var logs = new SavedLogs(LogDirectory, _thread.Time, NullLogger.Instance) { MaxBytes = 8192 };
-        string[] ids = ["a", "b", "t"];
-        foreach (var id in ids)
+        var runner = Run(NewTask());
+        foreach (var burst in new[] { 0, 1, 100, 9000, 2 })
         {
-            _thread.Finish(logs.SaveAsync(id, _container, CancellationToken.None));
+            WriteMany(burst);
+            _thread.Advance(TimeSpan.FromMinutes(1));
+            _thread.Finish(runner.StopAsync());
+            Assert.Equal(TextOf(_container.Log), ReadRange(new()));
+            runner = Run(new SwarmTask(runner.Assigned) { Status = runner.Status });
+        }
+    }
+
+    [Fact]
+    public void LinesWithEqualTimes_AndAClockThatIsSetBack_AreAllSaved()
+    {
+        Run(NewTask());
+        foreach (var earlier in new[] { 2, 2, 1 })
+        {
+            _thread.Advance(LogSaver.Interval);
+            Write("again");
+            _container.Log[^1].Timestamp = _container.Log[earlier].Timestamp;
         }
 
-        Assert.Equal(["b", "t"], Directory.GetFiles(LogDirectory).Select(Path.GetFileName).Order());
-        Assert.True(Adopted().Has("t"));
-        Assert.Single(Directory.GetFiles(LogDirectory));
+        _thread.Advance(2 * LogSaver.Interval);
+        Assert.Equal("one two three again again again", ReadRange(new()));
+    }
+
+    [Fact]
+    public void RotatedLines_ComeFromTheArchive_AndUnsavedOnesAreAGap()
+    {
+        var runner = Run(NewTask());
+        _thread.Advance(LogSaver.Interval);
+        _container.Log.RemoveAt(0);
+        Assert.Equal("one", ReadRange(new(), runner));
+        Assert.Equal("", ReadRange(new() { Tail = -3 }, runner));
+
+        Write("four");
+        Write("five");
+        _container.Log.RemoveRange(0, 3);
+        Assert.Matches("the engine dropped them", ReadRange(new(), runner));
+        _thread.Advance(LogSaver.Interval);
+        Assert.Matches("^one two three five lines of web from .* the engine dropped them", ReadRange(new()));
+    }
+
+    [Fact]
+    public void TailOfVersion030_IsReadUntilItsTaskGoes()
+    {
+        var path = Path.Combine(_root, "t");
+        File.WriteAllBytes(path, new PublishLogsMessage { Messages = { _container.Log } }.ToByteArray());
+        _container.Log.Clear();
+        var runner = RunAndReplace();
+        Assert.Equal("two three", Read(runner, new() { Tail = -3 }));
+        _thread.Finish(runner.RemoveAsync(CancellationToken.None, CancellationToken.None));
+        Assert.False(File.Exists(path));
+    }
+
+    private static string TextOf(IEnumerable<LogMessage> lines) =>
+        string.Join(' ', lines.Select(line => line.Warning + line.Data.ToStringUtf8()));
+
+    private static SwarmTask NewTask() => new()
+    {
+        Id = "t",
+        ServiceId = "s",
+        ServiceAnnotations = new() { Name = "web" },
+        Spec = new() { Container = new(), Restart = new() { InPlace = true }, Project = new() },
+        DesiredState = TaskState.Running,
+    };
+
+    private string ReadRange(LogSubscriptionOptions options, params TaskRunner[] live)
+    {
+        var subscription = new SubscriptionMessage { Options = options, Selector = new(), Saved = new() };
+        subscription.Saved.ServiceNames.Add("web");
+        var queue = new LogQueue(int.MaxValue);
+        _thread.Finish(new RangeReader(subscription, Adopted(), "n", _thread.Time).ReadAsync(live, queue, default));
+        queue.Complete();
+        return TextOf(queue.TakeAsync(default).Result ?? []);
+    }
+
+    private void WriteMany(int lines)
+    {
+        for (var line = 0; line < lines; line++)
+        {
+            Write($"{line}");
+        }
     }
 
     private void Write(string text, LogStream stream = LogStream.Stdout) => _container.Log.Add(new LogMessage
     {
         Data = ByteString.CopyFromUtf8(text),
         Stream = stream,
-        Timestamp = new Timestamp { Seconds = _container.Log.Count },
+        Timestamp = _thread.Time.GetUtcNow().AddTicks(_container.Log.Count).ToTimestamp(),
     });
 
-    private SavedLogs Adopted()
+    private LogArchive Adopted()
     {
-        var logs = new SavedLogs(LogDirectory, _thread.Time, NullLogger.Instance);
-        logs.Adopt(new HashSet<string> { "t" });
+        var logs = new LogArchive(LogDirectory, new DiskBudget(_thread.Time), _thread.Time, NullLogger.Instance);
+        logs.Open();
         return logs;
     }
 
     private TaskRunner RunAndReplace()
     {
-        var spec = new TaskSpec { Container = new(), Restart = new() { InPlace = true }, Project = new() };
-        var runner = Run(new SwarmTask { Id = "t", Spec = spec, DesiredState = TaskState.Running });
+        var runner = Run(NewTask());
         runner.Update(new SwarmTask(runner.Assigned) { DesiredState = TaskState.Shutdown });
         _thread.Advance(TimeSpan.FromSeconds(10));
         return runner;
@@ -113,7 +181,11 @@ public sealed class SavedLogTests : IDisposable
     private TaskRunner Run(SwarmTask task)
     {
         var inputs = new FakeExecutor().Inputs;
-        var runner = new TaskRunner(task, _container, inputs, _thread.Time, (_, _) => { }) { SavedLogs = Adopted() };
+        var runner = new TaskRunner(task, _container, inputs, _thread.Time, (_, _) => { })
+        {
+            Archive = Adopted(),
+            LegacyLogs = new LegacyLogs(_root),
+        };
         runner.Start();
         _thread.Advance(TimeSpan.FromSeconds(1));
         return runner;

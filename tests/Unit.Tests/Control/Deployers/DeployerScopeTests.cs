@@ -163,7 +163,7 @@ public sealed class DeployerScopeTests : IAsyncLifetime
             Assert.DoesNotMatch("bank_", text);
         }
 
-        Assert.Equal(HttpStatusCode.NotFound, (await SendAsync(_world.Browser, "GET", "/events")).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await SendAsync(_world.Browser, "GET", "/backups")).Status);
         await AssertDeniedAsync("outside", _world.Control.GetConfigAsync(new() { ConfigId = "bank_conf" }, cancellationToken: Stop));
         await AssertDeniedAsync("outside", _world.Control.GetTaskAsync(new() { TaskId = "bank_task" }, cancellationToken: Stop));
     }

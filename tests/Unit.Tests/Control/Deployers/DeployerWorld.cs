@@ -46,6 +46,8 @@ public sealed class DeployerWorld : IAsyncLifetime, ILocalNode
 
     public ProblemList Problems => _api.Services.GetRequiredService<ProblemList>();
 
+    public IServiceProvider Services => _api.Services;
+
     public string StateDirectory => Path.GetDirectoryName(_api.ControlSocket)!;
 
     public string Hostname => "m1";

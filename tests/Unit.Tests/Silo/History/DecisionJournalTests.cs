@@ -1,18 +1,18 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Control;
+using SwarmOrleans.Tests.Unit.History;
 
 namespace SwarmOrleans.Tests.Unit.Silo.History;
 
 /// <summary>What the reconciler and the scheduler note about their decisions, on a real store.</summary>
-public sealed class DecisionFormatterTests : IAsyncDisposable
+public sealed class DecisionJournalTests : IAsyncDisposable
 {
     private readonly ControlWorld _world = new();
-    private readonly DecisionJournal _journal = new(TimeProvider.System, NullLogger<DecisionJournal>.Instance);
+
+    private HistoryWorld Recorded => field ??= new(_world.Store, _world.Time);
 
     [Fact]
     public async Task Decisions_AreToldWithTheirReasons()
@@ -50,31 +50,37 @@ public sealed class DecisionFormatterTests : IAsyncDisposable
         Assert.Equal("1 a task is pending: no suitable node (scheduling constraints not satisfied on 1 node)", (await ToldAsync())[^1]);
     }
 
+    [Fact]
+    public async Task CrashLoop_IsTheReasonOfItsMove_AndKeepsItsBackoff()
+    {
+        var web = await _world.CreateServiceAsync();
+        var task = ControlWorld.TaskOf(web, "t", TaskState.Running, nodeId: "n1");
+        var lifecycle = new ContainerLifecycle { ConsecutiveFailures = 5, EarlierFailures = 5 };
+        lifecycle.Phase = ContainerLifecycle.Types.Phase.Restarting;
+        task.Status.Container = new ContainerStatus { Lifecycle = lifecycle };
+        await _world.CreateAsync(NodeOf("n1", "alpha"), NodeOf("n2", "beta"), task);
+
+        await ReconcileAsync(web);
+        Assert.Equal(
+            ["1 a task is replaced: it is in a crash loop on alpha, and another node may do better"],
+            await ToldAsync());
+        await PlaceAsync();
+        Assert.Equal(10u, _world.Store.Current.Tasks.OfService(web.Id).Single(t => t.Id != "t").EarlierFailures);
+    }
+
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     private Task<ReconcileResult> ReconcileAsync(Service service) =>
-        new ServiceRunner(_world.Store, new RandomIdSource(new Random(_world.Store.Current.Version.GetHashCode())), _world.Time, _journal).ReconcileAsync(service.Id, ControlWorld.Stop);
+        new ServiceRunner(_world.Store, new RandomIdSource(new Random(_world.Store.Current.Version.GetHashCode())), _world.Time, Recorded.History.Journal).ReconcileAsync(service.Id, ControlWorld.Stop);
 
     private Task PlaceAsync()
     {
-        var work = new PlacementWork(_world.Store, _world.Time, _world.Store.Leadership.Term, _journal);
+        var work = new PlacementWork(_world.Store, _world.Time, _world.Store.Leadership.Term, Recorded.History.Journal);
         work.Feed(_world.Store.Current);
         return work.PlaceAsync(ControlWorld.Stop);
     }
 
-    private async Task<List<string>> ToldAsync()
-    {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(ControlWorld.Stop);
-        var told = new List<string>();
-        await Task.WhenAny(_journal.RunAsync(
-            async (_, decisions) =>
-            {
-                told.AddRange(decisions.Select(d => $"{d.Count} {d.Text}"));
-                await stop.CancelAsync();
-            },
-            stop.Token));
-        return told;
-    }
+    private Task<List<string>> ToldAsync() => Recorded.NewAsync();
 
     private static Node NodeOf(string id, string name) => new()
     {
